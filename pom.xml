@@ -542,7 +542,7 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
         </plugins>
       </build>
     </profile>
-    <!-- What is about PostgreSQL, on a server of another version: docs/testing.md. -->
+    <!-- What is about PostgreSQL, on a server of another version: docs/internals/testing.md. -->
     <profile>
       <id>postgres-16</id>
       <properties>
@@ -563,7 +563,7 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
-    <!-- Only the tests that are worth repeating, with full counts: docs/testing.md. -->
+    <!-- Only the tests that are worth repeating, with full counts: docs/internals/testing.md. -->
     <profile>
       <id>soak</id>
       <properties>

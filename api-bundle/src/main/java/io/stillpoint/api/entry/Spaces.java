@@ -4,7 +4,7 @@ import java.util.Set;
 
 /**
  * The numbers of a table's spaces. A number never changes its meaning; what is kept in each is in
- * docs/format.md.
+ * docs/internals/format.md.
  */
 public final class Spaces {
   /** The items, by base key. */

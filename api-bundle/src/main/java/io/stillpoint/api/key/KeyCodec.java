@@ -12,7 +12,7 @@ import java.util.Arrays;
 
 /**
  * Encodes key attributes as bytes whose unsigned order is DynamoDB's: strings by UTF-8 bytes,
- * numbers by value at 38 digits, binary as unsigned bytes (DDB-8, SNAP-5). docs/format.md has the
+ * numbers by value at 38 digits, binary as unsigned bytes (DDB-8, SNAP-5). docs/internals/format.md has the
  * layout and golden vectors; it never changes without a new format number.
  *
  * <p>A component that something follows is escaped and terminated, so that it can be cut off again

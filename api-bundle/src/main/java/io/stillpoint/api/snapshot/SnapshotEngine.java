@@ -6,7 +6,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * Opens consistent views of single tables: what backups, exports and moves between databases stand
  * on. Registered as an OSGi service beside the instance's storage engine, with the same properties,
  * permits and slots among them; how many are free now is in {@link
- * io.stillpoint.api.storage.StorageEngine#limits}. docs/snapshots.md explains what holds what, and
+ * io.stillpoint.api.storage.StorageEngine#limits}. docs/operating/snapshots.md explains what holds what, and
  * when.
  *
  * <p>A snapshot outlives no service: {@link io.stillpoint.api.storage.StorageEngine#abort} and the

@@ -15,7 +15,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * One instance's storage: per table, numbered spaces of entries ordered by key. A backend knows
  * nothing of expressions, indexes or streams; it keeps bytes, reads them at one instant and changes
  * them in conditional batches under the revision of the table's definition
- * (docs/storage-contract.md).
+ * (docs/writing-a-backend/storage-contract.md).
  *
  * <p>Registered as an OSGi service with the properties of {@link
  * io.stillpoint.api.backend.BackendProperties}. Every method but {@link #commit} and {@link

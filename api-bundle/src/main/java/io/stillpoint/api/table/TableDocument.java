@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Stores a definition as one DynamoDB item in canonical JSON, so that the catalog has no second
- * format. docs/format.md lists the attributes.
+ * format. docs/internals/format.md lists the attributes.
  */
 public final class TableDocument {
   /** The format that {@link #encode} writes. */

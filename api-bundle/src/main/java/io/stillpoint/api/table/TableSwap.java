@@ -4,7 +4,7 @@ import java.util.Objects;
 
 /**
  * What one instance's definition of a table says of a swap: the move of the table to another
- * instance while it serves (docs/swap.md). Both instances have the table under one id, and each
+ * instance while it serves (docs/operating/swap.md). Both instances have the table under one id, and each
  * says which part it has in the swap.
  *
  * @param id the swap's

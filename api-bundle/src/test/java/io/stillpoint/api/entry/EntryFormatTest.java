@@ -21,7 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The vectors of docs/format.md: a change here is a new format. */
+/** The vectors of docs/internals/format.md: a change here is a new format. */
 @Tag("RT-12")
 class EntryFormatTest {
   private static final KeyAttribute ARTIST = new KeyAttribute("Artist", AttributeValue.Type.S);

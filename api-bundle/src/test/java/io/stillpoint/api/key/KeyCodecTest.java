@@ -119,7 +119,7 @@ class KeyCodecTest {
     }
   }
 
-  /** The vectors of docs/format.md: a change here is a new format. */
+  /** The vectors of docs/internals/format.md: a change here is a new format. */
   @ParameterizedTest
   @CsvSource({
     "0, 02",

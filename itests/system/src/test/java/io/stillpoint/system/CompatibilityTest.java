@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** docs/compatibility.md says what the contract tests of this build saw. */
+/** docs/backends/compatibility.md says what the contract tests of this build saw. */
 @Tag("VEND-4")
 class CompatibilityTest {
   private static final Path ROOT = Path.of(System.getProperty("stillpoint.root"));
@@ -27,12 +27,12 @@ class CompatibilityTest {
       seen.addAll(ContractResult.readAll(results));
     }
     CompatibilityTable table =
-        CompatibilityTable.read(Files.readAllLines(ROOT.resolve("docs/compatibility.md")));
+        CompatibilityTable.read(Files.readAllLines(ROOT.resolve("docs/backends/compatibility.md")));
     for (ContractResult each : seen) {
       assertEquals(
           each.outcome(),
           table.outcome(each.backend(), each.contract()),
-          each + "; docs/compatibility.md says how its table is written anew");
+          each + "; docs/backends/compatibility.md says how its table is written anew");
     }
   }
 }

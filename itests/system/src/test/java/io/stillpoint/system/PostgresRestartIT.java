@@ -109,7 +109,7 @@ class PostgresRestartIT {
     }
   }
 
-  /** As docs/postgres.md says it, on a server that runs. */
+  /** As docs/backends/postgres.md says it, on a server that runs. */
   @Test
   void itCanBecomeTheHomeInstanceOfARunningServer(@TempDir Path data) throws Exception {
     String path = "path=" + data.resolve("data/local.db");

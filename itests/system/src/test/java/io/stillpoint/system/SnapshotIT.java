@@ -161,7 +161,7 @@ class SnapshotIT {
       try (var read = connection.prepareStatement("SELECT v FROM i" + number + " ORDER BY k");
           var rows = read.executeQuery()) {
         while (rows.next()) {
-          // docs/format.md: nine bytes of header, then the item.
+          // docs/internals/format.md: nine bytes of header, then the item.
           byte[] bytes = rows.getBytes(1);
           lines.add(
               "{\"Item\":" + new String(bytes, 9, bytes.length - 9, StandardCharsets.UTF_8) + "}");

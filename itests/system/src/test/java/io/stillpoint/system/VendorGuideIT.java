@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Does what docs/vendors.md tells a reader who never saw OSGi: types every command of it in its
+ * Does what docs/writing-a-backend/README.md tells a reader who never saw OSGi: types every command of it in its
  * order, and wants to see what it shows. Maven finds here what it has downloaded before, and keeps
  * what the guide installs apart from the user's own repository.
  */
@@ -61,7 +61,7 @@ class VendorGuideIT {
 
   private static List<Step> steps() throws IOException {
     List<Step> steps = new ArrayList<>();
-    Iterator<String> lines = Files.readAllLines(ROOT.resolve("docs/vendors.md")).iterator();
+    Iterator<String> lines = Files.readAllLines(ROOT.resolve("docs/writing-a-backend/README.md")).iterator();
     while (lines.hasNext()) {
       String line = lines.next();
       if (line.equals(SHELL) || line.equals(SERVER)) {
@@ -168,7 +168,7 @@ class VendorGuideIT {
       }
       assertTrue(
           found,
-          () -> "docs/vendors.md shows '" + shown + "' after\n" + step.commands() + "\n" + said);
+          () -> "docs/writing-a-backend/README.md shows '" + shown + "' after\n" + step.commands() + "\n" + said);
     }
   }
 

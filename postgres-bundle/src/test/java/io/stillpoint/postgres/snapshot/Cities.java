@@ -197,7 +197,7 @@ final class Cities implements AutoCloseable {
     return entries;
   }
 
-  /** A relation as operators see it: docs/postgres.md. */
+  /** A relation as operators see it: docs/backends/postgres.md. */
   static String relation(StoredTable table, int space) {
     String id = table.id().toString().replace("-", "");
     return "stillpoint.t_" + id + (space == Spaces.ITEMS ? "_items" : "_x" + space);

@@ -68,7 +68,7 @@ public record PluginJar(
     if (name.isEmpty()) {
       throw new RefusedJarException(
           shown
-              + " is no OSGi bundle: its manifest has no Bundle-SymbolicName. docs/vendors.md says"
+              + " is no OSGi bundle: its manifest has no Bundle-SymbolicName. docs/writing-a-backend/README.md says"
               + " how a backend's jar is made.");
     }
     String symbolicName = name.get(0).names().get(0);
@@ -89,7 +89,7 @@ public record PluginJar(
                             + symbolicName
                             + ") is no backend: its manifest provides no capability '"
                             + CAPABILITY
-                            + "' (docs/vendors.md). Only backends are installed here."));
+                            + "' (docs/writing-a-backend/README.md). Only backends are installed here."));
     return new PluginJar(
         file,
         symbolicName,

@@ -2,7 +2,7 @@ package io.stillpoint.launcher;
 
 /**
  * The exit statuses of {@code bin/stillpoint}, other than those of commands that {@code exec}
- * passes through (OPS-2). Documented in docs/operating.md and by {@code --help}.
+ * passes through (OPS-2). Documented in docs/operating/README.md and by {@code --help}.
  */
 public enum ExitStatus {
   OK(0, "done; a server that was told to stop has stopped"),

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * docs/shell-session.md, which itests/bench/shell-session typed into a terminal: no command of the
+ * docs/operating/shell.md, which itests/bench/shell-session typed into a terminal: no command of the
  * console is missing from it, and each still answers as it says there.
  */
 @Tag("OPS-1")
@@ -56,7 +56,7 @@ class ShellSessionIT {
     stillpoint = Installation.built(folder);
     place = folder.toRealPath().toString();
     document =
-        Files.readAllLines(stillpoint.script().resolve("../../docs/shell-session.md").normalize());
+        Files.readAllLines(stillpoint.script().resolve("../../docs/operating/shell.md").normalize());
   }
 
   @AfterEach

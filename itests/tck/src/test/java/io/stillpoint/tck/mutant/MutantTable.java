@@ -80,7 +80,7 @@ public final class MutantTable {
     }
   }
 
-  /** Prints what came of them (docs/testing.md). */
+  /** Prints what came of them (docs/internals/testing.md). */
   public void print() throws InterruptedException {
     System.out.println(
         "Mutants: backend | what is broken | the assertion that it targets | caught by | took");

@@ -5,7 +5,7 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Changes the bundles of backends while the server serves (RT-2 to RT-4); docs/plugins.md has the
+ * Changes the bundles of backends while the server serves (RT-2 to RT-4); docs/operating/plugins.md has the
  * steps and what clients see. One change at a time; another waits for up to 5 seconds, then is
  * refused. Every method blocks until the change is done or undone, must not be called in a bundle's
  * callback, and throws {@link AdminException} with what is wrong and what to do. Any thread.

@@ -5,7 +5,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The instances whose code failed against the contract, and those that are put aside for it (RT-6);
- * docs/plugins.md says for what and how long. Any thread.
+ * docs/operating/plugins.md says for what and how long. Any thread.
  */
 @ProviderType
 public interface Quarantine {

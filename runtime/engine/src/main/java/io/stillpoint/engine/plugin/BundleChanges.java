@@ -90,7 +90,7 @@ final class BundleChanges {
         instances.isEmpty()
             ? "It has no instance yet: each is a file etc/"
                 + Framework.configurations(bundle)
-                + "-<label>.cfg (docs/operating.md)."
+                + "-<label>.cfg (docs/operating/README.md)."
             : late);
   }
 

@@ -41,7 +41,7 @@ final class Framework {
   /** How long it may take to end when it was interrupted after that. */
   private static final long INTERRUPTED_SECONDS = 1;
 
-  /** That of the distribution's backends (docs/operating.md): they stop after the engine. */
+  /** That of the distribution's backends (docs/operating/README.md): they stop after the engine. */
   private static final int START_LEVEL = 2;
 
   private final BundleContext context;

@@ -1,6 +1,6 @@
 package io.stillpoint.engine.swap;
 
-/** The steps of a swap, each named when it is done (docs/swap.md). */
+/** The steps of a swap, each named when it is done (docs/operating/swap.md). */
 enum SwapStep {
   /** Every write of the source adds dirty keys. */
   CAPTURING,

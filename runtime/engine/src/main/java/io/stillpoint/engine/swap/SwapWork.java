@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state machine of a swap (docs/swap.md). Each step reads what is wanted and what both sides
+ * The state machine of a swap (docs/operating/swap.md). Each step reads what is wanted and what both sides
  * say, and does the one thing that follows; so it can be repeated, and gone on with by any server.
  */
 final class SwapWork implements Work {

@@ -75,6 +75,6 @@ public record Distribution(Path folder, List<BundleFile> bundles) {
   private static LaunchException broken(String problem) {
     return new LaunchException(
         ExitStatus.FAILED,
-        "the build is not whole: " + problem + ". Build it again (docs/operating.md, Building).");
+        "the build is not whole: " + problem + ". Build it again (docs/operating/README.md, Building).");
   }
 }
