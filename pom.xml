@@ -17,6 +17,7 @@
 
   <modules>
     <module>api-bundle</module>
+    <module>runtime/backend-support</module>
     <module>sqlite-bundle</module>
     <module>postgres-bundle</module>
     <module>runtime/deploy</module>
@@ -94,6 +95,11 @@
       <dependency>
         <groupId>io.stillpoint</groupId>
         <artifactId>stillpoint-engine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-backend-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -14,6 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-backend-support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-api</artifactId>
     </dependency>
     <dependency>

@@ -15,6 +15,10 @@
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-backend-support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-engine</artifactId>
     </dependency>
     <!-- Travels inside the bundle; see docs/decisions/http-netty.md. -->
@@ -79,7 +83,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <Bundle-ClassPath>.,lib/netty-common.jar,lib/netty-buffer.jar,lib/netty-transport.jar,lib/netty-resolver.jar,lib/netty-codec-base.jar,lib/netty-codec-http.jar</Bundle-ClassPath>
+              <Bundle-ClassPath>.,lib/backend-support.jar,lib/netty-common.jar,lib/netty-buffer.jar,lib/netty-transport.jar,lib/netty-resolver.jar,lib/netty-codec-base.jar,lib/netty-codec-http.jar</Bundle-ClassPath>
             </manifestEntries>
           </archive>
         </configuration>

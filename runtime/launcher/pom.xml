@@ -19,6 +19,10 @@
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-backend-support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-deploy</artifactId>
     </dependency>
     <dependency>
@@ -365,6 +369,11 @@
                 <artifactItem>
                   <groupId>io.stillpoint</groupId>
                   <artifactId>stillpoint-deploy</artifactId>
+                  <outputDirectory>${distribution}/lib</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.stillpoint</groupId>
+                  <artifactId>stillpoint-backend-support</artifactId>
                   <outputDirectory>${distribution}/lib</outputDirectory>
                 </artifactItem>
                 <artifactItem>

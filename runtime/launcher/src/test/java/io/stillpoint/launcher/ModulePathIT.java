@@ -49,6 +49,7 @@ class ModulePathIT {
     }
     takeOut("3-engine/stillpoint-engine.jar", "jackson-core.jar", modules);
     takeOut("2-storage/stillpoint-sqlite.jar", "sqlite-jdbc.jar", modules);
+    takeOut("2-storage/stillpoint-sqlite.jar", "backend-support.jar", modules);
     Path logging = distribution.resolve("lib/slf4j-api.jar");
     Files.copy(logging, modules.resolve("slf4j-api.jar"));
 

@@ -1,0 +1,49 @@
+package io.stillpoint.support.concurrent;
+
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Creates named daemon threads. They are daemons because the OSGi framework, not a bundle, decides
+ * when the process exits. By convention, names start with {@code stillpoint-}.
+ */
+public final class Threads {
+  private Threads() {}
+
+  /** Creates a thread without starting it. */
+  public static Thread create(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /** Creates and starts a thread. */
+  public static Thread start(String name, Runnable task) {
+    Thread thread = create(name, task);
+    thread.start();
+    return thread;
+  }
+
+  /** Returns a factory that gives every thread the same name. */
+  public static ThreadFactory factory(String name) {
+    return task -> create(name, task);
+  }
+
+  /** Returns a factory whose threads are named {@code prefix-1}, {@code prefix-2} and so on. */
+  public static ThreadFactory numberedFactory(String prefix) {
+    AtomicInteger count = new AtomicInteger();
+    return task -> create(prefix + "-" + count.incrementAndGet(), task);
+  }
+
+  /**
+   * Creates a scheduler with numbered threads that discards a delayed task when the task is
+   * canceled or the scheduler shuts down. The caller must shut it down.
+   */
+  public static ScheduledThreadPoolExecutor scheduler(String prefix, int threads) {
+    var executor = new ScheduledThreadPoolExecutor(threads, numberedFactory(prefix));
+    executor.setRemoveOnCancelPolicy(true);
+    executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    return executor;
+  }
+}

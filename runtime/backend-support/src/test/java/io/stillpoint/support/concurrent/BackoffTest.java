@@ -1,0 +1,16 @@
+package io.stillpoint.support.concurrent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class BackoffTest {
+  @ParameterizedTest
+  @CsvSource({"0, 250", "1, 500", "4, 4000", "5, 5000", "2147483647, 5000"})
+  void doublesUpToMaximum(int earlierRetries, long expectedMillis) {
+    Backoff backoff = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
+    assertEquals(expectedMillis, backoff.delay(earlierRetries).toMillis());
+  }
+}
