@@ -18,6 +18,7 @@
   <modules>
     <module>api-bundle</module>
     <module>runtime/backend-support</module>
+    <module>runtime/format</module>
     <module>sqlite-bundle</module>
     <module>postgres-bundle</module>
     <module>runtime/deploy</module>
@@ -85,6 +86,11 @@
       <dependency>
         <groupId>io.stillpoint</groupId>
         <artifactId>stillpoint-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-format</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

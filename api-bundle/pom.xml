@@ -9,7 +9,7 @@
 
   <artifactId>stillpoint-api</artifactId>
   <name>Stillpoint API</name>
-  <description>All that a backend vendor compiles against</description>
+  <description>The service provider interface that storage backends implement</description>
 
   <dependencies>
     <dependency>

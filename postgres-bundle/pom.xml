@@ -21,6 +21,11 @@
       <artifactId>stillpoint-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-format</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>

@@ -18,6 +18,10 @@
       <artifactId>stillpoint-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-format</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

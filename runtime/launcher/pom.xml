@@ -170,6 +170,17 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-format</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-engine</artifactId>
       <scope>test</scope>
       <exclusions>
@@ -329,6 +340,11 @@
                 <artifactItem>
                   <groupId>io.stillpoint</groupId>
                   <artifactId>stillpoint-api</artifactId>
+                  <outputDirectory>${distribution}/bundles/3-engine</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.stillpoint</groupId>
+                  <artifactId>stillpoint-format</artifactId>
                   <outputDirectory>${distribution}/bundles/3-engine</outputDirectory>
                 </artifactItem>
                 <artifactItem>

@@ -37,7 +37,7 @@ class ReleasedVersionTest {
 
   @BeforeAll
   static void findTheLastRelease() throws Exception {
-    try (Stream<Path> versions = Files.list(Path.of("..", "baseline"))) {
+    try (Stream<Path> versions = Files.list(Path.of("..", "itests", "baseline"))) {
       released =
           versions
               .map(version -> version.resolve("stillpoint-api.jar"))

@@ -1,6 +1,5 @@
 package io.stillpoint.postgres;
 
-import io.stillpoint.api.backend.Atomicity;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceConfiguration;
 import io.stillpoint.api.backend.InstanceStatus;
@@ -166,7 +165,6 @@ public final class PostgresComponent {
     properties.put(BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING.name());
     properties.put(BackendProperties.NEWS, news);
     properties.put(BackendProperties.DURABLE, true);
-    properties.put(BackendProperties.ATOMICITY, Atomicity.INSTANCE.name());
     properties.put(BackendProperties.SCAN_ORDER, ScanOrder.KEY.name());
     return FrameworkUtil.asDictionary(properties);
   }

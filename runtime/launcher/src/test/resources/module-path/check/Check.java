@@ -35,7 +35,8 @@ public final class Check {
   private Check() {}
 
   public static void main(String[] arguments) throws Exception {
-    for (Class<?> one : new Class<?>[] {Check.class, Bytes.class, EngineService.class, SqliteInstance.class}) {
+    for (Class<?> one :
+        new Class<?>[] {Check.class, Bytes.class, EngineService.class, SqliteInstance.class}) {
       require(one.getModule().isNamed(), one + " is in no named module");
       System.out.println("module " + one.getModule().getName());
     }
@@ -65,8 +66,7 @@ public final class Check {
     NameRegistry registry = new NameRegistry(backends, settings);
     TableDirectory tables = new TableDirectory(backends, registry);
     ControlPlane control = new ControlPlane(backends, registry, tables);
-    TableOperations operations =
-        new TableOperations(backends, registry, tables, control, settings);
+    TableOperations operations = new TableOperations(backends, registry, tables, control, settings);
     EngineService engine =
         new EngineService(
             backends,
@@ -86,20 +86,22 @@ public final class Check {
       require(System.nanoTime() < end, "after 20 s the table is not ACTIVE");
       Thread.onSpinWait();
     }
-    ask(engine, "PutItem", "{'TableName':'Music','Item':{'Artist':{'S':'Nina'},'Year':{'N':'1965'}}}");
+    ask(
+        engine,
+        "PutItem",
+        "{'TableName':'Music','Item':{'Artist':{'S':'Nina'},'Year':{'N':'1965'}}}");
     System.out.println(
         ask(engine, "GetItem", "{'TableName':'Music','Key':{'Artist':{'S':'Nina'}}}"));
     try (TableSnapshot snapshot =
         instance.snapshots().openTableSnapshot(Caller.DEFAULT_ACCOUNT, "Music")) {
       require(snapshot.items().next() != null, "the snapshot has no item");
-      System.out.println("snapshot " + snapshot.description().definition().name());
+      System.out.println("snapshot " + snapshot.table().name());
     }
     engine.close();
     control.close();
   }
 
-  private static String ask(RequestHandler engine, String operation, String body)
-      throws Exception {
+  private static String ask(RequestHandler engine, String operation, String body) throws Exception {
     CompletableFuture<Response> answer = new CompletableFuture<>();
     engine.handle(
         new Request(

@@ -1,6 +1,5 @@
 package io.stillpoint.sqlite;
 
-import io.stillpoint.api.backend.Atomicity;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceConfiguration;
 import io.stillpoint.api.backend.InstanceStatus;
@@ -143,7 +142,6 @@ public final class SqliteComponent {
     properties.put(BackendProperties.SLOTS, settings.slots());
     properties.put(BackendProperties.UPDATE_MODE, UpdateMode.EXCLUSIVE.name());
     properties.put(BackendProperties.DURABLE, !settings.inMemory());
-    properties.put(BackendProperties.ATOMICITY, Atomicity.INSTANCE.name());
     properties.put(BackendProperties.SCAN_ORDER, ScanOrder.KEY.name());
     properties.put(BackendProperties.CONTROL_PLANE_DELAY, settings.controlPlaneDelay().toMillis());
     return FrameworkUtil.asDictionary(properties);

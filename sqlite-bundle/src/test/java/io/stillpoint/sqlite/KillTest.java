@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.InstanceStatus;
-import io.stillpoint.api.entry.EntryHeader;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.RangeRequest;

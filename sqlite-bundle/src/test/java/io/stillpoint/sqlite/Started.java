@@ -2,13 +2,12 @@ package io.stillpoint.sqlite;
 
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.EntryHeader;
-import io.stillpoint.api.key.EntryKey;
-import io.stillpoint.api.key.KeyCodec;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.StorageEngine;
@@ -110,7 +109,7 @@ public final class Started implements AutoCloseable {
   public static Bytes value(EntryKey key, int length) {
     ByteBuffer buffer = ByteBuffer.allocate(EntryHeader.LENGTH + length);
     buffer.put((byte) EntryHeader.FORMAT).putInt(length);
-    buffer.putInt(KeyCodec.segmentHash(key.partition()));
+    buffer.putInt(EntryHeader.segmentHash(key.partition()));
     for (int i = 0; i < length; i++) {
       buffer.put((byte) (i * 31 + length));
     }

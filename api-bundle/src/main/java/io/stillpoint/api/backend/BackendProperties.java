@@ -48,9 +48,6 @@ public final class BackendProperties {
   /** Boolean: whether what was committed survives the end of the process, else false. */
   public static final String DURABLE = "stillpoint.durable";
 
-  /** String: an {@link Atomicity} by name, else PARTITION. */
-  public static final String ATOMICITY = "stillpoint.atomicity";
-
   /** String: a {@link ScanOrder} by name, else TOKEN. */
   public static final String SCAN_ORDER = "stillpoint.scanOrder";
 

@@ -1,6 +1,8 @@
 package io.stillpoint.api.bytes;
 
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -88,6 +90,15 @@ public final class Bytes implements Comparable<Bytes> {
     byte[] end = Arrays.copyOf(array, last);
     end[last - 1]++;
     return wrap(end);
+  }
+
+  /** Returns the 32-byte SHA-256 digest. */
+  public Bytes sha256() {
+    try {
+      return wrap(MessageDigest.getInstance("SHA-256").digest(array));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
   }
 
   /** The text of UTF-8 bytes. */

@@ -1,14 +1,13 @@
 package io.stillpoint.api.snapshot;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.table.TableDescription;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StoredTable;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.Set;
 
 /**
  * What snapshots do alike on every backend that reads pages: one cursor is open at a time, the
@@ -49,21 +48,18 @@ public abstract class PagedSnapshot implements TableSnapshot {
   }
 
   private final String table;
-  private final Set<Integer> spaces;
-  private final TableDescription description;
+  private final StoredTable stored;
+  private final boolean keyOrdered;
   private final SnapshotMarker marker;
   private Cursor current;
   private boolean itemsGiven;
 
-  /**
-   * @param spaces those that the table had at the instant
-   */
-  protected PagedSnapshot(
-      TableDescription description, Set<Integer> spaces, SnapshotMarker marker) {
-    this.description = description;
-    this.spaces = Set.copyOf(spaces);
+  /** Creates a snapshot of {@code stored}, the catalog record as of the snapshot. */
+  protected PagedSnapshot(StoredTable stored, boolean keyOrdered, SnapshotMarker marker) {
+    this.stored = stored;
+    this.keyOrdered = keyOrdered;
     this.marker = marker;
-    table = "table " + description.definition().name();
+    table = "table " + stored.name();
   }
 
   /**
@@ -84,8 +80,13 @@ public abstract class PagedSnapshot implements TableSnapshot {
   protected abstract void end(End how, String why);
 
   @Override
-  public final TableDescription description() {
-    return description;
+  public final StoredTable table() {
+    return stored;
+  }
+
+  @Override
+  public final boolean keyOrdered() {
+    return keyOrdered;
   }
 
   @Override
@@ -109,7 +110,7 @@ public abstract class PagedSnapshot implements TableSnapshot {
   }
 
   private synchronized EntryCursor open(int space, boolean anyOrder) {
-    if (!spaces.contains(space)) {
+    if (!stored.spaces().contains(space)) {
       throw new TableNotFoundException(
           "There was no space " + space + " of " + table + " at the snapshot's instant.");
     }

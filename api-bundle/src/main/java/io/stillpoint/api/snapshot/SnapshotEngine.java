@@ -6,8 +6,8 @@ import org.osgi.annotation.versioning.ProviderType;
  * Opens consistent views of single tables: what backups, exports and moves between databases stand
  * on. Registered as an OSGi service beside the instance's storage engine, with the same properties,
  * permits and slots among them; how many are free now is in {@link
- * io.stillpoint.api.storage.StorageEngine#limits}. docs/operating/snapshots.md explains what holds what, and
- * when.
+ * io.stillpoint.api.storage.StorageEngine#limits}. docs/operating/snapshots.md explains what holds
+ * what, and when.
  *
  * <p>A snapshot outlives no service: {@link io.stillpoint.api.storage.StorageEngine#abort} and the
  * bundle's stop end every open one, each stream with one error.
@@ -23,7 +23,7 @@ public interface SnapshotEngine {
    *
    * @throws io.stillpoint.api.error.TableNotFoundException if there is no such table
    * @throws io.stillpoint.api.error.TableInUseException as {@link
-   *     io.stillpoint.api.table.TableDescription#requireReadable} has it, or if it is DELETING
+   *     io.stillpoint.format.table.TableSnapshots#requireReadable} has it, or if it is DELETING
    * @throws io.stillpoint.api.error.LimitExceededException at once, if no permit is free; the
    *     message says which kinds of holder have them
    * @throws io.stillpoint.api.error.UnsupportedException before any look-up, if the backend cannot

@@ -1,6 +1,6 @@
 package io.stillpoint.api.snapshot;
 
-import io.stillpoint.api.table.TableDescription;
+import io.stillpoint.api.storage.StoredTable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -10,14 +10,12 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface TableSnapshot extends AutoCloseable {
   /** The definition at the instant. */
-  TableDescription description();
+  StoredTable table();
 
   SnapshotMarker marker();
 
   /** Whether {@link #items} arrive in key order: {@link TableDescription#keyOrdered} (SNAP-5). */
-  default boolean keyOrdered() {
-    return description().keyOrdered();
-  }
+  boolean keyOrdered();
 
   /**
    * The stream of ITEMS, in the order that {@link #keyOrdered} declares. There is one stream of

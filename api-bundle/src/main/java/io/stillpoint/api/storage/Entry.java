@@ -1,7 +1,6 @@
 package io.stillpoint.api.storage;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.key.EntryKey;
 import java.util.Objects;
 
 /**

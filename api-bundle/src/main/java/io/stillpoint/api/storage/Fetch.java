@@ -1,13 +1,12 @@
 package io.stillpoint.api.storage;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.EntryHeader;
 
 /** How much of each entry's value a range returns. */
 public enum Fetch {
   /** Nothing: {@link Entry#value} is empty. */
   KEYS,
-  /** The first {@link io.stillpoint.api.entry.EntryHeader#LENGTH} bytes, or all if shorter. */
+  /** The first {@link io.stillpoint.api.storage.EntryHeader#LENGTH} bytes, or all if shorter. */
   HEADERS,
   /** All. */
   VALUES;

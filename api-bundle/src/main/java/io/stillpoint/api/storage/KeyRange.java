@@ -1,9 +1,6 @@
 package io.stillpoint.api.storage;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.key.EntryKey;
-import io.stillpoint.api.key.KeyCodec;
-import io.stillpoint.api.key.SortRange;
 import java.util.Objects;
 
 /** Which entries of a space a range call walks over. */
@@ -75,7 +72,7 @@ public sealed interface KeyRange {
   /**
    * A part of a parallel scan: the entries whose stored hash h has {@code (h * total) >> 32 ==
    * number}. Valid for spaces whose values begin with an {@link
-   * io.stillpoint.api.entry.EntryHeader}.
+   * io.stillpoint.api.storage.EntryHeader}.
    *
    * @param number 0 to total - 1
    * @param total 1 to 1,000,000
@@ -103,7 +100,7 @@ public sealed interface KeyRange {
 
     /** Whether an entry of a space with headers is in it. */
     public boolean contains(EntryKey key) {
-      return contains(KeyCodec.segmentHash(key.partition()));
+      return contains(EntryHeader.segmentHash(key.partition()));
     }
 
     public boolean contains(int hash) {

@@ -1,6 +1,5 @@
 package io.stillpoint.api.storage;
 
-import io.stillpoint.api.key.EntryKey;
 import java.util.Objects;
 
 /** The address of an entry on an instance. */

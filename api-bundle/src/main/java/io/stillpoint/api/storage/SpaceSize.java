@@ -1,13 +1,12 @@
 package io.stillpoint.api.storage;
 
-import io.stillpoint.api.entry.EntryHeader;
 import java.util.Collection;
 
 /**
  * How much a space holds, perhaps not exactly.
  *
  * @param entries how many
- * @param bytes the sum of the sizes in their {@link io.stillpoint.api.entry.EntryHeader}s
+ * @param bytes the sum of the sizes in their {@link io.stillpoint.api.storage.EntryHeader}s
  */
 public record SpaceSize(long entries, long bytes) {
   /** The size of ITEMS or of an index's space, for backends that have it as whole entries. */

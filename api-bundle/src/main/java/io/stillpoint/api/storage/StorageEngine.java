@@ -1,7 +1,6 @@
 package io.stillpoint.api.storage;
 
 import io.stillpoint.api.backend.Limits;
-import io.stillpoint.api.backend.LiveNumber;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TableNotFoundException;
@@ -185,37 +184,9 @@ public interface StorageEngine {
   /** The limits as they are now. Never blocks. */
   Limits limits();
 
-  /** What else can be told of the instance in numbers. Never blocks for long. */
-  default List<LiveNumber> numbers() {
-    return List.of();
-  }
-
-  /**
-   * What the instance drops in the background and could not drop when it last tried, for operators.
-   * Never blocks.
-   */
-  default List<DeferredDrop> deferredDrops() {
-    return List.of();
-  }
-
-  /**
-   * Data in the instance's database that no table of the instance has, as a restore to an older
-   * time leaves it. Never that of a table that is there, DELETING, or being created meanwhile.
-   */
-  default List<Orphan> orphans(Deadline deadline) {
-    return List.of();
-  }
-
-  /**
-   * Removes orphans for good. Each is looked at again: what belongs to a table now, or is in use,
-   * stays.
-   *
-   * @param names as {@link #orphans} gave them
-   * @return the names of those that this call removed
-   * @throws io.stillpoint.api.error.OutcomeUnknownException if some may have been removed
-   */
-  default List<String> reclaim(List<String> names, Deadline deadline) {
-    return List.of();
+  /** Returns the optional diagnostics facet, never null. Must not block. */
+  default Diagnostics diagnostics() {
+    return Diagnostics.NONE;
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.stillpoint.api.storage;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TableInUseException;
 import java.util.Objects;
@@ -13,7 +12,7 @@ import java.util.TreeSet;
  *
  * @param revision grows with each {@link StorageEngine#alter} and when deletion begins, by any
  *     amount
- * @param spaces the numbers of the spaces that exist (io.stillpoint.api.entry.Spaces)
+ * @param spaces the numbers of the spaces that exist (io.stillpoint.api.storage.Spaces)
  * @param document the definition, opaque to the backend
  */
 public record StoredTable(
@@ -78,6 +77,11 @@ public record StoredTable(
     }
     requireAt(expectedRevision);
     return new StoredTable(id, account, name, revision + 1, TableState.DELETING, spaces, document);
+  }
+
+  /** Returns a copy with exactly the given spaces and the same revision. */
+  public StoredTable withSpaces(Set<Integer> spaces) {
+    return new StoredTable(id, account, name, revision, state, spaces, document);
   }
 
   private void requireAt(long expectedRevision) {

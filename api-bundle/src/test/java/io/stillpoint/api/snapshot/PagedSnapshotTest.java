@@ -5,37 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.stillpoint.api.entry.Spaces;
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
-import io.stillpoint.api.item.AttributeValue;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.KeySchema;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableDescription;
-import io.stillpoint.api.table.TableStatus;
-import io.stillpoint.api.table.Throughput;
-import java.time.Instant;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PagedSnapshotTest {
-  private static final TableDefinition TABLE =
-      new TableDefinition(
-          TableId.random(),
-          "000000000000",
-          "Music",
-          TableStatus.ACTIVE,
-          Instant.EPOCH,
-          new KeySchema(new KeyAttribute("pk", AttributeValue.Type.S), null),
-          TableDefinition.PAY_PER_REQUEST,
-          Throughput.NONE,
-          "STANDARD",
-          false,
-          List.of(),
-          Spaces.FIRST_INDEX,
-          null);
+  private static final StoredTable TABLE =
+      StoredTable.created(
+          new NewTable(TableId.random(), "000000000000", "Music", Spaces.FIXED, Bytes.EMPTY));
 
   /** A backend's whose pages cannot be read. */
   private static final class Broken extends PagedSnapshot {
@@ -43,7 +25,7 @@ class PagedSnapshotTest {
     private String ended;
 
     Broken(InternalException error) {
-      super(new TableDescription(TABLE, true), Spaces.FIXED, new SnapshotMarker("test", "1"));
+      super(TABLE, true, new SnapshotMarker("test", "1"));
       this.error = error;
     }
 

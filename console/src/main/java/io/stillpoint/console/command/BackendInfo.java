@@ -53,7 +53,6 @@ public final class BackendInfo extends ShellCommand {
     }
     table.row("home", summary.home() ? "yes" : "no");
     table.row("durable", summary.durable() ? "yes" : "no");
-    table.row("atomicity", summary.atomicity());
     table.row("scan order", summary.scanOrder());
     table.row("contract", details.contract());
     table.row("update mode", details.updateMode());

@@ -48,15 +48,7 @@ public final class BackendList extends ShellCommand {
     }
     TextTable table =
         new TextTable(
-            "INSTANCE",
-            "BACKEND",
-            "STATUS",
-            "HOME",
-            "DURABLE",
-            "ATOMICITY",
-            "SCAN ORDER",
-            "BUNDLE",
-            "REASON");
+            "INSTANCE", "BACKEND", "STATUS", "HOME", "DURABLE", "SCAN ORDER", "BUNDLE", "REASON");
     for (BackendSummary row : rows) {
       table.row(
           row.instance(),
@@ -64,7 +56,6 @@ public final class BackendList extends ShellCommand {
           row.status(),
           row.home() ? "yes" : "",
           row.status().equals(Instances.ABSENT) ? "" : row.durable() ? "yes" : "no",
-          row.atomicity(),
           row.scanOrder(),
           row.bundle(),
           row.reason());
@@ -85,7 +76,6 @@ public final class BackendList extends ShellCommand {
     json.writeStringField("reason", row.reason());
     json.writeBooleanField("home", row.home());
     json.writeBooleanField("durable", row.durable());
-    json.writeStringField("atomicity", row.atomicity());
     json.writeStringField("scanOrder", row.scanOrder());
   }
 }

@@ -73,7 +73,7 @@ public final class Instances {
 
   private static BackendSummary absent(
       String instance, String backend, String bundle, String reason) {
-    return new BackendSummary(instance, backend, bundle, ABSENT, reason, false, false, "", "");
+    return new BackendSummary(instance, backend, bundle, ABSENT, reason, false, false, "");
   }
 
   /** Why a configuration without a bundle makes no instance. */

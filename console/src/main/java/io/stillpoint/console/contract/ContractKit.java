@@ -31,7 +31,11 @@ import org.osgi.service.component.annotations.Deactivate;
 public final class ContractKit {
   private static final String PROGRAM = "io.stillpoint.tck.matrix.ContractRun";
   private static final List<String> BUNDLES =
-      List.of("io.stillpoint.api", "io.stillpoint.sqlite", "io.stillpoint.postgres");
+      List.of(
+          "io.stillpoint.api",
+          "io.stillpoint.format",
+          "io.stillpoint.sqlite",
+          "io.stillpoint.postgres");
 
   private final BundleContext context;
   private final Set<Process> running = ConcurrentHashMap.newKeySet();

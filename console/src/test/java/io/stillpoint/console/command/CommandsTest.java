@@ -190,31 +190,23 @@ class CommandsTest {
   void a_broken_backend_is_a_row_that_says_why() {
     BackendSummary local =
         new BackendSummary(
-            "local",
-            "sqlite",
-            "io.stillpoint.sqlite 0.1.0",
-            "SERVING",
-            "",
-            true,
-            true,
-            "instance",
-            "key");
+            "local", "sqlite", "io.stillpoint.sqlite 0.1.0", "SERVING", "", true, true, "key");
     BackendSummary broken =
-        new BackendSummary("pg", "", "", "FAILED", "No route to host.", false, false, "", "");
+        new BackendSummary("pg", "", "", "FAILED", "No route to host.", false, false, "");
     BackendList command =
         new BackendList(instances(engine(new TwoInstances(List.of(local, broken)))));
 
     assertEquals(
         """
-        INSTANCE  BACKEND  STATUS   HOME  DURABLE  ATOMICITY  SCAN ORDER  BUNDLE                      REASON
-        local     sqlite   SERVING  yes   yes      instance   key         io.stillpoint.sqlite 0.1.0
-        pg                 FAILED         no                                                          No route to host.\
+        INSTANCE  BACKEND  STATUS   HOME  DURABLE  SCAN ORDER  BUNDLE                      REASON
+        local     sqlite   SERVING  yes   yes      key         io.stillpoint.sqlite 0.1.0
+        pg                 FAILED         no                                               No route to host.\
         """,
         command.list());
     BackendInfo info = new BackendInfo(engine(new TwoInstances(List.of(local, broken))));
     String text = info.info("pg");
     assertTrue(text.contains("calls in flight   3 of 64\nfree permits      2 of 4\n"), text);
-    assertTrue(text.contains("reason            No route to host.\n"), text);
+    assertTrue(text.contains("reason No route to host.\n"), text);
     assertTrue(text.endsWith("log_bytes         8192"), text);
     assertTrue(
         info.info("local", "--json").contains("\"freeSlots\":null,\"maxBatchEntries\":null,"),

@@ -1,6 +1,5 @@
 package io.stillpoint.bench;
 
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.bench.load.Items;
 import io.stillpoint.bench.measure.Goal;
 import io.stillpoint.bench.measure.Ratios;
@@ -9,6 +8,7 @@ import io.stillpoint.bench.server.ServerKind;
 import io.stillpoint.bench.server.ServerProcess;
 import io.stillpoint.bench.snapshot.Bulk;
 import io.stillpoint.bench.snapshot.Heap;
+import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.sqlite.SqliteInstance;
 import java.io.IOException;
 import java.nio.file.Files;

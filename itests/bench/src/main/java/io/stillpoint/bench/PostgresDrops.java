@@ -1,9 +1,9 @@
 package io.stillpoint.bench;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.bench.load.Items;

@@ -1,8 +1,8 @@
 package io.stillpoint.bench;
 
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.bench.postgres.PostgresServer;
 import io.stillpoint.bench.snapshot.Bulk;
+import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.postgres.PostgresInstance;
 import io.stillpoint.postgres.snapshot.Steps;
 import java.io.IOException;

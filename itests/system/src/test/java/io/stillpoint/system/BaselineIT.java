@@ -24,7 +24,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 @Tag("RT-12")
 class BaselineIT {
   private static final Path BASELINE =
-      Path.of(System.getProperty("stillpoint.root")).resolve("baseline");
+      Path.of(System.getProperty("stillpoint.root")).resolve("itests/baseline");
 
   @Test
   void everyKeptDatabaseHasItsCitiesAndTakesNewOnes(@TempDir Path folder) throws Exception {

@@ -2,13 +2,13 @@ package io.stillpoint.postgres.database;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import io.stillpoint.api.backend.LiveNumber;
 import io.stillpoint.api.coordination.EpochMark;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Gauge;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -333,13 +333,13 @@ public final class Database implements AutoCloseable {
    *
    * @param prefix what the numbers' names begin with
    */
-  public List<LiveNumber> numbers(String prefix) {
+  public List<Gauge> numbers(String prefix) {
     return List.of(
-        new LiveNumber(
+        new Gauge(
             prefix + "free_connections",
             leases.freeConnections(),
             "connections to the database that no call has"),
-        new LiveNumber(
+        new Gauge(
             prefix + "waiting_calls",
             leases.waiting(),
             "calls that wait for a connection to the database"));

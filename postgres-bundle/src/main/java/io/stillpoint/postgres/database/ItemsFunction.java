@@ -1,6 +1,6 @@
 package io.stillpoint.postgres.database;
 
-import io.stillpoint.api.entry.EntryHeader;
+import io.stillpoint.api.storage.EntryHeader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -1,16 +1,14 @@
 package io.stillpoint.postgres.snapshot;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.snapshot.PagedSnapshot;
 import io.stillpoint.api.snapshot.SnapshotMarker;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.api.table.TableDescription;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.storage.SpaceRows;
 import io.stillpoint.postgres.storage.Wake;
 import java.sql.SQLException;
-import java.util.Set;
 
 /** An open snapshot, which ends with its transaction. */
 final class PostgresSnapshot extends PagedSnapshot {
@@ -28,10 +26,9 @@ final class PostgresSnapshot extends PagedSnapshot {
       Database database,
       Steps steps,
       StoredTable table,
-      Set<Integer> spaces,
-      TableDescription description,
+      boolean keyOrdered,
       SnapshotMarker marker) {
-    super(description, spaces, marker);
+    super(table, keyOrdered, marker);
     this.open = open;
     this.database = database;
     this.steps = steps;

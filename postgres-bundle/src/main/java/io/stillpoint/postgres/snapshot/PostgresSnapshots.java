@@ -1,16 +1,14 @@
 package io.stillpoint.postgres.snapshot;
 
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.SnapshotMarker;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.api.table.TableDescription;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Failures;
 import io.stillpoint.postgres.database.Held;
@@ -145,15 +143,13 @@ public final class PostgresSnapshots implements SnapshotEngine {
     steps.instantFixed();
     Set<Integer> spaces = new TreeSet<>(table.spaces());
     spaces.retainAll(pinned.lock(session));
-    TableDescription described = describe(table, spaces);
-    described.requireReadable();
-    if (!new SpaceRows(table.id(), Spaces.ITEMS, true).isKeyOrdered(session)) {
+    boolean keyOrdered = new SpaceRows(table.id(), Spaces.ITEMS, true).isKeyOrdered(session);
+    if (!keyOrdered) {
       LOG.warn(
           "Instance {}: the items of table {} have no unique index of their keys' bytes; its"
               + " snapshot is complete, but in no order. Copy the table to a new one to mend it.",
           instance,
           name);
-      described = described.unordered();
     }
     barrier.close();
     steps.beforeItems();
@@ -161,24 +157,8 @@ public final class PostgresSnapshots implements SnapshotEngine {
         open,
         database,
         steps,
-        table,
-        spaces,
-        described,
+        table.withSpaces(spaces),
+        keyOrdered,
         new SnapshotMarker(MARKER_KIND, pinned.marker()));
-  }
-
-  private TableDescription describe(StoredTable table, Set<Integer> spaces) {
-    try {
-      return TableDescription.of(table.document(), spaces);
-    } catch (IllegalArgumentException e) {
-      throw new InternalException(
-          "Instance '"
-              + instance
-              + "': the definition of table "
-              + table.name()
-              + " cannot be read: "
-              + e.getMessage(),
-          e);
-    }
   }
 }

@@ -1,6 +1,6 @@
 package io.stillpoint.postgres.storage;
 
-import io.stillpoint.api.entry.EntryHeader;
+import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.KeyRange;
 import java.nio.ByteBuffer;
 import java.sql.PreparedStatement;

@@ -1,8 +1,8 @@
 package io.stillpoint.postgres.storage;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;

@@ -1,6 +1,6 @@
 package io.stillpoint.postgres.storage;
 
-import io.stillpoint.api.backend.LiveNumber;
+import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.TableId;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,28 +36,28 @@ public record PollerState(
   public record Deferred(TableId table, List<Holder> holders) {}
 
   /** The same in numbers, for operators. */
-  List<LiveNumber> numbers() {
+  List<Gauge> numbers() {
     Instant now = Instant.now();
-    List<LiveNumber> numbers = new ArrayList<>();
+    List<Gauge> numbers = new ArrayList<>();
     numbers.add(
-        new LiveNumber(
+        new Gauge(
             "deferred_drops",
             deferred.size(),
             "tables with relations that somebody keeps from being dropped"));
     numbers.add(
-        new LiveNumber(
+        new Gauge(
             "poller_active", active ? 1 : 0, "1 while it looks each second whether they let go"));
-    numbers.add(new LiveNumber("poller_passes", passes, "how often it has looked"));
+    numbers.add(new Gauge("poller_passes", passes, "how often it has looked"));
     if (lastPass != null) {
       numbers.add(
-          new LiveNumber(
+          new Gauge(
               "poller_last_pass_age_ms",
               Duration.between(lastPass, now).toMillis(),
               "since it last looked"));
     }
     if (nextPass != null) {
       numbers.add(
-          new LiveNumber(
+          new Gauge(
               "poller_next_pass_ms",
               Math.max(0, Duration.between(now, nextPass).toMillis()),
               "until it looks again at the latest"));
@@ -65,7 +65,7 @@ public record PollerState(
     wakes.forEach(
         (why, times) ->
             numbers.add(
-                new LiveNumber(
+                new Gauge(
                     "poller_wakes_" + why.name().toLowerCase(Locale.ROOT),
                     times,
                     "how often that made it look")));

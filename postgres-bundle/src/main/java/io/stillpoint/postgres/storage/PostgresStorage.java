@@ -1,7 +1,6 @@
 package io.stillpoint.postgres.storage;
 
 import io.stillpoint.api.backend.Limits;
-import io.stillpoint.api.backend.LiveNumber;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
@@ -9,7 +8,9 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.DeferredDrop;
+import io.stillpoint.api.storage.Diagnostics;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.HeldKeys;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Orphan;
@@ -224,38 +225,44 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   }
 
   @Override
-  public List<LiveNumber> numbers() {
-    try {
-      Databases now = current.get();
-      List<LiveNumber> numbers = new ArrayList<>(now.data().numbers(""));
-      if (!now.areOne()) {
-        numbers.addAll(now.catalog().numbers("catalog_"));
+  public Diagnostics diagnostics() {
+    return new Diagnostics() {
+      @Override
+      public List<Gauge> gauges() {
+        try {
+          Databases now = current.get();
+          List<Gauge> numbers = new ArrayList<>(now.data().numbers(""));
+          if (!now.areOne()) {
+            numbers.addAll(now.catalog().numbers("catalog_"));
+          }
+          poller.state().ifPresent(state -> numbers.addAll(state.numbers()));
+          return numbers;
+        } catch (TransientException e) {
+          return List.of();
+        }
       }
-      poller.state().ifPresent(state -> numbers.addAll(state.numbers()));
-      return numbers;
-    } catch (TransientException e) {
-      return List.of();
-    }
-  }
 
-  @Override
-  public List<DeferredDrop> deferredDrops() {
-    return poller.state().stream()
-        .flatMap(state -> state.deferred().stream())
-        .map(
-            one ->
-                new DeferredDrop(one.table(), one.holders().stream().map(Holder::shown).toList()))
-        .toList();
-  }
+      @Override
+      public List<DeferredDrop> deferredDrops() {
+        return poller.state().stream()
+            .flatMap(state -> state.deferred().stream())
+            .map(
+                one ->
+                    new DeferredDrop(
+                        one.table(), one.holders().stream().map(Holder::shown).toList()))
+            .toList();
+      }
 
-  @Override
-  public List<Orphan> orphans(Deadline deadline) {
-    return new Orphans(current.get()).find(deadline);
-  }
+      @Override
+      public List<Orphan> orphans(Deadline deadline) {
+        return new Orphans(current.get()).find(deadline);
+      }
 
-  @Override
-  public List<String> reclaim(List<String> names, Deadline deadline) {
-    return new Orphans(current.get()).reclaim(names, deadline);
+      @Override
+      public List<String> reclaim(List<String> names, Deadline deadline) {
+        return new Orphans(current.get()).reclaim(names, deadline);
+      }
+    };
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.stillpoint.postgres.storage;
 
-import io.stillpoint.api.entry.Spaces;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.postgres.database.Session;

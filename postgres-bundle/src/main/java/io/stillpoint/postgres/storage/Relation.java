@@ -1,8 +1,8 @@
 package io.stillpoint.postgres.storage;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.key.EntryKey;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import java.util.Arrays;
 import java.util.Collection;

@@ -1,9 +1,9 @@
 package io.stillpoint.postgres.storage;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.postgres.database.Session;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

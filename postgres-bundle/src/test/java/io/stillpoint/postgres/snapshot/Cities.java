@@ -2,28 +2,29 @@ package io.stillpoint.postgres.snapshot;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
-import io.stillpoint.api.entry.ItemEntry;
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.IndexStatus;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.KeySchema;
-import io.stillpoint.api.table.Projection;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableDocument;
-import io.stillpoint.api.table.TableStatus;
-import io.stillpoint.api.table.Throughput;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.Projection;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableSnapshots;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.Throughput;
 import io.stillpoint.postgres.Patience;
 import io.stillpoint.postgres.Settings;
 import io.stillpoint.postgres.Started;
@@ -177,7 +178,7 @@ final class Cities implements AutoCloseable {
   }
 
   TableSnapshot open(String name) {
-    return started.instance.snapshots().openTableSnapshot(ACCOUNT, name);
+    return TableSnapshots.open(started.instance.snapshots(), ACCOUNT, name);
   }
 
   /** How many the data's pool has. */

@@ -3,10 +3,10 @@ package io.stillpoint.postgres.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import java.util.ArrayList;

@@ -7,14 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.postgres.database.Session;
 import java.sql.Connection;
@@ -240,7 +241,7 @@ class OneTransactionTest {
     try (TableSnapshot snapshot = cities.open("Cities")) {
       assertEquals(
           List.of(),
-          snapshot.description().definition().indexes(),
+          TableSnapshots.definition(snapshot.table()).indexes(),
           "[PG-8/left-out] an index whose relation is missing is not described");
     }
   }

@@ -3,9 +3,9 @@ package io.stillpoint.postgres.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Orphan;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.postgres.TestServer;
@@ -71,7 +71,9 @@ class OrphansTest {
   }
 
   private List<String> orphans() {
-    return cities.storage().orphans(Cities.soon()).stream().map(Orphan::name).toList();
+    return cities.storage().diagnostics().orphans(Cities.soon()).stream()
+        .map(Orphan::name)
+        .toList();
   }
 
   void requireWhole(StoredTable table, int items, String promise) {
@@ -89,12 +91,13 @@ class OrphansTest {
     StoredTable lost = lost("Lost");
     assertEquals(relations(lost), orphans(), "[DROP-11/found] every relation of a lost table");
     assertTrue(
-        cities.storage().orphans(Cities.soon()).stream().allMatch(orphan -> orphan.bytes() > 0));
+        cities.storage().diagnostics().orphans(Cities.soon()).stream()
+            .allMatch(orphan -> orphan.bytes() > 0));
     List<String> asked = new ArrayList<>(allRelations());
     asked.add("tables");
     assertEquals(
         relations(lost),
-        cities.storage().reclaim(asked, Cities.soon()),
+        cities.storage().diagnostics().reclaim(asked, Cities.soon()),
         "[DROP-11/kept] what belongs to a table stays, whoever names it");
     requireWhole(kept, 20, "[DROP-11/kept] a table has its items");
     assertEquals(relations(kept), allRelations().stream().sorted().toList());
@@ -109,10 +112,12 @@ class OrphansTest {
         Statement statement = reader.createStatement()) {
       reader.setAutoCommit(false);
       statement.execute("LOCK TABLE " + Cities.relation(lost, Spaces.ITEMS) + " IN SHARE MODE");
-      assertEquals(List.of(), cities.storage().reclaim(relations(lost), Cities.soon()));
+      assertEquals(
+          List.of(), cities.storage().diagnostics().reclaim(relations(lost), Cities.soon()));
     }
     assertEquals(relations(lost), orphans());
-    assertEquals(relations(lost), cities.storage().reclaim(relations(lost), Cities.soon()));
+    assertEquals(
+        relations(lost), cities.storage().diagnostics().reclaim(relations(lost), Cities.soon()));
   }
 
   /** At each statement of a creation, its relations are looked at and asked for. */
@@ -135,7 +140,8 @@ class OrphansTest {
       }
       String at = "[DROP-11/creating] at statement " + statement + " of a creation";
       assertEquals(List.of(), orphans(), at);
-      assertEquals(List.of(), cities.storage().reclaim(allRelations(), Cities.soon()), at);
+      assertEquals(
+          List.of(), cities.storage().diagnostics().reclaim(allRelations(), Cities.soon()), at);
       if (wire.disarm()) {
         heldAt = statement;
       }
@@ -174,7 +180,7 @@ class OrphansTest {
       assertEquals(relations(lost), orphans(), "[DROP-11/busy] only the lost one is named");
       List<String> others = allRelations();
       others.removeAll(relations(lost));
-      assertEquals(List.of(), cities.storage().reclaim(others, Cities.soon()));
+      assertEquals(List.of(), cities.storage().diagnostics().reclaim(others, Cities.soon()));
     }
     all.get(20, TimeUnit.SECONDS);
   }

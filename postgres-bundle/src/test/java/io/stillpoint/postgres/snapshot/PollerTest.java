@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.backend.LiveNumber;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.postgres.Started;
@@ -295,8 +295,8 @@ class PollerTest {
       assertTrue(state.deferred().get(0).holders().stream().allMatch(h -> h.pid() > 0));
       assertTrue(state.deferred().get(0).holders().stream().allMatch(h -> h.since() != null));
       Map<String, Long> numbers =
-          cities.storage().numbers().stream()
-              .collect(Collectors.toMap(LiveNumber::name, LiveNumber::value));
+          cities.storage().diagnostics().gauges().stream()
+              .collect(Collectors.toMap(Gauge::name, Gauge::value));
       assertEquals(1, numbers.get("deferred_drops"));
       assertEquals(1, numbers.get("poller_active"));
       assertTrue(numbers.get("poller_passes") > 0, numbers::toString);

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.HeldKeys;
 import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.postgres.LockWaits;
 import io.stillpoint.postgres.TestServer;
@@ -116,7 +116,7 @@ class SeparateOpenAndDeleteTest extends OpenAndDeleteTest {
 
   private void awaitWaitingCall() {
     Deadline deadline = Cities.soon();
-    while (cities.storage().numbers().stream()
+    while (cities.storage().diagnostics().gauges().stream()
         .noneMatch(number -> number.name().equals("waiting_calls") && number.value() > 0)) {
       assertFalse(deadline.hasPassed(), "the open waits for a connection");
       Thread.onSpinWait();

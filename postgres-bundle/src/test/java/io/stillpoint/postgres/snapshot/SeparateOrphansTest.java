@@ -2,8 +2,8 @@ package io.stillpoint.postgres.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.TableInUseException;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.postgres.LockWaits;
 import io.stillpoint.postgres.TestServer;
@@ -36,7 +36,7 @@ class SeparateOrphansTest extends OrphansTest {
       statement.execute("LOCK TABLE " + Cities.relation(lost, Spaces.ITEMS) + " IN SHARE MODE");
       reclaimed =
           CompletableFuture.supplyAsync(
-              () -> cities.storage().reclaim(relations(lost), Cities.soon()));
+              () -> cities.storage().diagnostics().reclaim(relations(lost), Cities.soon()));
       LockWaits.await(cities.database, "relation", 1, reclaimed, "the drop waits for a reader");
       created = CompletableFuture.supplyAsync(() -> create(lost, lost.id(), "Lost"));
       LockWaits.await(

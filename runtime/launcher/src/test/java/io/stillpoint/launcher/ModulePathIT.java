@@ -42,6 +42,7 @@ class ModulePathIT {
     for (String bundle :
         List.of(
             "3-engine/stillpoint-api",
+            "3-engine/stillpoint-format",
             "3-engine/stillpoint-engine",
             "2-storage/stillpoint-sqlite")) {
       Path jar = bundle(bundle + ".jar");

@@ -1,9 +1,8 @@
 package io.stillpoint.sqlite.snapshot;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.snapshot.PagedSnapshot;
 import io.stillpoint.api.snapshot.SnapshotMarker;
-import io.stillpoint.api.table.TableDescription;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.sqlite.storage.Relation;
 import io.stillpoint.sqlite.storage.TableRow;
 
@@ -14,12 +13,8 @@ final class SqliteSnapshot extends PagedSnapshot {
   private final PageBounds bounds;
 
   SqliteSnapshot(
-      Instant instant,
-      TableRow row,
-      TableDescription description,
-      SnapshotMarker marker,
-      PageBounds bounds) {
-    super(description, row.table().spaces(), marker);
+      Instant instant, TableRow row, boolean keyOrdered, SnapshotMarker marker, PageBounds bounds) {
+    super(row.table(), keyOrdered, marker);
     this.instant = instant;
     this.row = row;
     this.bounds = bounds;

@@ -1,14 +1,12 @@
 package io.stillpoint.sqlite.snapshot;
 
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.SnapshotMarker;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.api.table.TableDescription;
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.database.Slots;
 import io.stillpoint.sqlite.storage.TableRow;
@@ -73,8 +71,6 @@ public final class SqliteSnapshots implements SnapshotEngine {
     if (row.table().state() != TableState.LIVE) {
       throw new TableInUseException("Table " + name + " is DELETING.");
     }
-    TableDescription described = describe(row);
-    described.requireReadable();
     instant.settle(row);
     boolean keyOrdered =
         instant.read(
@@ -87,22 +83,6 @@ public final class SqliteSnapshots implements SnapshotEngine {
           instance,
           name);
     }
-    return new SqliteSnapshot(
-        instant, row, keyOrdered ? described : described.unordered(), marker, parts.bounds());
-  }
-
-  private TableDescription describe(TableRow row) {
-    try {
-      return TableDescription.of(row.table().document(), row.table().spaces());
-    } catch (IllegalArgumentException e) {
-      throw new InternalException(
-          "Instance '"
-              + instance
-              + "': the definition of table "
-              + row.table().name()
-              + " cannot be read: "
-              + e.getMessage(),
-          e);
-    }
+    return new SqliteSnapshot(instant, row, keyOrdered, marker, parts.bounds());
   }
 }

@@ -1,13 +1,14 @@
 package io.stillpoint.sqlite.storage;
 
 import io.stillpoint.api.backend.Limits;
-import io.stillpoint.api.backend.LiveNumber;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Diagnostics;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
@@ -121,12 +122,17 @@ public final class CurrentStorage implements StorageEngine {
   }
 
   @Override
-  public List<LiveNumber> numbers() {
-    try {
-      return current.get().numbers();
-    } catch (TransientException e) {
-      return List.of();
-    }
+  public Diagnostics diagnostics() {
+    return new Diagnostics() {
+      @Override
+      public List<Gauge> gauges() {
+        try {
+          return current.get().numbers();
+        } catch (TransientException e) {
+          return List.of();
+        }
+      }
+    };
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.stillpoint.sqlite.storage;
 
-import io.stillpoint.api.entry.EntryHeader;
+import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.sqlite.database.Connection;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.stillpoint.sqlite.storage;
 
 import io.stillpoint.api.error.StaleRevisionException;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;

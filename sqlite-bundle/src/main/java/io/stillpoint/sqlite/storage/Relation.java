@@ -1,7 +1,7 @@
 package io.stillpoint.sqlite.storage;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.key.EntryKey;
+import io.stillpoint.api.storage.EntryKey;
 import java.util.Arrays;
 
 /**

@@ -1,8 +1,8 @@
 package io.stillpoint.sqlite.storage;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.EntryHeader;
-import io.stillpoint.api.key.EntryKey;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.DamagedException;

@@ -1,7 +1,6 @@
 package io.stillpoint.sqlite.storage;
 
 import io.stillpoint.api.backend.Limits;
-import io.stillpoint.api.backend.LiveNumber;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.LimitExceededException;
@@ -9,6 +8,7 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
@@ -240,11 +240,11 @@ public final class SqliteStorage {
   }
 
   /** How far the log has grown. */
-  List<LiveNumber> numbers() {
+  List<Gauge> numbers() {
     return database.inMemory()
         ? List.of()
         : List.of(
-            new LiveNumber(
+            new Gauge(
                 "log_bytes",
                 database.logBytes(),
                 "size of the write-ahead log; it grows with what is written while a snapshot is"

@@ -150,7 +150,7 @@ class FileSnapshotTest {
   }
 
   private static long logBytes(Started started) {
-    return started.storage().numbers().stream()
+    return started.storage().diagnostics().gauges().stream()
         .filter(number -> number.name().equals("log_bytes"))
         .findFirst()
         .orElseThrow()

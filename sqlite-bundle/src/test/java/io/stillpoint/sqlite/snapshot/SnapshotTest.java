@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
@@ -22,11 +21,13 @@ import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.IndexStatus;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableStatus;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableSnapshots;
+import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.Started;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ class SnapshotTest {
   }
 
   private static TableSnapshot open(Started started, String table) {
-    return started.instance.snapshots().openTableSnapshot(ACCOUNT, table);
+    return TableSnapshots.open(started.instance.snapshots(), ACCOUNT, table);
   }
 
   @ParameterizedTest
@@ -134,7 +135,7 @@ class SnapshotTest {
       spaces.remove(19);
       Tables.create(started, definition, spaces);
       try (TableSnapshot snapshot = open(started, "a")) {
-        TableDefinition shown = snapshot.description().definition();
+        TableDefinition shown = TableSnapshots.definition(snapshot.table());
         assertEquals(
             List.of("active", "building"),
             shown.indexes().stream().map(IndexDefinition::name).toList());

@@ -5,15 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.EntryHeader;
-import io.stillpoint.api.key.EntryKey;
-import io.stillpoint.api.key.KeyCodec;
-import io.stillpoint.api.key.SortRange;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
@@ -116,7 +115,8 @@ class RangeTest {
         KeyRange.Segment segment = new KeyRange.Segment(number, total);
         Page page = page(0, new KeyRange.OfSpace(null, segment), 10_000, 1L << 40, Fetch.VALUES);
         page.entries()
-            .forEach(e -> assertTrue(segment.contains(KeyCodec.segmentHash(e.key().partition()))));
+            .forEach(
+                e -> assertTrue(segment.contains(EntryHeader.segmentHash(e.key().partition()))));
         all.addAll(page.entries());
       }
       assertEquals(

@@ -1,19 +1,19 @@
 package io.stillpoint.bench.snapshot;
 
 import io.stillpoint.api.backend.InstanceStatus;
-import io.stillpoint.api.entry.ItemEntry;
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.CanonicalJson;
-import io.stillpoint.api.item.ItemSize;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.api.table.KeySchema;
-import io.stillpoint.api.table.TableDocument;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.item.ItemSize;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
 import java.io.IOException;

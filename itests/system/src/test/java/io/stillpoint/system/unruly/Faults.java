@@ -1,10 +1,10 @@
 package io.stillpoint.system.unruly;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

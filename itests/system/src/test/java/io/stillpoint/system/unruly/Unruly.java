@@ -87,7 +87,6 @@ public final class Unruly implements BundleActivator {
     properties.put(BackendProperties.UPDATE_MODE, "OVERLAPPING");
     // As if there were a database: what it has is no test's concern.
     properties.put(BackendProperties.DURABLE, true);
-    properties.put(BackendProperties.ATOMICITY, "INSTANCE");
     properties.put(BackendProperties.SCAN_ORDER, "KEY");
     return FrameworkUtil.asDictionary(properties);
   }

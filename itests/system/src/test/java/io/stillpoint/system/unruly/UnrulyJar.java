@@ -40,10 +40,10 @@ public final class UnrulyJar {
     headers.putValue("Provide-Capability", "stillpoint.backend;stillpoint.backend=" + instance);
     headers.putValue(
         "Import-Package",
-        Stream.of("backend", "bytes", "coordination", "entry", "error", "key", "snapshot")
+        Stream.of("backend", "bytes", "coordination", "error", "snapshot")
                 .map(name -> "io.stillpoint.api." + name + ",")
                 .reduce("", String::concat)
-            + "io.stillpoint.api.storage,io.stillpoint.api.table,org.osgi.framework,org.slf4j");
+            + "io.stillpoint.api.storage,org.osgi.framework,org.slf4j");
     headers.putValue(Unruly.INSTANCE, instance);
     headers.putValue(Unruly.HABIT, habit);
     try (OutputStream file = Files.newOutputStream(to);

@@ -1,7 +1,7 @@
 package io.stillpoint.tck.requests;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.bytes.BytesBuilder;
+import io.stillpoint.format.item.BytesBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

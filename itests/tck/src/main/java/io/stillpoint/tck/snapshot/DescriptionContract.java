@@ -1,14 +1,15 @@
 package io.stillpoint.tck.snapshot;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.IndexStatus;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableDocument;
-import io.stillpoint.api.table.TableStatus;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableSnapshots;
+import io.stillpoint.format.table.TableStatus;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,7 @@ public abstract class DescriptionContract extends SnapshotContractTest {
           "CONF-3/description",
           "the description is what DescribeTable's is made of",
           described(),
-          snapshot.description().definition());
+          TableSnapshots.definition(snapshot.table()));
       Promise.require(
           "SNAP-1/marker",
           "the marker names the instant, in text",
@@ -58,7 +59,7 @@ public abstract class DescriptionContract extends SnapshotContractTest {
           "SNAP-4/index-states",
           "an index that is being built is described, one that is being deleted is not",
           indexes.subList(0, 2),
-          snapshot.description().definition().indexes());
+          TableSnapshots.definition(snapshot.table()).indexes());
     }
   }
 

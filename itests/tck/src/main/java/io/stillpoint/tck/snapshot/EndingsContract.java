@@ -7,7 +7,7 @@ import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.api.table.IndexStatus;
+import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.tck.snapshot.SnapshotBehaviour.Ending;
 import java.time.Duration;
 import java.util.ArrayList;

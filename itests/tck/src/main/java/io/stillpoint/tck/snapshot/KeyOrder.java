@@ -1,8 +1,8 @@
 package io.stillpoint.tck.snapshot;
 
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.KeySchema;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,12 +1,12 @@
 package io.stillpoint.tck.snapshot;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.table.KeySchema;
-import io.stillpoint.api.table.TableStatus;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.TableStatus;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;

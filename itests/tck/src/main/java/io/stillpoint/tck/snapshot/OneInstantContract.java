@@ -1,12 +1,12 @@
 package io.stillpoint.tck.snapshot;
 
-import io.stillpoint.api.entry.IndexEntry;
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.CanonicalJson;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.format.entry.IndexEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

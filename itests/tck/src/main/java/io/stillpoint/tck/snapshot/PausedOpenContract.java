@@ -1,11 +1,12 @@
 package io.stillpoint.tck.snapshot;
 
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.IndexStatus;
-import io.stillpoint.api.table.TableStatus;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.TableSnapshots;
+import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -85,9 +86,9 @@ public abstract class PausedOpenContract extends SnapshotContractTest {
       Promise.require(
           "CONF-2/later",
           "a snapshot that is opened afterwards has the index and both writes",
-          later.description().definition().indexes().size() == 1
+          TableSnapshots.definition(later.table()).indexes().size() == 1
               && contains(Drain.all(later.items(), "the snapshot after the pause"), W2),
-          () -> later.description());
+          () -> TableSnapshots.definition(later.table()));
     }
   }
 
@@ -116,7 +117,7 @@ public abstract class PausedOpenContract extends SnapshotContractTest {
   }
 
   private static void requireOneInstant(TableSnapshot snapshot) {
-    boolean index = !snapshot.description().definition().indexes().isEmpty();
+    boolean index = !TableSnapshots.definition(snapshot.table()).indexes().isEmpty();
     List<Entry> items = Drain.all(snapshot.items(), "the items of an open that was held");
     boolean first = contains(items, W1);
     boolean second = contains(items, W2);

@@ -6,7 +6,7 @@ import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.api.table.TableStatus;
+import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.stillpoint.tck.snapshot;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Spaces;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

@@ -2,18 +2,19 @@ package io.stillpoint.tck.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.IndexStatus;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.KeySchema;
-import io.stillpoint.api.table.Projection;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableStatus;
-import io.stillpoint.api.table.Throughput;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.Projection;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableSnapshots;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.Throughput;
 import io.stillpoint.tck.storage.ContractTest;
 import java.time.Instant;
 import java.util.List;
@@ -125,7 +126,7 @@ public abstract class SnapshotContractTest extends ContractTest {
   }
 
   final TableSnapshot open(String table) {
-    return instance().snapshots().openTableSnapshot(ACCOUNT, table);
+    return TableSnapshots.open(instance().snapshots(), ACCOUNT, table);
   }
 
   final int freePermits() {

@@ -1,7 +1,7 @@
 package io.stillpoint.tck.snapshot;
 
 import io.stillpoint.api.error.UnsupportedException;
-import io.stillpoint.api.table.TableStatus;
+import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.tck.storage.ContractTest;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;

@@ -6,23 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.EntryHeader;
-import io.stillpoint.api.entry.ItemEntry;
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.StaleRevisionException;
-import io.stillpoint.api.key.EntryKey;
-import io.stillpoint.api.key.KeyCodec;
-import io.stillpoint.api.key.SortRange;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.format.entry.ItemEntry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -154,7 +153,7 @@ public abstract class RangeContract extends ContractTest {
         KeyRange.Segment segment = new KeyRange.Segment(number, total);
         for (Entry entry : walk(segment, 5)) {
           assertTrue(
-              segment.contains(KeyCodec.segmentHash(entry.key().partition())),
+              segment.contains(EntryHeader.segmentHash(entry.key().partition())),
               () -> replay(segment));
           assertTrue(seen.add(entry), () -> replay("an entry in two segments"));
         }

@@ -96,7 +96,10 @@ final class EndMutants {
                 "a table that is CREATING can be read",
                 FILE + "Refusals#aTableThatIsBeingCreated",
                 "SNAP-6/in-use")
-            .edit("snapshot/SqliteSnapshots.java", "described.requireReadable();", ""),
+            .edit(
+                "snapshot/SqliteSnapshot.java",
+                "super(row.table(),",
+                SnapshotMutants.withAlteredDocument("CREATING", "ACTIVE")),
         Mutant.of(
                 "another error for a missing table",
                 FILE + "Refusals#aMissingTable",

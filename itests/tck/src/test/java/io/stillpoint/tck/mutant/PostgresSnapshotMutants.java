@@ -185,8 +185,8 @@ final class PostgresSnapshotMutants {
                 "PG-9/unordered")
             .edit(
                 "snapshot/PostgresSnapshots.java",
-                "if (!new SpaceRows(table.id(), Spaces.ITEMS, true).isKeyOrdered(session)) {",
-                "if (table == null) {"),
+                "new SpaceRows(table.id(), Spaces.ITEMS, true).isKeyOrdered(session)",
+                "true"),
         Mutant.ofPostgres(
                 "an index without its relation described",
                 ONE + "anIndexWithoutItsRelationIsLeftOut",

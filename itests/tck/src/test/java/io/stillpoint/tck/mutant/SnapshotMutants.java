@@ -119,10 +119,7 @@ final class SnapshotMutants {
                 "ordered rows, called unordered",
                 FILE + "KeyShapes#rangeOfStrings",
                 "SNAP-5/declared")
-            .edit(
-                "snapshot/SqliteSnapshots.java",
-                "keyOrdered ? described : described.unordered()",
-                "described.unordered()"),
+            .edit("snapshot/SqliteSnapshots.java", "row, keyOrdered,", "row, false,"),
         Mutant.of("definition in a transaction of its own", ALTERED, "CONF-2/second-write")
             .edit(
                 "snapshot/FileInstant.java",
@@ -147,9 +144,9 @@ final class SnapshotMutants {
                 "CONF-2/index-without-write")
             .edit(
                 "snapshot/SqliteSnapshots.java",
-                "keyOrdered ? described : described.unordered()",
-                "describe(current.get().read(c -> TableRow.find(c, account, name),"
-                    + " io.stillpoint.api.storage.Deadline.after(java.time.Duration.ofSeconds(9))))"),
+                "row, keyOrdered,",
+                "current.get().read(c -> TableRow.find(c, account, name),"
+                    + " io.stillpoint.api.storage.Deadline.after(java.time.Duration.ofSeconds(9))), keyOrdered,"),
         Mutant.of("a pause before the instant", ALTERED, "CONF-2/second-write")
             .edit(
                 "hooks/SqliteHooks.java",
@@ -167,32 +164,25 @@ final class SnapshotMutants {
                 FILE + "Descriptions#itIsWhatTheCatalogHas",
                 "CONF-3/description")
             .edit(
-                "snapshot/SqliteSnapshots.java",
-                "return TableDescription.of(row.table().document(), row.table().spaces());",
-                "return new TableDescription(TableDescription.of(row.table().document(),"
-                    + " row.table().spaces()).definition().withSettings(\"PAY_PER_REQUEST\","
-                    + " io.stillpoint.api.table.Throughput.NONE, \"STANDARD\", false), true);"),
+                "snapshot/SqliteSnapshot.java",
+                "super(row.table(),",
+                withAlteredDocument("PROVISIONED", "PAY_PER_REQUEST")),
         Mutant.of(
                 "an index that is being deleted is described",
                 FILE + "Descriptions#indexesAreInWhateverStateTheyAreAndDeletedOnesAreLeftOut",
                 "SNAP-4/index-states")
             .edit(
-                "snapshot/SqliteSnapshots.java",
-                "return TableDescription.of(row.table().document(), row.table().spaces());",
-                "return new"
-                    + " TableDescription(io.stillpoint.api.table.TableDocument.decode(row.table().document()),"
-                    + " true);"),
+                "snapshot/SqliteSnapshot.java",
+                "super(row.table(),",
+                withAlteredDocument("DELETING", "ACTIVE")),
         Mutant.of(
                 "an index that is being built is left out",
                 FILE + "Descriptions#indexesAreInWhateverStateTheyAreAndDeletedOnesAreLeftOut",
                 "SNAP-4/index-states")
             .edit(
-                "snapshot/SqliteSnapshots.java",
-                "return TableDescription.of(row.table().document(), row.table().spaces());",
-                "var all = TableDescription.of(row.table().document(), row.table().spaces())"
-                    + ".definition();\n      return new TableDescription(all.withIndexes("
-                    + "all.indexes().stream().filter(i -> !i.backfilling()).toList(),"
-                    + " all.nextSpace()), true);"),
+                "snapshot/SqliteSnapshot.java",
+                "super(row.table(),",
+                "super(row.table().withSpaces(java.util.Set.of(0, 16, 18)),"),
         Mutant.of(
                 "an open that waits for the writer",
                 "SqliteSyncTest#anOpenWaitsForNobodysSync",
@@ -202,5 +192,17 @@ final class SnapshotMutants {
                 "LongReader reader = database.longReaders().open();",
                 "Object turn = database.change(c -> 0, Deadline.after(COPY_BOUND));\n"
                     + "    LongReader reader = database.longReaders().open();"));
+  }
+
+  /**
+   * Returns the start of a super call that reports the table with text replaced in its document.
+   */
+  static String withAlteredDocument(String from, String to) {
+    return """
+     super(row.table().altered(row.table().revision(),
+         io.stillpoint.api.bytes.Bytes.utf8(row.table().document().utf8().replace("%s", "%s")),
+         row.table().spaces()),
+     """
+        .formatted(from, to);
   }
 }

@@ -2,9 +2,9 @@ package io.stillpoint.tck.sqlite;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.tck.snapshot.Promise;
@@ -150,7 +150,7 @@ class SqliteLogTest extends ContractTest implements BackendSource {
   }
 
   private long logBytes() {
-    return storage().numbers().stream()
+    return storage().diagnostics().gauges().stream()
         .filter(number -> number.name().equals("log_bytes"))
         .findFirst()
         .orElseThrow()

@@ -13,7 +13,6 @@ import java.util.Objects;
  * @param reason empty while it serves, else one sentence that says why not
  * @param home whether it is the home instance, which holds the name registry
  * @param durable whether acknowledged writes survive a stop of the server
- * @param atomicity {@code instance} or {@code partition}
  * @param scanOrder {@code key} or {@code token}
  */
 public record BackendSummary(
@@ -24,7 +23,6 @@ public record BackendSummary(
     String reason,
     boolean home,
     boolean durable,
-    String atomicity,
     String scanOrder) {
   public BackendSummary {
     Objects.requireNonNull(instance, "instance");
@@ -32,7 +30,6 @@ public record BackendSummary(
     Objects.requireNonNull(bundle, "bundle");
     Objects.requireNonNull(status, "status");
     Objects.requireNonNull(reason, "reason");
-    Objects.requireNonNull(atomicity, "atomicity");
     Objects.requireNonNull(scanOrder, "scanOrder");
   }
 }

@@ -1,15 +1,12 @@
 package io.stillpoint.engine.batch;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.ItemEntry;
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.TransientException;
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.api.table.TableDefinition;
 import io.stillpoint.engine.capacity.CapacityUnits;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.Projection;
@@ -27,6 +24,9 @@ import io.stillpoint.engine.operation.Call;
 import io.stillpoint.engine.operation.Operation;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.OpenTable;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

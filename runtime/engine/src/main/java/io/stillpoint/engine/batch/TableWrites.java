@@ -1,14 +1,11 @@
 package io.stillpoint.engine.batch;
 
-import io.stillpoint.api.entry.ItemEntry;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.api.table.TableDefinition;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.item.Check;
 import io.stillpoint.engine.item.CollectionSizes;
@@ -29,6 +26,9 @@ import io.stillpoint.engine.write.ItemAction;
 import io.stillpoint.engine.write.ItemWrite;
 import io.stillpoint.engine.write.RefusedException;
 import io.stillpoint.engine.write.Written;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

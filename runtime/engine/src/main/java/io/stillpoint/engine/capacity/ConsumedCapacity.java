@@ -1,7 +1,7 @@
 package io.stillpoint.engine.capacity;
 
-import io.stillpoint.api.table.IndexDefinition;
 import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.format.table.IndexDefinition;
 import java.util.Map;
 import java.util.TreeMap;
 

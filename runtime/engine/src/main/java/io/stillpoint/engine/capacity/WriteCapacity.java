@@ -1,11 +1,11 @@
 package io.stillpoint.engine.capacity;
 
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.ItemSize;
-import io.stillpoint.api.key.EntryKey;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.TableDefinition;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.index.IndexEntries;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.ItemSize;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.Map;
 
 /**

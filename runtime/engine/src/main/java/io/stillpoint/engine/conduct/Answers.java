@@ -1,8 +1,8 @@
 package io.stillpoint.engine.conduct;
 
 import io.stillpoint.api.backend.ScanOrder;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;

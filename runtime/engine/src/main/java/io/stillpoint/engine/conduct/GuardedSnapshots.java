@@ -4,13 +4,14 @@ import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.backend.OnlineCopy;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.StorageException;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.SnapshotMarker;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.table.TableDescription;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.format.table.TableSnapshots;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -57,7 +58,7 @@ public final class GuardedSnapshots implements SnapshotEngine {
     held.incrementAndGet();
     try {
       return new Snapshot(
-          guarded("openTableSnapshot", () -> snapshots.openTableSnapshot(account, table)));
+          guarded("openTableSnapshot", () -> TableSnapshots.open(snapshots, account, table)));
     } catch (RuntimeException e) {
       held.decrementAndGet();
       throw e;
@@ -107,8 +108,8 @@ public final class GuardedSnapshots implements SnapshotEngine {
     }
 
     @Override
-    public TableDescription description() {
-      return snapshot.description();
+    public StoredTable table() {
+      return snapshot.table();
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.stillpoint.engine.conduct;
 
 import io.stillpoint.api.backend.Limits;
-import io.stillpoint.api.backend.LiveNumber;
 import io.stillpoint.api.backend.ScanOrder;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
@@ -11,7 +10,9 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.DeferredDrop;
+import io.stillpoint.api.storage.Diagnostics;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.HeldKeys;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Orphan;
@@ -298,23 +299,28 @@ public final class GuardedStorage implements StorageEngine {
   }
 
   @Override
-  public List<LiveNumber> numbers() {
-    return storage.numbers();
-  }
+  public Diagnostics diagnostics() {
+    return new Diagnostics() {
+      @Override
+      public List<Gauge> gauges() {
+        return storage.diagnostics().gauges();
+      }
 
-  @Override
-  public List<DeferredDrop> deferredDrops() {
-    return storage.deferredDrops();
-  }
+      @Override
+      public List<DeferredDrop> deferredDrops() {
+        return storage.diagnostics().deferredDrops();
+      }
 
-  @Override
-  public List<Orphan> orphans(Deadline deadline) {
-    return read("orphans", deadline, () -> storage.orphans(deadline));
-  }
+      @Override
+      public List<Orphan> orphans(Deadline deadline) {
+        return read("orphans", deadline, () -> storage.diagnostics().orphans(deadline));
+      }
 
-  @Override
-  public List<String> reclaim(List<String> names, Deadline deadline) {
-    return change("reclaim", deadline, () -> storage.reclaim(names, deadline));
+      @Override
+      public List<String> reclaim(List<String> names, Deadline deadline) {
+        return change("reclaim", deadline, () -> storage.diagnostics().reclaim(names, deadline));
+      }
+    };
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.stillpoint.engine.directory;
 
-import io.stillpoint.api.backend.Atomicity;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.backend.ScanOrder;
@@ -33,7 +32,6 @@ public record InstanceProperties(
     int slots,
     UpdateMode updateMode,
     boolean durable,
-    Atomicity atomicity,
     ScanOrder scanOrder,
     Duration controlPlaneDelay) {
   /** How long a control-plane transition takes where the instance does not say (DROP-10). */
@@ -68,7 +66,6 @@ public record InstanceProperties(
         (int) Math.max(0, number(properties, BackendProperties.SLOTS, 0)),
         choice(properties, BackendProperties.UPDATE_MODE, UpdateMode.EXCLUSIVE),
         Boolean.parseBoolean(text(properties, BackendProperties.DURABLE, "false")),
-        choice(properties, BackendProperties.ATOMICITY, Atomicity.PARTITION),
         choice(properties, BackendProperties.SCAN_ORDER, ScanOrder.TOKEN),
         Duration.ofMillis(
             Math.max(

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.expression;
 
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.Numbers;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.Numbers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.stillpoint.engine.expression;
 
-import io.stillpoint.api.item.AttributeValue;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
 import java.util.Map;
 

@@ -1,6 +1,6 @@
 package io.stillpoint.engine.expression;
 
-import io.stillpoint.api.item.AttributeValue;
+import io.stillpoint.format.item.AttributeValue;
 
 /**
  * Which items a Query reads.

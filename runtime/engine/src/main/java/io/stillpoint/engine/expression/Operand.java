@@ -1,8 +1,8 @@
 package io.stillpoint.engine.expression;
 
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.NumberRangeException;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.NumberRangeException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.expression;
 
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

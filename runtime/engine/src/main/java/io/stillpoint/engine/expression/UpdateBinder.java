@@ -1,11 +1,11 @@
 package io.stillpoint.engine.expression;
 
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.ItemSize;
-import io.stillpoint.api.item.Strings;
 import io.stillpoint.engine.expression.Syntax.Action;
 import io.stillpoint.engine.expression.Syntax.Clause;
 import io.stillpoint.engine.expression.Syntax.ClauseKind;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.ItemSize;
+import io.stillpoint.format.item.Strings;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

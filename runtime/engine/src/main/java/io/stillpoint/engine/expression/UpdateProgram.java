@@ -1,8 +1,8 @@
 package io.stillpoint.engine.expression;
 
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.UpdateAction.Effect;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

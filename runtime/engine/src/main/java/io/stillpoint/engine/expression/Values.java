@@ -1,8 +1,8 @@
 package io.stillpoint.engine.expression;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.Strings;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.Strings;
 import java.util.Arrays;
 import java.util.OptionalInt;
 

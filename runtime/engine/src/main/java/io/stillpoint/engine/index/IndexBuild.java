@@ -1,36 +1,35 @@
 package io.stillpoint.engine.index;
 
-import io.stillpoint.api.backend.Atomicity;
-import io.stillpoint.api.entry.EntryHeader;
-import io.stillpoint.api.entry.ItemEntry;
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TransientException;
-import io.stillpoint.api.item.CanonicalJson;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.IndexStatus;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableDocument;
 import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.write.Commits;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,16 +152,14 @@ public final class IndexBuild {
         return Step.GONE;
       }
       subject = new Subject(definition.name(), index.get().name());
-      int itemsPerBatch =
-          lease.properties().atomicity() == Atomicity.INSTANCE ? ITEMS_PER_BATCH : 1;
-      return page(new Target(storage, stored.get(), definition, index.get()), itemsPerBatch);
+      return page(new Target(storage, stored.get(), definition, index.get()));
     } catch (StaleRevisionException e) {
       // The definition changed under the step: the next one reads it again.
       return Step.MORE;
     }
   }
 
-  private Step page(Target target, int itemsPerBatch) {
+  private Step page(Target target) {
     Page page =
         target
             .storage()
@@ -177,8 +174,8 @@ public final class IndexBuild {
                     true),
                 deadline());
     List<Entry> items = page.entries();
-    for (int i = 0; i < items.size(); i += itemsPerBatch) {
-      if (!put(target, items.subList(i, Math.min(items.size(), i + itemsPerBatch)))) {
+    for (int i = 0; i < items.size(); i += ITEMS_PER_BATCH) {
+      if (!put(target, items.subList(i, Math.min(items.size(), i + ITEMS_PER_BATCH)))) {
         return Step.MORE;
       }
     }

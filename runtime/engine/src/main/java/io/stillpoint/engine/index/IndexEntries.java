@@ -1,17 +1,17 @@
 package io.stillpoint.engine.index;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.IndexEntry;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.ItemSize;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.Projection;
-import io.stillpoint.api.table.TableDefinition;
+import io.stillpoint.format.entry.IndexEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.ItemSize;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.Projection;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

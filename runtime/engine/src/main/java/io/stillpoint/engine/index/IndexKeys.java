@@ -1,12 +1,12 @@
 package io.stillpoint.engine.index;
 
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.Strings;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.TableDefinition;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.validation.EmptyKeyException;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.Strings;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.Comparator;
 import java.util.Map;
 

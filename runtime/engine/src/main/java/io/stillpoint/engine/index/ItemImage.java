@@ -1,9 +1,9 @@
 package io.stillpoint.engine.index;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.CanonicalJson;
-import io.stillpoint.api.item.ItemSize;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.item.ItemSize;
 import java.util.Map;
 import java.util.Objects;
 

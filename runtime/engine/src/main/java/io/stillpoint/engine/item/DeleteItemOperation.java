@@ -1,7 +1,6 @@
 package io.stillpoint.engine.item;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.ItemEntry;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.DeleteItem;
 import io.stillpoint.engine.model.ReturnValues;
@@ -11,6 +10,7 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.write.ItemWrite;
 import io.stillpoint.engine.write.Written;
+import io.stillpoint.format.entry.ItemEntry;
 
 /** DeleteItem. */
 public final class DeleteItemOperation implements Operation {

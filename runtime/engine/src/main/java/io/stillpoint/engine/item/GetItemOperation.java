@@ -1,12 +1,10 @@
 package io.stillpoint.engine.item;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.ItemEntry;
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.ReadKey;
-import io.stillpoint.api.table.KeySchema;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.capacity.CapacityUnits;
 import io.stillpoint.engine.capacity.ConsumedCapacity;
 import io.stillpoint.engine.expression.Projection;
@@ -21,6 +19,8 @@ import io.stillpoint.engine.operation.Operation;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.validation.KeyValidation;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.table.KeySchema;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;

@@ -1,12 +1,12 @@
 package io.stillpoint.engine.item;
 
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.ItemSize;
-import io.stillpoint.api.table.TableDefinition;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.index.IndexEntries;
 import io.stillpoint.engine.index.IndexKeys;
 import io.stillpoint.engine.validation.KeyValidation;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.ItemSize;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.Map;
 
 /**

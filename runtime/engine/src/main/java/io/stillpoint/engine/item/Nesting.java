@@ -1,8 +1,8 @@
 package io.stillpoint.engine.item;
 
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.JsonReader;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.Collection;
 import java.util.Map;
 

@@ -1,9 +1,5 @@
 package io.stillpoint.engine.item;
 
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.KeySchema;
-import io.stillpoint.api.table.TableDefinition;
 import io.stillpoint.engine.expression.Condition;
 import io.stillpoint.engine.expression.ExpressionCache;
 import io.stillpoint.engine.expression.ExpressionKind;
@@ -14,6 +10,10 @@ import io.stillpoint.engine.expression.ReferencedAttributes;
 import io.stillpoint.engine.expression.UpdateProgram;
 import io.stillpoint.engine.model.ExpressionAttributes;
 import io.stillpoint.engine.model.ReturnValuesOnConditionCheckFailure;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.List;
 
 /**

@@ -1,7 +1,6 @@
 package io.stillpoint.engine.item;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.capacity.CapacityUnits;
@@ -22,6 +21,7 @@ import io.stillpoint.engine.write.ContendedException;
 import io.stillpoint.engine.write.ItemWrite;
 import io.stillpoint.engine.write.RefusedException;
 import io.stillpoint.engine.write.Written;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

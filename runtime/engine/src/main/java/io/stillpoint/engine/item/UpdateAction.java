@@ -1,14 +1,14 @@
 package io.stillpoint.engine.item;
 
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.TableDefinition;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.UpdateProgram;
 import io.stillpoint.engine.expression.UpdateResult;
 import io.stillpoint.engine.index.IndexKeys;
 import io.stillpoint.engine.write.Effect;
 import io.stillpoint.engine.write.ItemAction;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,10 +1,6 @@
 package io.stillpoint.engine.item;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.ItemEntry;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.CanonicalJson;
-import io.stillpoint.api.item.ItemSize;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.UpdateProgram;
 import io.stillpoint.engine.expression.UpdateResult;
@@ -17,6 +13,10 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.write.ItemWrite;
 import io.stillpoint.engine.write.Written;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.item.ItemSize;
 import java.util.Map;
 
 /** UpdateItem. */

@@ -1,9 +1,9 @@
 package io.stillpoint.engine.json;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.bytes.BytesBuilder;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.CanonicalJson;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.BytesBuilder;
+import io.stillpoint.format.item.CanonicalJson;
 import java.math.BigDecimal;
 import java.util.Map;
 

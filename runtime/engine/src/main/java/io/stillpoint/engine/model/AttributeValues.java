@@ -1,13 +1,13 @@
 package io.stillpoint.engine.model;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.NumberRangeException;
-import io.stillpoint.api.item.Numbers;
-import io.stillpoint.api.item.Strings;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.json.JsonReader;
 import io.stillpoint.engine.validation.TypeCheck;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.NumberRangeException;
+import io.stillpoint.format.item.Numbers;
+import io.stillpoint.format.item.Strings;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Base64;

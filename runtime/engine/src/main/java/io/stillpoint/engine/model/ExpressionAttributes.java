@@ -1,7 +1,7 @@
 package io.stillpoint.engine.model;
 
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.Strings;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.Strings;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.stillpoint.engine.model;
 
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.ConstraintCheck;
 import io.stillpoint.engine.validation.Shape;
 import io.stillpoint.engine.validation.TypeCheck;
 import io.stillpoint.engine.validation.WholeNumber;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.stillpoint.engine.model;
 
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.KeySchema;
-import io.stillpoint.api.table.Projection;
-import io.stillpoint.api.table.Throughput;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.Projection;
+import io.stillpoint.format.table.Throughput;
 
 /**
  * An index that a request wants created.

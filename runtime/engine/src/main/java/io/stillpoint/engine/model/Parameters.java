@@ -1,7 +1,7 @@
 package io.stillpoint.engine.model;
 
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.ItemSize;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.ItemSize;
 import java.util.List;
 import java.util.Map;
 

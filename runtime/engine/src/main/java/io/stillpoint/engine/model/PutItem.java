@@ -1,8 +1,8 @@
 package io.stillpoint.engine.model;
 
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
 import java.util.Map;
 

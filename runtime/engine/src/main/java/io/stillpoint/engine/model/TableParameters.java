@@ -1,11 +1,11 @@
 package io.stillpoint.engine.model;
 
-import io.stillpoint.api.table.Throughput;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.ConstraintCheck;
 import io.stillpoint.engine.validation.Shape;
 import io.stillpoint.engine.validation.TableNames;
 import io.stillpoint.engine.validation.TypeCheck;
+import io.stillpoint.format.table.Throughput;
 
 /** Rules that the requests about tables share. */
 final class TableParameters {

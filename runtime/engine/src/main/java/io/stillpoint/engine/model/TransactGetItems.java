@@ -5,9 +5,9 @@ import static io.stillpoint.engine.validation.Constraint.present;
 import static io.stillpoint.engine.validation.Constraint.shortest;
 import static io.stillpoint.engine.validation.Shape.member;
 
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
 import java.util.Map;
 

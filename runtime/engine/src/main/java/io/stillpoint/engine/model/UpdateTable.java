@@ -2,14 +2,14 @@ package io.stillpoint.engine.model;
 
 import static io.stillpoint.engine.model.TableParameters.INVALID;
 
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.KeySchema;
-import io.stillpoint.api.table.Throughput;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.Throughput;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.operators;
 
 import io.stillpoint.api.backend.Limits;
-import io.stillpoint.api.backend.LiveNumber;
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.BackendDetails;
@@ -83,8 +83,8 @@ public final class DirectoryBackends implements Backends {
     try (Lease<StorageEngine> lease = directory.lease(instance)) {
       limits = lease.service().limits();
       numbers =
-          lease.service().numbers().stream()
-              .collect(Collectors.toMap(LiveNumber::name, LiveNumber::value));
+          lease.service().diagnostics().gauges().stream()
+              .collect(Collectors.toMap(Gauge::name, Gauge::value));
     } catch (ServiceException | StorageException e) {
       LOG.debug("'{}' has no limits now", instance, e);
     }
@@ -115,7 +115,6 @@ public final class DirectoryBackends implements Backends {
         state.isServing() ? properties.reason() : state.problem(),
         properties.name().equals(settings.current().home()),
         properties.durable(),
-        properties.atomicity().name().toLowerCase(Locale.ROOT),
         properties.scanOrder().name().toLowerCase(Locale.ROOT));
   }
 }

@@ -1,13 +1,13 @@
 package io.stillpoint.engine.query;
 
-import io.stillpoint.api.entry.IndexEntry;
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.item.StoredItem;
+import io.stillpoint.format.entry.IndexEntry;
 import java.util.ArrayList;
 import java.util.List;
 

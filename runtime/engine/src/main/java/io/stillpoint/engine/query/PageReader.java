@@ -1,10 +1,8 @@
 package io.stillpoint.engine.query;
 
-import io.stillpoint.api.entry.EntryHeader;
-import io.stillpoint.api.entry.IndexEntry;
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
@@ -15,6 +13,8 @@ import io.stillpoint.engine.capacity.ConsumedCapacity;
 import io.stillpoint.engine.item.GetItemOperation;
 import io.stillpoint.engine.item.StoredItem;
 import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.format.entry.IndexEntry;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
 import java.util.Map;
 

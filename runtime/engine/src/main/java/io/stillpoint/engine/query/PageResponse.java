@@ -1,7 +1,6 @@
 package io.stillpoint.engine.query;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.StorageEngine;
@@ -10,6 +9,7 @@ import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.memory.SharedMemory;
 import io.stillpoint.engine.model.ReturnConsumedCapacity;
 import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.Map;
 
 /** The response of a Query or Scan. */

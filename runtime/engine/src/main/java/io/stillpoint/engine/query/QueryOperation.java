@@ -1,14 +1,11 @@
 package io.stillpoint.engine.query;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.key.EntryKey;
-import io.stillpoint.api.key.KeyCodec;
-import io.stillpoint.api.key.SortRange;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.api.table.KeyAttribute;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.Condition;
 import io.stillpoint.engine.expression.ExpressionKind;
@@ -26,6 +23,10 @@ import io.stillpoint.engine.operation.Call;
 import io.stillpoint.engine.operation.Operation;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.OpenTable;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.key.KeyCodec;
+import io.stillpoint.format.key.SortKeyLayout;
+import io.stillpoint.format.table.KeyAttribute;
 import java.util.List;
 
 /** Query: the entries of one hash key, in the order of the range key. */
@@ -128,7 +129,7 @@ public final class QueryOperation implements Operation {
     if (condition == null) {
       return SortRange.ALL;
     }
-    SortRange.Kind kind = source.isIndex() ? SortRange.Kind.FOLLOWED : SortRange.Kind.BARE;
+    SortKeyLayout kind = source.isIndex() ? SortKeyLayout.FOLLOWED : SortKeyLayout.BARE;
     List<AttributeValue> operands = condition.operands();
     Bytes value = KeyCodec.encode(operands.get(0));
     return switch (condition.operator()) {

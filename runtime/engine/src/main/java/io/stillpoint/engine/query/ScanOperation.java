@@ -1,9 +1,9 @@
 package io.stillpoint.engine.query;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.key.EntryKey;
-import io.stillpoint.api.key.KeyCodec;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.error.ServiceException;
@@ -66,7 +66,7 @@ public final class ScanOperation implements Operation {
     EntryKey start = null;
     if (request.exclusiveStartKey() != null) {
       start = StartKey.read(source, request.exclusiveStartKey(), false);
-      if (segment != null && !segment.contains(KeyCodec.segmentHash(start.partition()))) {
+      if (segment != null && !segment.contains(EntryHeader.segmentHash(start.partition()))) {
         throw ServiceException.validation(
             "The provided starting key is invalid: Invalid ExclusiveStartKey. Please use"
                 + " ExclusiveStartKey with correct Segment. TotalSegments: "

@@ -1,13 +1,13 @@
 package io.stillpoint.engine.query;
 
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.IndexStatus;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.KeySchema;
-import io.stillpoint.api.table.Projection;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.table.OpenTable;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.Projection;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

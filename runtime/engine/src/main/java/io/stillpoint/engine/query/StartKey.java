@@ -1,16 +1,16 @@
 package io.stillpoint.engine.query;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.IndexEntry;
-import io.stillpoint.api.entry.ItemEntry;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.CanonicalJson;
-import io.stillpoint.api.key.EntryKey;
-import io.stillpoint.api.key.KeyCodec;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.KeySchema;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.validation.KeyValidation;
+import io.stillpoint.format.entry.IndexEntry;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.key.KeyCodec;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

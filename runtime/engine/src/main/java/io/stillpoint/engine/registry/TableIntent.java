@@ -2,11 +2,11 @@ package io.stillpoint.engine.registry;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intent;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.CanonicalJson;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableDocument;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.stillpoint.engine.snapshot;
 
-import io.stillpoint.api.entry.EntryHeader;
-import io.stillpoint.api.entry.ItemEntry;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
 import io.stillpoint.engine.admin.ExportSummary;
+import io.stillpoint.format.entry.ItemEntry;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,14 +1,13 @@
 package io.stillpoint.engine.snapshot;
 
 import io.stillpoint.api.backend.Limits;
-import io.stillpoint.api.backend.LiveNumber;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.api.table.TableSwap;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
 import io.stillpoint.engine.admin.ExportSummary;
@@ -22,6 +21,8 @@ import io.stillpoint.engine.registry.NameRegistry;
 import io.stillpoint.engine.registry.TableRegistration;
 import io.stillpoint.engine.table.PlacedTable;
 import io.stillpoint.engine.table.Sides;
+import io.stillpoint.format.table.TableSnapshots;
+import io.stillpoint.format.table.TableSwap;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -122,7 +123,7 @@ public final class OpenSnapshots implements Snapshots {
       String instance = serving(row);
       SnapshotEngine engine = directory.snapshots(instance);
       TableSnapshot opened = engine.openTableSnapshot(account, table);
-      if (isServing(opened.description().definition().swap())) {
+      if (isServing(TableSnapshots.definition(opened.table()).swap())) {
         long id = ids.incrementAndGet();
         OpenSnapshot snapshot =
             new OpenSnapshot(
@@ -178,8 +179,8 @@ public final class OpenSnapshots implements Snapshots {
                 instance,
                 limits.permits(),
                 limits.freePermits(),
-                lease.service().numbers().stream()
-                    .collect(Collectors.toMap(LiveNumber::name, LiveNumber::value))));
+                lease.service().diagnostics().gauges().stream()
+                    .collect(Collectors.toMap(Gauge::name, Gauge::value))));
       } catch (ServiceException e) {
         // It does not serve: it allows none, and backend:list says why.
         capacities.add(new SnapshotCapacity(instance, 0, 0, Map.of()));

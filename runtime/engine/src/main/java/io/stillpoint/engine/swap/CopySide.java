@@ -6,12 +6,12 @@ import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableDocument;
-import io.stillpoint.api.table.TableSwap;
-import io.stillpoint.api.table.TableSwap.Role;
 import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.table.PlacedTable;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.format.table.TableSwap.Role;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package io.stillpoint.engine.swap;
 
-import io.stillpoint.api.table.TableSwap;
-import io.stillpoint.api.table.TableSwap.Role;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.registry.TableRegistration;
 import io.stillpoint.engine.swap.SwapRow.Wish;
 import io.stillpoint.engine.table.PlacedTable;
+import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.format.table.TableSwap.Role;
 
 /**
  * Where the side that a table went to has lost it: has the other one serve what it kept. May be

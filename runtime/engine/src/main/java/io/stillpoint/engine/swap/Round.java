@@ -1,8 +1,8 @@
 package io.stillpoint.engine.swap;
 
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.engine.table.PlacedTable;
 import java.util.HashMap;

@@ -1,17 +1,16 @@
 package io.stillpoint.engine.swap;
 
-import io.stillpoint.api.backend.Atomicity;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.api.table.IndexStatus;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableStatus;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.directory.InstanceProperties;
 import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.table.PlacedTable;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -76,10 +75,8 @@ final class SwapChecks {
   }
 
   private void target(SwapRow row, PlacedTable from, List<String> refusals) {
-    InstanceProperties source;
     int sourceBatch;
     try (Lease<StorageEngine> lease = swapping.backends().lease(row.from())) {
-      source = lease.properties();
       sourceBatch = lease.service().limits().maxBatchEntries();
     }
     try (Lease<StorageEngine> lease = swapping.backends().lease(row.to())) {
@@ -87,15 +84,6 @@ final class SwapChecks {
       if (!target.durable() && !row.toVolatile()) {
         refusals.add(
             "'" + row.to() + "' loses its tables when it stops; --volatile swaps to it anyway.");
-      }
-      if (source.atomicity() == Atomicity.INSTANCE && target.atomicity() != Atomicity.INSTANCE) {
-        refusals.add(
-            "'"
-                + row.to()
-                + "' cannot change items of several partitions at once, so transactions and global"
-                + " indexes of the table would not be what they are on '"
-                + row.from()
-                + "'.");
       }
       if (lease.service().limits().maxBatchEntries() < sourceBatch) {
         refusals.add("'" + row.to() + "' takes smaller batches than '" + row.from() + "'.");

@@ -2,11 +2,11 @@ package io.stillpoint.engine.swap;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Page;
-import io.stillpoint.api.table.TableSwap;
-import io.stillpoint.api.table.TableSwap.Role;
 import io.stillpoint.engine.registry.TableRegistration;
 import io.stillpoint.engine.swap.SwapRow.Wish;
 import io.stillpoint.engine.table.PlacedTable;
+import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.format.table.TableSwap.Role;
 import java.util.Optional;
 
 /** The end of a swap where the table is: nobody captures, the other side is gone. */

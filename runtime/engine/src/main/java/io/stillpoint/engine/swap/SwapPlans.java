@@ -1,8 +1,8 @@
 package io.stillpoint.engine.swap;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.SwapPlan;

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.swap;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.CanonicalJson;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
 import java.util.Map;
 import java.util.Objects;
 

@@ -3,11 +3,11 @@ package io.stillpoint.engine.swap;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.table.TableSwap;
-import io.stillpoint.api.table.TableSwap.Role;
 import io.stillpoint.engine.job.Work;
 import io.stillpoint.engine.swap.SwapRow.Wish;
 import io.stillpoint.engine.table.PlacedTable;
+import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.format.table.TableSwap.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state machine of a swap (docs/operating/swap.md). Each step reads what is wanted and what both sides
- * say, and does the one thing that follows; so it can be repeated, and gone on with by any server.
+ * The state machine of a swap (docs/operating/swap.md). Each step reads what is wanted and what
+ * both sides say, and does the one thing that follows; so it can be repeated, and gone on with by
+ * any server.
  */
 final class SwapWork implements Work {
   private static final Logger LOG = LoggerFactory.getLogger(SwapWork.class);

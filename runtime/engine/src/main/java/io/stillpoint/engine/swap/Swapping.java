@@ -3,7 +3,6 @@ package io.stillpoint.engine.swap;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.table.TableDefinition;
 import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.registry.NameRegistry;
 import io.stillpoint.engine.registry.TableIntents;
@@ -11,6 +10,7 @@ import io.stillpoint.engine.snapshot.SnapshotDirectory;
 import io.stillpoint.engine.table.PlacedTable;
 import io.stillpoint.engine.table.Sides;
 import io.stillpoint.engine.table.TableDirectory;
+import io.stillpoint.format.table.TableDefinition;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 
@@ -56,7 +56,7 @@ record Swapping(
     TableDefinition table = side.definition();
     TableSnapshot snapshot =
         snapshots.snapshots(side.instance()).openTableSnapshot(table.account(), table.name());
-    if (!snapshot.description().definition().id().equals(table.id())) {
+    if (!snapshot.table().id().equals(table.id())) {
       snapshot.close();
       throw new TransientException(
           "'" + side.instance() + "' has another table " + table.name() + " than the one to move");

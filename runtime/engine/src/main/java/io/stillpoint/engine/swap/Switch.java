@@ -2,9 +2,9 @@ package io.stillpoint.engine.swap;
 
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.table.TableSwap;
-import io.stillpoint.api.table.TableSwap.Role;
 import io.stillpoint.engine.table.PlacedTable;
+import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.format.table.TableSwap.Role;
 import java.time.Duration;
 
 /**

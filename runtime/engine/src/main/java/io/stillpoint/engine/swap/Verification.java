@@ -1,14 +1,14 @@
 package io.stillpoint.engine.swap;
 
-import io.stillpoint.api.entry.IndexEntry;
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.table.TableDefinition;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.table.PlacedTable;
+import io.stillpoint.format.entry.IndexEntry;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;

@@ -34,7 +34,7 @@ final class DeferredDrops {
         continue;
       }
       try (Lease<StorageEngine> lease = backends.lease(instance.name())) {
-        for (DeferredDrop drop : lease.service().deferredDrops()) {
+        for (DeferredDrop drop : lease.service().diagnostics().deferredDrops()) {
           drops.addAll(rows(instance.name(), name(lease.service(), drop, deadline), drop));
         }
       } catch (ServiceException | StorageException e) {

@@ -1,15 +1,15 @@
 package io.stillpoint.engine.table;
 
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.api.storage.SpaceSize;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.KeySchema;
-import io.stillpoint.api.table.Projection;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableStatus;
-import io.stillpoint.api.table.Throughput;
 import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.Projection;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.Throughput;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.stillpoint.engine.table;
 
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.IndexStatus;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableStatus;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.table;
 
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableStatus;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
 import java.util.Objects;
 
 /**

@@ -2,7 +2,7 @@ package io.stillpoint.engine.table;
 
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
-import io.stillpoint.api.table.TableDefinition;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.Objects;
 
 /**

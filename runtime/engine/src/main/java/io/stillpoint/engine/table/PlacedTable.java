@@ -2,10 +2,10 @@ package io.stillpoint.engine.table;
 
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableDocument;
-import io.stillpoint.api.table.TableStatus;
-import io.stillpoint.api.table.TableSwap;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.TableSwap;
 
 /** A table as an instance's catalog has it. */
 public record PlacedTable(String instance, StoredTable stored, TableDefinition definition) {

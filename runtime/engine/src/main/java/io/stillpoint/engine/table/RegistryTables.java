@@ -173,7 +173,7 @@ public final class RegistryTables implements Tables {
         continue;
       }
       try (Lease<StorageEngine> lease = backends.lease(instance.name())) {
-        lease.service().orphans(Deadline.after(PATIENCE)).stream()
+        lease.service().diagnostics().orphans(Deadline.after(PATIENCE)).stream()
             .map(
                 one ->
                     new OrphanSummary(
@@ -229,7 +229,7 @@ public final class RegistryTables implements Tables {
         removed.addAll(nameless.delete(instance, wanted.get(true), deadline));
       }
       if (!wanted.get(false).isEmpty()) {
-        removed.addAll(lease.service().reclaim(wanted.get(false), deadline));
+        removed.addAll(lease.service().diagnostics().reclaim(wanted.get(false), deadline));
       }
       return removed;
     } catch (ServiceException | StorageException e) {

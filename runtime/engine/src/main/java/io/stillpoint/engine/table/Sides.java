@@ -7,11 +7,11 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableDocument;
-import io.stillpoint.api.table.TableSwap;
 import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableSwap;
 import java.util.Optional;
 
 /**

@@ -3,11 +3,11 @@ package io.stillpoint.engine.table;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.api.table.TableStatus;
-import io.stillpoint.api.table.TableSwap;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.registry.NameRegistry;
 import io.stillpoint.engine.registry.TableRegistration;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.TableSwap;
 import java.util.Optional;
 
 /**

@@ -1,14 +1,14 @@
 package io.stillpoint.engine.table;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.TableStatus;
 import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

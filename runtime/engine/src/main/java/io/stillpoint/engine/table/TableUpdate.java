@@ -1,15 +1,15 @@
 package io.stillpoint.engine.table;
 
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.IndexStatus;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.TableDefinition;
-import io.stillpoint.api.table.TableStatus;
-import io.stillpoint.api.table.Throughput;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.NewIndex;
 import io.stillpoint.engine.model.UpdateTable;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.Throughput;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,9 +1,5 @@
 package io.stillpoint.engine.transaction;
 
-import io.stillpoint.api.entry.ItemEntry;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.ItemSize;
-import io.stillpoint.api.table.TableDefinition;
 import io.stillpoint.engine.expression.ExpressionCache;
 import io.stillpoint.engine.expression.UpdateProgram;
 import io.stillpoint.engine.item.Check;
@@ -18,6 +14,10 @@ import io.stillpoint.engine.model.TransactWriteItems;
 import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.write.ItemAction;
 import io.stillpoint.engine.write.ItemWrite;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.ItemSize;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.Map;
 
 /**

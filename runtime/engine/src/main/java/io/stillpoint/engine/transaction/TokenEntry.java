@@ -1,8 +1,8 @@
 package io.stillpoint.engine.transaction;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,12 +1,10 @@
 package io.stillpoint.engine.transaction;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.ItemEntry;
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.engine.capacity.CapacityUnits;
@@ -27,6 +25,8 @@ import io.stillpoint.engine.operation.Operation;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.validation.KeyValidation;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

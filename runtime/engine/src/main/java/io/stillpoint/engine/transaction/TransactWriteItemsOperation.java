@@ -1,10 +1,10 @@
 package io.stillpoint.engine.transaction;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.capacity.CapacityUnits;
 import io.stillpoint.engine.capacity.ConsumedCapacity;

@@ -1,10 +1,10 @@
 package io.stillpoint.engine.validation;
 
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.Strings;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.KeySchema;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.Strings;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;

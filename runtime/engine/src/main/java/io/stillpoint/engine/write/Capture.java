@@ -1,10 +1,10 @@
 package io.stillpoint.engine.write;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 
 /**

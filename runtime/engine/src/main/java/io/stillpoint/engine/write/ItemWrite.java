@@ -1,8 +1,8 @@
 package io.stillpoint.engine.write;
 
-import io.stillpoint.api.entry.Spaces;
-import io.stillpoint.api.key.EntryKey;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.table.OpenTable;
 import java.util.Objects;
 

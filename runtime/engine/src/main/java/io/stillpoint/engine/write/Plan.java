@@ -1,11 +1,11 @@
 package io.stillpoint.engine.write;
 
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;

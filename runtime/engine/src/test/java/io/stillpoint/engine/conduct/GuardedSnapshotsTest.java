@@ -5,7 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.Throughput;
 import java.lang.reflect.Proxy;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -28,7 +40,7 @@ class GuardedSnapshotsTest {
               SnapshotEngine.class,
               () -> {
                 taken++;
-                return proxy(TableSnapshot.class, () -> null);
+                return proxy(TableSnapshot.class, GuardedSnapshotsTest::activeTable);
               }),
           new Conduct("theirs", misconduct -> told.add(misconduct.what())),
           () -> new Limits(1, 1, PERMITS, PERMITS - taken, 0, 0));
@@ -45,6 +57,26 @@ class GuardedSnapshotsTest {
             type.getClassLoader(),
             new Class<?>[] {type},
             (proxy, method, arguments) -> behaviour.call()));
+  }
+
+  private static StoredTable activeTable() {
+    TableDefinition table =
+        new TableDefinition(
+            TableId.random(),
+            "a",
+            "t",
+            TableStatus.ACTIVE,
+            Instant.EPOCH,
+            new KeySchema(new KeyAttribute("pk", AttributeValue.Type.S), null),
+            TableDefinition.PAY_PER_REQUEST,
+            Throughput.NONE,
+            "STANDARD",
+            false,
+            List.of(),
+            Spaces.FIRST_INDEX,
+            null);
+    return StoredTable.created(
+        new NewTable(table.id(), "a", "t", table.spaces(), TableDocument.encode(table)));
   }
 
   private List<TableSnapshot> open(int count) {

@@ -19,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.stillpoint.api.item.AttributeValue;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -3,8 +3,8 @@ package io.stillpoint.engine.expression;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.format.item.AttributeValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

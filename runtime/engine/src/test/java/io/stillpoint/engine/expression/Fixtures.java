@@ -3,10 +3,10 @@ package io.stillpoint.engine.expression;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.item.Numbers;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.Numbers;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

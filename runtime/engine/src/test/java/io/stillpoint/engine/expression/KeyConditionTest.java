@@ -9,8 +9,8 @@ import static io.stillpoint.engine.expression.Fixtures.s;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.stillpoint.api.item.AttributeValue;
 import io.stillpoint.engine.expression.RangeCondition.Operator;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

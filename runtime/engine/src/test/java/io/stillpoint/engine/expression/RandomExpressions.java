@@ -1,7 +1,7 @@
 package io.stillpoint.engine.expression;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.item.AttributeValue;
+import io.stillpoint.format.item.AttributeValue;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

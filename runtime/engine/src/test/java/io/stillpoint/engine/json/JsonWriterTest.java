@@ -3,7 +3,7 @@ package io.stillpoint.engine.json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.item.AttributeValue;
+import io.stillpoint.format.item.AttributeValue;
 import java.math.BigDecimal;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.IndexDefinition.Kind;
-import io.stillpoint.api.table.Projection;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexDefinition.Kind;
+import io.stillpoint.format.table.Projection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -285,7 +285,7 @@ class BatchAndTransactionTest {
         .storage
         .measure(
             server.tables.cached("000000000000", "tab").at(),
-            io.stillpoint.api.entry.Spaces.TOKENS,
+            io.stillpoint.api.storage.Spaces.TOKENS,
             io.stillpoint.api.storage.Deadline.after(Duration.ofSeconds(1)))
         .entries();
   }

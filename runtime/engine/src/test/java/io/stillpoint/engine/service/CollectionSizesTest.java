@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.error.TransientException;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.Projection;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.Projection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -3,9 +3,9 @@ package io.stillpoint.engine.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.Projection;
 import io.stillpoint.engine.json.Json;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.Projection;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,8 +3,8 @@ package io.stillpoint.engine.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.table.IndexDefinition.Kind;
-import io.stillpoint.api.table.Projection;
+import io.stillpoint.format.table.IndexDefinition.Kind;
+import io.stillpoint.format.table.Projection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.table.IndexDefinition.Kind;
-import io.stillpoint.api.table.Projection;
 import io.stillpoint.engine.json.Json;
+import io.stillpoint.format.table.IndexDefinition.Kind;
+import io.stillpoint.format.table.Projection;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.stillpoint.engine.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.api.table.IndexDefinition;
-import io.stillpoint.api.table.Projection;
 import io.stillpoint.engine.write.Commits;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.Projection;
 import io.stillpoint.postgres.Started;
 import io.stillpoint.postgres.TestServer;
 import java.util.ArrayList;

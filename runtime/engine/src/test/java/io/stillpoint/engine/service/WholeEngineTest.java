@@ -73,8 +73,6 @@ class WholeEngineTest {
             64,
             BackendProperties.CONTROL_PLANE_DELAY,
             1L,
-            BackendProperties.ATOMICITY,
-            "INSTANCE",
             BackendProperties.SCAN_ORDER,
             "KEY");
     backends.addStorage(sqlite.storage(), properties);

@@ -3,7 +3,7 @@ package io.stillpoint.engine.swap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.entry.Spaces;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.postgres.TestServer;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.UpdateMode;
-import io.stillpoint.api.entry.Spaces;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
@@ -120,7 +120,6 @@ final class SwapServer implements AutoCloseable {
     properties.put(BackendProperties.CONTRACT, BackendProperties.CONTRACT_VERSION);
     properties.put(BackendProperties.CONCURRENCY, 64);
     properties.put(BackendProperties.CONTROL_PLANE_DELAY, 1L);
-    properties.put(BackendProperties.ATOMICITY, "INSTANCE");
     properties.put(BackendProperties.SCAN_ORDER, "KEY");
     properties.put(BackendProperties.DURABLE, !instance.startsWith("volatile"));
     if (!instance.equals("local") && !instance.startsWith("own")) {

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.table.TableDefinition;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.TableDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -137,7 +137,6 @@ final class TestEngine implements AutoCloseable {
     properties.put(BackendProperties.CONTRACT, BackendProperties.CONTRACT_VERSION);
     properties.put(BackendProperties.STATUS, "SERVING");
     properties.put(BackendProperties.CONCURRENCY, 8);
-    properties.put(BackendProperties.ATOMICITY, "INSTANCE");
     properties.put(BackendProperties.SCAN_ORDER, "KEY");
     properties.put(BackendProperties.DURABLE, true);
     properties.put(BackendProperties.CONTROL_PLANE_DELAY, 20L);

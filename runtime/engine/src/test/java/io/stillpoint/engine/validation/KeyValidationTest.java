@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.item.AttributeValue;
-import io.stillpoint.api.table.KeyAttribute;
-import io.stillpoint.api.table.KeySchema;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

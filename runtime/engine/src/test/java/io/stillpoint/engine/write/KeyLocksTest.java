@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.TransientException;
-import io.stillpoint.api.key.EntryKey;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.TableId;
 import java.time.Duration;

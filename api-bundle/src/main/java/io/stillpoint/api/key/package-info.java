@@ -1,7 +1,0 @@
-/** The key codec: bytes whose unsigned order is DynamoDB's order, one form for every backend. */
-@Export
-@Version("1.0.0")
-package io.stillpoint.api.key;
-
-import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

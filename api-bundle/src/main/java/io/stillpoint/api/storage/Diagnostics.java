@@ -1,0 +1,44 @@
+package io.stillpoint.api.storage;
+
+import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Reports an instance's internal state to operators. A backend overrides only the methods that
+ * apply to it. Client requests never use this facet. Implementations must be thread-safe.
+ */
+@ProviderType
+public interface Diagnostics {
+  /** Reports nothing. */
+  Diagnostics NONE = new Diagnostics() {};
+
+  /** Returns the current values of backend-specific metrics. Must return promptly. */
+  default List<Gauge> gauges() {
+    return List.of();
+  }
+
+  /** Returns the background drops whose last attempt failed. Must not block. */
+  default List<DeferredDrop> deferredDrops() {
+    return List.of();
+  }
+
+  /**
+   * Finds data that belongs to no table, for example after the catalog was restored. Never reports
+   * data of a table that is live, being deleted or being created concurrently.
+   */
+  default List<Orphan> orphans(Deadline deadline) {
+    return List.of();
+  }
+
+  /**
+   * Permanently removes orphans. Checks each one again, and keeps any that is in use or now belongs
+   * to a table.
+   *
+   * @param names names reported by {@link #orphans}
+   * @return the names that this call removed
+   * @throws io.stillpoint.api.error.OutcomeUnknownException if some may have been removed
+   */
+  default List<String> reclaim(List<String> names, Deadline deadline) {
+    return List.of();
+  }
+}

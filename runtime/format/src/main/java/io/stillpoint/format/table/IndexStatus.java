@@ -1,0 +1,9 @@
+package io.stillpoint.format.table;
+
+/** The index states of the DynamoDB API. */
+public enum IndexStatus {
+  CREATING,
+  ACTIVE,
+  UPDATING,
+  DELETING
+}
