@@ -163,7 +163,7 @@ public final class PostgresComponent {
           BackendProperties.CONTROL_PLANE_DELAY, settings.controlPlaneDelay().toMillis());
     }
     properties.put(BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING.name());
-    properties.put(BackendProperties.NEWS, news);
+    properties.put(BackendProperties.CHANGE_COUNT, news);
     properties.put(BackendProperties.DURABLE, true);
     properties.put(BackendProperties.SCAN_ORDER, ScanOrder.KEY.name());
     return FrameworkUtil.asDictionary(properties);

@@ -59,7 +59,7 @@ public final class BackendProperties {
    * than before whenever another server has left something there that this one may go on with. The
    * engine looks then; it looks now and then all the same.
    */
-  public static final String NEWS = "stillpoint.news";
+  public static final String CHANGE_COUNT = "stillpoint.news";
 
   /**
    * The namespace of the capability that a backend's bundle provides in its manifest (VEND-4), so

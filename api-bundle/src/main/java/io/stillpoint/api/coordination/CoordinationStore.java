@@ -22,7 +22,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface CoordinationStore {
   /** Rows that change by compare and set (COORD-1). */
-  Revisions revisions();
+  VersionedKeyValueStore keyValues();
 
   /** Operations that are begun once and at most one at a time for each scope (COORD-3). */
   Intents intents();
@@ -43,7 +43,7 @@ public interface CoordinationStore {
    * Whether other servers have the store open at this moment. Never so where a database has one
    * owner.
    */
-  default boolean hasOthers(Deadline deadline) {
+  default boolean hasOtherServers(Deadline deadline) {
     return false;
   }
 }

@@ -14,7 +14,7 @@ public interface Intents {
    * @param key an idempotency key; one that was used before names that operation, whatever the
    *     other arguments are now
    */
-  Begun begin(String key, String scope, String kind, Bytes payload, Deadline deadline);
+  BeginResult begin(String key, String scope, String kind, Bytes payload, Deadline deadline);
 
   /**
    * Ends an active operation. Completing a completed one changes nothing.
@@ -27,14 +27,14 @@ public interface Intents {
   List<Intent> active(Deadline deadline);
 
   /** How {@link #begin} ended. */
-  sealed interface Begun {
+  sealed interface BeginResult {
     /** It is active now and this call made it so. */
-    record Created(Intent intent) implements Begun {}
+    record Created(Intent intent) implements BeginResult {}
 
     /** The key was used before; this is that operation, active or completed. */
-    record Existing(Intent intent) implements Begun {}
+    record Existing(Intent intent) implements BeginResult {}
 
     /** Another operation is active in the scope; nothing was changed. */
-    record Busy(Intent holder) implements Begun {}
+    record Busy(Intent holder) implements BeginResult {}
   }
 }

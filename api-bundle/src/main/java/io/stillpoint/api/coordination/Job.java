@@ -11,7 +11,7 @@ import java.util.Objects;
  * @param payload what is needed to do it
  * @param generation how often it was claimed
  * @param owner who claimed it last; empty if nobody did
- * @param progress what {@link JobQueue#progress} was given last; empty if nothing
+ * @param progress what {@link JobQueue#checkpoint} was given last; empty if nothing
  * @param cancelled whether somebody wants it ended early; its owner decides how
  * @param result what {@link JobQueue#complete} was given; empty until then
  */

@@ -23,10 +23,10 @@ public interface JobQueue {
    * Adds a job. An unknown outcome is settled by a repetition.
    *
    * @param id names the job, in all queues, until it is forgotten
-   * @param pause nobody can claim it earlier; zero for at once
+   * @param delay nobody can claim it earlier; zero for at once
    * @return false if the id was used before; then nothing was changed
    */
-  boolean add(String id, String queue, Bytes payload, Duration pause, Deadline deadline);
+  boolean add(String id, String queue, Bytes payload, Duration delay, Deadline deadline);
 
   /** A job, done or not; empty if there never was one of the id. */
   Optional<Job> find(String id, Deadline deadline);
@@ -51,16 +51,16 @@ public interface JobQueue {
    * @param progress what the next owner needs to go on
    * @param lease from now on
    */
-  Standing progress(Token token, Bytes progress, Duration lease, Deadline deadline);
+  ClaimStatus checkpoint(FencingToken token, Bytes progress, Duration lease, Deadline deadline);
 
   /**
    * Gives a job back; its progress stays.
    *
-   * @param pause nobody can claim it earlier
+   * @param delay nobody can claim it earlier
    * @return false if the token is fenced; then nothing was changed. A token that gave its job back
    *     is fenced, so a repetition answers false
    */
-  boolean release(Token token, Duration pause, Deadline deadline);
+  boolean release(FencingToken token, Duration delay, Deadline deadline);
 
   /**
    * Ends a job. Completing it again with the same token changes nothing and answers true, which
@@ -68,7 +68,7 @@ public interface JobQueue {
    *
    * @return false if the token is fenced; then nothing was changed
    */
-  boolean complete(Token token, Bytes result, Deadline deadline);
+  boolean complete(FencingToken token, Bytes result, Deadline deadline);
 
   /**
    * Asks a job's owner, the present one or the next, to end it early.
@@ -87,22 +87,22 @@ public interface JobQueue {
    * @param limit at most so many, those first that were completed first
    * @return how many
    */
-  int forget(String queue, Duration age, int limit, Deadline deadline);
+  int purge(String queue, Duration age, int limit, Deadline deadline);
 
   /**
    * A job and the right to do it.
    *
    * @param job as it is with this claim
    */
-  record Claim(Job job, Token token) {
+  record Claim(Job job, FencingToken token) {
     public Claim {
       Objects.requireNonNull(job, "job");
       Objects.requireNonNull(token, "token");
     }
   }
 
-  /** What a token was worth at {@link #progress}. */
-  enum Standing {
+  /** What a token was worth at {@link #checkpoint}. */
+  enum ClaimStatus {
     /** The job is its owner's, and the progress is recorded. */
     HELD,
     /** The same, and somebody wants the job ended. */

@@ -14,20 +14,20 @@ import java.util.Optional;
  * @param sources rows that must be at these revisions when it is committed; a repetition is left
  *     out
  * @param parts the content, in order
- * @param by the token of who publishes, if only the present owner may
+ * @param token the token of who publishes, if only the present owner may
  */
 public record NewPublication(
     String name,
     Bytes digest,
     List<PinnedRevision> sources,
     List<Bytes> parts,
-    Optional<Token> by) {
+    Optional<FencingToken> token) {
   public NewPublication {
     Objects.requireNonNull(name, "name");
     Objects.requireNonNull(digest, "digest");
     sources = sources.stream().distinct().toList();
     parts = List.copyOf(parts);
-    Objects.requireNonNull(by, "by");
+    Objects.requireNonNull(token, "token");
   }
 
   /**

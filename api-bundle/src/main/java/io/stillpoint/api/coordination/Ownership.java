@@ -12,25 +12,25 @@ import org.osgi.annotation.versioning.ProviderType;
  * resource keeps its owner until another takes over; nothing times out here.
  *
  * <p>Owners' names are the callers' to choose. One that is fresh for each attempt lets the caller
- * of {@link #begin} or {@link #takeOver} settle an unknown outcome: {@link #current} has its name,
- * or the attempt did not succeed, or was taken over since.
+ * of {@link #acquire} or {@link #takeOver} settle an unknown outcome: {@link #current} has its
+ * name, or the attempt did not succeed, or was taken over since.
  */
 @ProviderType
 public interface Ownership {
   /** The token of the present owner; empty if the resource never had one. */
-  Optional<Token> current(String resource, Deadline deadline);
+  Optional<FencingToken> current(String resource, Deadline deadline);
 
   /** Becomes the first owner, of generation 1. */
-  Taking begin(String resource, String owner, Deadline deadline);
+  AcquireResult acquire(String resource, String owner, Deadline deadline);
 
   /**
    * Becomes the next owner, unless somebody else has become it since. Waits for an action that is
    * being recorded: after the takeover none of the former owner's is.
    *
-   * @param replaced the token of the owner to replace, as {@link #current} or {@link Taking.Lost}
-   *     showed it; of an earlier epoch too
+   * @param replaced the token of the owner to replace, as {@link #current} or {@link
+   *     AcquireResult.Lost} showed it; of an earlier epoch too
    */
-  Taking takeOver(Token replaced, String owner, Deadline deadline);
+  AcquireResult takeOver(FencingToken replaced, String owner, Deadline deadline);
 
   /**
    * Records an action, if the token is the present owner's; the check and the record are one. Also
@@ -40,42 +40,43 @@ public interface Ownership {
    * @param action names this action of the subject for ever; who records it again, with whatever
    *     value or token, adds nothing
    */
-  Recording record(Token token, String action, Bytes value, Deadline deadline);
+  RecordResult record(FencingToken token, String action, Bytes value, Deadline deadline);
 
   /**
    * A subject's actions in the order in which they were recorded.
    *
    * @param after only those whose sequence is greater; 0 for all
    */
-  List<Action> actions(Token.Kind kind, String subject, long after, int limit, Deadline deadline);
+  List<Action> actions(
+      FencingToken.Kind kind, String subject, long after, int limit, Deadline deadline);
 
   /**
    * Forgets what the present owner needs no more of its subject's actions, in one short
    * transaction. A forgotten action is recorded anew by who repeats it: so only those are forgotten
-   * that nobody repeats. Those of a job end with {@link JobQueue#forget} by themselves. May be
+   * that nobody repeats. Those of a job end with {@link JobQueue#purge} by themselves. May be
    * repeated.
    *
    * @param upTo no action whose sequence is greater
    * @param limit at most so many, the oldest first
    * @return how many; 0 also if the token is fenced
    */
-  int forget(Token token, long upTo, int limit, Deadline deadline);
+  int purge(FencingToken token, long upTo, int limit, Deadline deadline);
 
-  /** How {@link #begin} or {@link #takeOver} ended. */
-  sealed interface Taking {
+  /** How {@link #acquire} or {@link #takeOver} ended. */
+  sealed interface AcquireResult {
     /** The caller is the owner now. */
-    record Won(Token token) implements Taking {}
+    record Won(FencingToken token) implements AcquireResult {}
 
     /**
      * Somebody else is; nothing was changed.
      *
      * @param current empty if the resource never had an owner
      */
-    record Lost(Optional<Token> current) implements Taking {}
+    record Lost(Optional<FencingToken> current) implements AcquireResult {}
   }
 
   /** How {@link #record} ended. */
-  enum Recording {
+  enum RecordResult {
     /** This call recorded it. */
     RECORDED,
     /** It was recorded before, by whomever. */
@@ -89,12 +90,12 @@ public interface Ownership {
    *
    * @param sequence rises with each action of the store
    * @param action its name
-   * @param by the token it was recorded under
+   * @param token the token it was recorded under
    */
-  record Action(long sequence, String action, Token by, Bytes value) {
+  record Action(long sequence, String action, FencingToken token, Bytes value) {
     public Action {
       Objects.requireNonNull(action, "action");
-      Objects.requireNonNull(by, "by");
+      Objects.requireNonNull(token, "token");
       Objects.requireNonNull(value, "value");
     }
   }

@@ -3,7 +3,7 @@ package io.stillpoint.api.coordination;
 import java.util.Objects;
 
 /**
- * A row of {@link Revisions} at the revision that something was made from.
+ * A row of {@link VersionedKeyValueStore} at the revision that something was made from.
  *
  * @param revision 0 for a row that is not there
  */

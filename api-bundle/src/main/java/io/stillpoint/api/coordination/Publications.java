@@ -27,7 +27,7 @@ public interface Publications {
    * @throws io.stillpoint.api.error.LimitExceededException past {@link #MAX_PARTS} or {@link
    *     #MAX_BYTES}; nothing was looked at
    */
-  Published publish(NewPublication publication, Deadline deadline);
+  PublishResult publish(NewPublication publication, Deadline deadline);
 
   /** A publication of a name. */
   Optional<Publication> find(String name, Deadline deadline);
@@ -45,27 +45,27 @@ public interface Publications {
    *
    * @return false if there is none of the id
    */
-  boolean forget(String id, Deadline deadline);
+  boolean delete(String id, Deadline deadline);
 
   /** How {@link #publish} ended. */
-  sealed interface Published {
+  sealed interface PublishResult {
     /** This call published it. */
-    record Created(Publication publication) implements Published {}
+    record Created(Publication publication) implements PublishResult {}
 
     /** It was published before: the same name and digest. */
-    record Existing(Publication publication) implements Published {}
+    record Existing(Publication publication) implements PublishResult {}
 
     /** The name is that of another content; nothing was changed. */
-    record Conflict(Publication publication) implements Published {}
+    record Conflict(Publication publication) implements PublishResult {}
 
     /**
      * A source has another revision; nothing was changed.
      *
      * @param current 0 if the row is gone
      */
-    record Stale(PinnedRevision source, long current) implements Published {}
+    record Stale(PinnedRevision source, long current) implements PublishResult {}
 
     /** The token is no longer the owner's; nothing was changed. */
-    record Fenced() implements Published {}
+    record Fenced() implements PublishResult {}
   }
 }

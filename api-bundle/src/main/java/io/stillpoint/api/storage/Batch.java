@@ -59,7 +59,7 @@ public record Batch(WriteId writeId, List<TableRevision> tables, List<Change> ch
    * @return {@link CommitOutcome.Applied} with the old entries that are wanted, for the caller to
    *     make true; or {@link CommitOutcome.Mismatch}
    */
-  public CommitOutcome judge(Function<Change, Entry> current) {
+  public CommitOutcome evaluate(Function<Change, Entry> current) {
     Map<Integer, Entry> old = new HashMap<>();
     Map<Integer, CommitOutcome.Current> failed = new HashMap<>();
     for (int i = 0; i < changes.size(); i++) {

@@ -158,7 +158,7 @@ public interface StorageEngine {
    * @throws io.stillpoint.api.error.TransientException also if others have them until the deadline
    * @throws io.stillpoint.api.error.StaleRevisionException as {@link #read}
    */
-  default Optional<HeldKeys> lock(
+  default Optional<KeyLock> lock(
       List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
     return Optional.empty();
   }

@@ -1,7 +1,7 @@
 package io.stillpoint.postgres.coordination;
 
 import io.stillpoint.api.coordination.PinnedRevision;
-import io.stillpoint.api.coordination.Publications.Published;
+import io.stillpoint.api.coordination.Publications.PublishResult;
 import io.stillpoint.postgres.database.Session;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -39,7 +39,7 @@ final class HeldSources {
   private HeldSources() {}
 
   /** Holds all of them, or says which one has moved on, the first in the given order. */
-  static Optional<Published.Stale> hold(Session session, List<PinnedRevision> sources)
+  static Optional<PublishResult.Stale> hold(Session session, List<PinnedRevision> sources)
       throws SQLException {
     List<PinnedRevision> absent = sources.stream().filter(s -> s.revision() == 0).toList();
     run(session, TAKE_ABSENT, absent);
@@ -48,7 +48,7 @@ final class HeldSources {
     for (PinnedRevision source : sources) {
       long revision = current.getOrDefault(key(source.collection(), source.key()), 0L);
       if (revision != source.revision()) {
-        return Optional.of(new Published.Stale(source, revision));
+        return Optional.of(new PublishResult.Stale(source, revision));
       }
     }
     return Optional.empty();

@@ -6,7 +6,7 @@ import io.stillpoint.api.coordination.Intents;
 import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.coordination.Ownership;
 import io.stillpoint.api.coordination.Publications;
-import io.stillpoint.api.coordination.Revisions;
+import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Presence;
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /** The coordination contract on whichever database the instance has open: the catalog's. */
 public final class PostgresCoordination implements CoordinationStore {
   private final Supplier<Databases> databases;
-  private final Revisions revisions;
+  private final VersionedKeyValueStore revisions;
   private final Intents intents;
   private final JobQueue jobs;
   private final Ownership ownership;
@@ -38,7 +38,7 @@ public final class PostgresCoordination implements CoordinationStore {
   }
 
   @Override
-  public Revisions revisions() {
+  public VersionedKeyValueStore keyValues() {
     return revisions;
   }
 
@@ -87,7 +87,7 @@ public final class PostgresCoordination implements CoordinationStore {
   }
 
   @Override
-  public boolean hasOthers(Deadline deadline) {
+  public boolean hasOtherServers(Deadline deadline) {
     return databases.get().catalog().read(Presence::hasOthers, deadline);
   }
 }

@@ -27,12 +27,13 @@ final class PostgresIntents implements Intents {
   }
 
   @Override
-  public Begun begin(String key, String scope, String kind, Bytes payload, Deadline deadline) {
+  public BeginResult begin(
+      String key, String scope, String kind, Bytes payload, Deadline deadline) {
     while (true) {
       Database now = database.get();
-      Begun begun = now.change(s -> begin(s, key, scope, kind, payload), deadline);
+      BeginResult begun = now.change(s -> begin(s, key, scope, kind, payload), deadline);
       if (begun != null) {
-        if (begun instanceof Begun.Created) {
+        if (begun instanceof BeginResult.Created) {
           // Its end is another server's to see to if this one does not live so long.
           now.presence().tell();
         }
@@ -42,11 +43,11 @@ final class PostgresIntents implements Intents {
     }
   }
 
-  private static Begun begin(Session session, String key, String scope, String kind, Bytes payload)
-      throws SQLException {
+  private static BeginResult begin(
+      Session session, String key, String scope, String kind, Bytes payload) throws SQLException {
     Intent existing = select(session, " FROM intents WHERE key = ?", key);
     if (existing != null) {
-      return new Begun.Existing(existing);
+      return new BeginResult.Existing(existing);
     }
     try (PreparedStatement insert =
         session.prepare(
@@ -57,15 +58,15 @@ final class PostgresIntents implements Intents {
       insert.setString(3, kind);
       insert.setBytes(4, payload.array());
       if (insert.executeUpdate() == 1) {
-        return new Begun.Created(new Intent(key, scope, kind, payload, true, Bytes.EMPTY));
+        return new BeginResult.Created(new Intent(key, scope, kind, payload, true, Bytes.EMPTY));
       }
     }
     existing = select(session, " FROM intents WHERE key = ?", key);
     if (existing != null) {
-      return new Begun.Existing(existing);
+      return new BeginResult.Existing(existing);
     }
     Intent holder = select(session, " FROM intents WHERE active AND scope = ?", scope);
-    return holder == null ? null : new Begun.Busy(holder);
+    return holder == null ? null : new BeginResult.Busy(holder);
   }
 
   @Override

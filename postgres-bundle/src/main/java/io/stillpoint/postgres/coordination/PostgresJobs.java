@@ -1,9 +1,9 @@
 package io.stillpoint.postgres.coordination;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.JobQueue;
-import io.stillpoint.api.coordination.Token;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Presence;
@@ -136,8 +136,8 @@ final class PostgresJobs implements JobQueue {
                   return Optional.of(
                       new Claim(
                           job,
-                          new Token(
-                              Token.Kind.JOB,
+                          new FencingToken(
+                              FencingToken.Kind.JOB,
                               job.id(),
                               owner,
                               row.getLong(10),
@@ -150,7 +150,8 @@ final class PostgresJobs implements JobQueue {
   }
 
   @Override
-  public Standing progress(Token token, Bytes progress, Duration lease, Deadline deadline) {
+  public ClaimStatus checkpoint(
+      FencingToken token, Bytes progress, Duration lease, Deadline deadline) {
     return database
         .get()
         .changeOne(
@@ -166,9 +167,9 @@ final class PostgresJobs implements JobQueue {
                 Tokens.bind(update, 3, token);
                 try (ResultSet row = update.executeQuery()) {
                   if (!row.next()) {
-                    return Standing.FENCED;
+                    return ClaimStatus.FENCED;
                   }
-                  return row.getBoolean(1) ? Standing.CANCELLED : Standing.HELD;
+                  return row.getBoolean(1) ? ClaimStatus.CANCELLED : ClaimStatus.HELD;
                 }
               }
             },
@@ -176,7 +177,7 @@ final class PostgresJobs implements JobQueue {
   }
 
   @Override
-  public boolean release(Token token, Duration pause, Deadline deadline) {
+  public boolean release(FencingToken token, Duration pause, Deadline deadline) {
     return changed(
         "UPDATE jobs SET state = 'READY', due = " + LATER + HELD,
         update -> {
@@ -187,7 +188,7 @@ final class PostgresJobs implements JobQueue {
   }
 
   @Override
-  public boolean complete(Token token, Bytes result, Deadline deadline) {
+  public boolean complete(FencingToken token, Bytes result, Deadline deadline) {
     boolean completed =
         changed(
             "UPDATE jobs SET state = 'DONE', due = " + NOW + ", result = ?" + HELD,
@@ -200,7 +201,7 @@ final class PostgresJobs implements JobQueue {
     return completed || isCompletedBy(token, deadline);
   }
 
-  private boolean isCompletedBy(Token token, Deadline deadline) {
+  private boolean isCompletedBy(FencingToken token, Deadline deadline) {
     return !read(
             "SELECT " + COLUMNS + " FROM jobs WHERE id = ? AND token = ? AND state = 'DONE'",
             select -> Tokens.bind(select, 1, token),
@@ -217,7 +218,7 @@ final class PostgresJobs implements JobQueue {
   }
 
   @Override
-  public int forget(String queue, Duration age, int limit, Deadline deadline) {
+  public int purge(String queue, Duration age, int limit, Deadline deadline) {
     return database
         .get()
         .changeOne(

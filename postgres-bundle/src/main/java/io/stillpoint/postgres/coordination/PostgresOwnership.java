@@ -1,8 +1,8 @@
 package io.stillpoint.postgres.coordination;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.api.coordination.Ownership;
-import io.stillpoint.api.coordination.Token;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Session;
@@ -39,12 +39,12 @@ final class PostgresOwnership implements Ownership {
   }
 
   @Override
-  public Optional<Token> current(String resource, Deadline deadline) {
+  public Optional<FencingToken> current(String resource, Deadline deadline) {
     return database.get().read(session -> select(session, resource), deadline);
   }
 
   @Override
-  public Taking begin(String resource, String owner, Deadline deadline) {
+  public AcquireResult acquire(String resource, String owner, Deadline deadline) {
     String id = Tokens.freshId();
     return database
         .get()
@@ -61,7 +61,7 @@ final class PostgresOwnership implements Ownership {
   }
 
   @Override
-  public Taking takeOver(Token replaced, String owner, Deadline deadline) {
+  public AcquireResult takeOver(FencingToken replaced, String owner, Deadline deadline) {
     String id = Tokens.freshId();
     return database
         .get()
@@ -82,32 +82,33 @@ final class PostgresOwnership implements Ownership {
   }
 
   /** Runs a statement that makes somebody the owner; if it does not, says who is. */
-  private static Taking taken(Session session, PreparedStatement write, String resource)
+  private static AcquireResult taken(Session session, PreparedStatement write, String resource)
       throws SQLException {
     try (ResultSet row = write.executeQuery()) {
       if (row.next()) {
-        return new Taking.Won(token(row, 1, Token.Kind.RESOURCE, resource));
+        return new AcquireResult.Won(token(row, 1, FencingToken.Kind.RESOURCE, resource));
       }
     }
-    return new Taking.Lost(select(session, resource));
+    return new AcquireResult.Lost(select(session, resource));
   }
 
-  private static Optional<Token> select(Session session, String resource) throws SQLException {
+  private static Optional<FencingToken> select(Session session, String resource)
+      throws SQLException {
     try (PreparedStatement select =
         session.prepare("SELECT owner, epoch, generation, token FROM owners WHERE resource = ?")) {
       select.setString(1, resource);
       try (ResultSet row = select.executeQuery()) {
         return row.next()
-            ? Optional.of(token(row, 1, Token.Kind.RESOURCE, resource))
+            ? Optional.of(token(row, 1, FencingToken.Kind.RESOURCE, resource))
             : Optional.empty();
       }
     }
   }
 
   /** The token in four columns: owner, epoch, generation, id. */
-  private static Token token(ResultSet row, int first, Token.Kind kind, String subject)
-      throws SQLException {
-    return new Token(
+  private static FencingToken token(
+      ResultSet row, int first, FencingToken.Kind kind, String subject) throws SQLException {
+    return new FencingToken(
         kind,
         subject,
         row.getString(first),
@@ -117,12 +118,12 @@ final class PostgresOwnership implements Ownership {
   }
 
   @Override
-  public Recording record(Token token, String action, Bytes value, Deadline deadline) {
+  public RecordResult record(FencingToken token, String action, Bytes value, Deadline deadline) {
     return database.get().change(session -> record(session, token, action, value), deadline);
   }
 
-  private static Recording record(Session session, Token token, String action, Bytes value)
-      throws SQLException {
+  private static RecordResult record(
+      Session session, FencingToken token, String action, Bytes value) throws SQLException {
     try (PreparedStatement insert =
         session.prepare(
             "INSERT INTO owned_actions"
@@ -140,14 +141,14 @@ final class PostgresOwnership implements Ownership {
       insert.setBytes(8, value.array());
       Tokens.bind(insert, 9, token);
       if (insert.executeUpdate() == 1) {
-        return Recording.RECORDED;
+        return RecordResult.RECORDED;
       }
     }
     // Also if the token is fenced by now: an earlier attempt of its owner may have been the one.
-    return isRecorded(session, token, action) ? Recording.EXISTING : Recording.FENCED;
+    return isRecorded(session, token, action) ? RecordResult.EXISTING : RecordResult.FENCED;
   }
 
-  private static boolean isRecorded(Session session, Token token, String action)
+  private static boolean isRecorded(Session session, FencingToken token, String action)
       throws SQLException {
     try (PreparedStatement select =
         session.prepare(
@@ -163,7 +164,7 @@ final class PostgresOwnership implements Ownership {
 
   @Override
   public List<Action> actions(
-      Token.Kind kind, String subject, long after, int limit, Deadline deadline) {
+      FencingToken.Kind kind, String subject, long after, int limit, Deadline deadline) {
     return database
         .get()
         .read(
@@ -195,7 +196,7 @@ final class PostgresOwnership implements Ownership {
   }
 
   @Override
-  public int forget(Token token, long upTo, int limit, Deadline deadline) {
+  public int purge(FencingToken token, long upTo, int limit, Deadline deadline) {
     return database
         .get()
         .change(

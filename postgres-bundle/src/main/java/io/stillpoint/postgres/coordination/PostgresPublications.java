@@ -43,17 +43,17 @@ final class PostgresPublications implements Publications {
   }
 
   @Override
-  public Published publish(NewPublication publication, Deadline deadline) {
+  public PublishResult publish(NewPublication publication, Deadline deadline) {
     publication.requireWithinLimits();
     return database.get().change(session -> publish(session, publication), deadline);
   }
 
-  private static Published publish(Session session, NewPublication wanted) throws SQLException {
-    Optional<Published> there = named(session, wanted);
+  private static PublishResult publish(Session session, NewPublication wanted) throws SQLException {
+    Optional<PublishResult> there = named(session, wanted);
     if (there.isPresent()) {
       return there.get();
     }
-    Optional<Published> refusal = refusal(session, wanted);
+    Optional<PublishResult> refusal = refusal(session, wanted);
     if (refusal.isPresent()) {
       session.discard();
       // What was waited for may have been this same publication, in an earlier attempt.
@@ -66,26 +66,26 @@ final class PostgresPublications implements Publications {
     }
     insertSources(session, publication.id(), wanted.sources());
     insertParts(session, publication.id(), wanted.parts());
-    return new Published.Created(publication);
+    return new PublishResult.Created(publication);
   }
 
-  private static Optional<Published> named(Session session, NewPublication wanted)
+  private static Optional<PublishResult> named(Session session, NewPublication wanted)
       throws SQLException {
     Optional<Publication> there = select(session, wanted.name());
     return there.map(
         publication ->
             publication.digest().equals(wanted.digest())
-                ? new Published.Existing(publication)
-                : new Published.Conflict(publication));
+                ? new PublishResult.Existing(publication)
+                : new PublishResult.Conflict(publication));
   }
 
   /** Looks at the owner, then the sources, and holds them. */
-  private static Optional<Published> refusal(Session session, NewPublication wanted)
+  private static Optional<PublishResult> refusal(Session session, NewPublication wanted)
       throws SQLException {
-    if (wanted.by().isPresent() && !Tokens.holds(session, wanted.by().get())) {
-      return Optional.of(new Published.Fenced());
+    if (wanted.token().isPresent() && !Tokens.holds(session, wanted.token().get())) {
+      return Optional.of(new PublishResult.Fenced());
     }
-    return HeldSources.hold(session, wanted.sources()).map(stale -> (Published) stale);
+    return HeldSources.hold(session, wanted.sources()).map(stale -> (PublishResult) stale);
   }
 
   /** Null if the name is taken. */
@@ -205,7 +205,7 @@ final class PostgresPublications implements Publications {
   }
 
   @Override
-  public boolean forget(String id, Deadline deadline) {
+  public boolean delete(String id, Deadline deadline) {
     return database
         .get()
         .changeOne(

@@ -1,8 +1,8 @@
 package io.stillpoint.postgres.coordination;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.coordination.RevisionedRow;
-import io.stillpoint.api.coordination.Revisions;
+import io.stillpoint.api.coordination.VersionedKeyValueStore;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Database;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * the ledger, and a row's revision is the ledger's row number: no number is used twice, also not
  * after a delete.
  */
-final class PostgresRevisions implements Revisions {
+final class PostgresRevisions implements VersionedKeyValueStore {
   private static final String LEDGER =
       "INSERT INTO revision_ledger (collection, key, action) VALUES (?, ?, ?) RETURNING revision";
 
@@ -43,18 +43,18 @@ final class PostgresRevisions implements Revisions {
   }
 
   @Override
-  public Optional<RevisionedRow> get(String collection, String key, Deadline deadline) {
+  public Optional<VersionedRow> get(String collection, String key, Deadline deadline) {
     return Optional.ofNullable(
         database.get().read(session -> select(session, collection, key), deadline));
   }
 
   @Override
-  public List<RevisionedRow> list(String collection, String after, int limit, Deadline deadline) {
+  public List<VersionedRow> list(String collection, String after, int limit, Deadline deadline) {
     return database
         .get()
         .read(
             session -> {
-              List<RevisionedRow> rows = new ArrayList<>();
+              List<VersionedRow> rows = new ArrayList<>();
               try (PreparedStatement select =
                   session.prepare(
                       "SELECT key, revision, value FROM revisions"
@@ -65,7 +65,7 @@ final class PostgresRevisions implements Revisions {
                 try (ResultSet result = select.executeQuery()) {
                   while (result.next()) {
                     rows.add(
-                        new RevisionedRow(
+                        new VersionedRow(
                             collection,
                             result.getString(1),
                             result.getLong(2),
@@ -79,7 +79,7 @@ final class PostgresRevisions implements Revisions {
   }
 
   @Override
-  public RevisionedRow create(String collection, String key, Bytes value, Deadline deadline) {
+  public VersionedRow create(String collection, String key, Bytes value, Deadline deadline) {
     return database
         .get()
         .change(
@@ -92,13 +92,13 @@ final class PostgresRevisions implements Revisions {
                 create.setBytes(4, value.array());
                 requireOne(session, create, collection, key);
               }
-              return new RevisionedRow(collection, key, revision, value);
+              return new VersionedRow(collection, key, revision, value);
             },
             deadline);
   }
 
   @Override
-  public RevisionedRow update(
+  public VersionedRow update(
       String collection, String key, long expectedRevision, Bytes value, Deadline deadline) {
     return database
         .get()
@@ -113,7 +113,7 @@ final class PostgresRevisions implements Revisions {
                 update.setLong(5, expectedRevision);
                 requireOne(session, update, collection, key);
               }
-              return new RevisionedRow(collection, key, revision, value);
+              return new VersionedRow(collection, key, revision, value);
             },
             deadline);
   }
@@ -140,7 +140,7 @@ final class PostgresRevisions implements Revisions {
   private static void requireOne(
       Session session, PreparedStatement write, String collection, String key) throws SQLException {
     if (write.executeUpdate() != 1) {
-      RevisionedRow row = select(session, collection, key);
+      VersionedRow row = select(session, collection, key);
       long current = row == null ? 0 : row.revision();
       throw new StaleRevisionException(
           collection + "/" + key + " is at revision " + current, current);
@@ -160,7 +160,7 @@ final class PostgresRevisions implements Revisions {
     }
   }
 
-  private static RevisionedRow select(Session session, String collection, String key)
+  private static VersionedRow select(Session session, String collection, String key)
       throws SQLException {
     try (PreparedStatement select =
         session.prepare("SELECT revision, value FROM revisions WHERE collection = ? AND key = ?")) {
@@ -168,7 +168,7 @@ final class PostgresRevisions implements Revisions {
       select.setString(2, key);
       try (ResultSet result = select.executeQuery()) {
         return result.next()
-            ? new RevisionedRow(collection, key, result.getLong(1), Bytes.wrap(result.getBytes(2)))
+            ? new VersionedRow(collection, key, result.getLong(1), Bytes.wrap(result.getBytes(2)))
             : null;
       }
     }

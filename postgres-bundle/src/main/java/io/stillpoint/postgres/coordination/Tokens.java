@@ -1,6 +1,6 @@
 package io.stillpoint.postgres.coordination;
 
-import io.stillpoint.api.coordination.Token;
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.postgres.database.Session;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -33,18 +33,18 @@ final class Tokens {
   /**
    * FROM and WHERE of the row that a token is the present one of, which is locked; two arguments.
    */
-  static String locked(Token.Kind kind) {
-    return (kind == Token.Kind.RESOURCE ? OF_RESOURCE : OF_JOB) + HELD;
+  static String locked(FencingToken.Kind kind) {
+    return (kind == FencingToken.Kind.RESOURCE ? OF_RESOURCE : OF_JOB) + HELD;
   }
 
   /** Fills the arguments of {@link #locked}. */
-  static void bind(PreparedStatement statement, int first, Token token) throws SQLException {
+  static void bind(PreparedStatement statement, int first, FencingToken token) throws SQLException {
     statement.setString(first, token.subject());
     statement.setString(first + 1, token.id());
   }
 
   /** Whether a token is its subject's present one; it is until the transaction ends. */
-  static boolean holds(Session session, Token token) throws SQLException {
+  static boolean holds(Session session, FencingToken token) throws SQLException {
     try (PreparedStatement select = session.prepare("SELECT 1" + locked(token.kind()))) {
       bind(select, 1, token);
       try (ResultSet row = select.executeQuery()) {

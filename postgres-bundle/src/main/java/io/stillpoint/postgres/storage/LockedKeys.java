@@ -4,7 +4,7 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.HeldKeys;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.database.Database;
@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The stripes of some keys, held by an open transaction that the batch is then a part of. */
-final class LockedKeys implements HeldKeys {
+final class LockedKeys implements KeyLock {
   private final Database database;
   private final Deadline deadline;
   private final List<Entry> entries;

@@ -11,7 +11,7 @@ import io.stillpoint.api.storage.DeferredDrop;
 import io.stillpoint.api.storage.Diagnostics;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Gauge;
-import io.stillpoint.api.storage.HeldKeys;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Orphan;
 import io.stillpoint.api.storage.Page;
@@ -202,8 +202,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   }
 
   @Override
-  public Optional<HeldKeys> lock(
-      List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
+  public Optional<KeyLock> lock(List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
     return Optional.of(LockedKeys.lock(data(), tables, keys, deadline));
   }
 

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.api.coordination.NewPublication;
-import io.stillpoint.api.coordination.Ownership.Recording;
-import io.stillpoint.api.coordination.Ownership.Taking;
+import io.stillpoint.api.coordination.Ownership.AcquireResult;
+import io.stillpoint.api.coordination.Ownership.RecordResult;
 import io.stillpoint.api.coordination.PinnedRevision;
-import io.stillpoint.api.coordination.Publications.Published;
-import io.stillpoint.api.coordination.RevisionedRow;
-import io.stillpoint.api.coordination.Token;
+import io.stillpoint.api.coordination.Publications.PublishResult;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.LockWaits;
 import io.stillpoint.postgres.Started;
@@ -103,7 +103,7 @@ class HeldRowsTest {
     void check(T change, U intruder);
   }
 
-  private Published publish(String name, PinnedRevision source, Token by) {
+  private PublishResult publish(String name, PinnedRevision source, FencingToken by) {
     return store
         .publications()
         .publish(
@@ -116,20 +116,21 @@ class HeldRowsTest {
             soon());
   }
 
-  private Token owner() {
-    return assertInstanceOf(Taking.Won.class, store.ownership().begin("r", "x", soon())).token();
+  private FencingToken owner() {
+    return assertInstanceOf(AcquireResult.Won.class, store.ownership().acquire("r", "x", soon()))
+        .token();
   }
 
   @Test
   @Tag("COORD-2")
   void aWriterOfASourceWaitsForThePublication() throws Exception {
-    RevisionedRow row = store.revisions().create("source", "a", Bytes.EMPTY, soon());
+    VersionedRow row = store.keyValues().create("source", "a", Bytes.EMPTY, soon());
     requireWait(
         "[COORD-2/held] a source does not change before the publication's commit",
         publishing("p"),
         () -> publish("p", new PinnedRevision("source", "a", row.revision()), null),
-        () -> store.revisions().update("source", "a", row.revision(), Bytes.EMPTY, soon()),
-        (published, updated) -> assertInstanceOf(Published.Created.class, published));
+        () -> store.keyValues().update("source", "a", row.revision(), Bytes.EMPTY, soon()),
+        (published, updated) -> assertInstanceOf(PublishResult.Created.class, published));
   }
 
   @Test
@@ -139,41 +140,41 @@ class HeldRowsTest {
         "[COORD-2/absence-held] an absent source does not appear before the publication's commit",
         publishing("p"),
         () -> publish("p", new PinnedRevision("source", "a", 0), null),
-        () -> store.revisions().create("source", "a", Bytes.EMPTY, soon()),
+        () -> store.keyValues().create("source", "a", Bytes.EMPTY, soon()),
         (published, created) -> {
-          assertInstanceOf(Published.Created.class, published);
+          assertInstanceOf(PublishResult.Created.class, published);
           assertEquals(
-              List.of(created), store.revisions().list("source", "", 10, soon()), "no more rows");
+              List.of(created), store.keyValues().list("source", "", 10, soon()), "no more rows");
         });
   }
 
   @Test
   @Tag("COORD-4")
   void aTakeoverWaitsForAPublication() throws Exception {
-    Token token = owner();
+    FencingToken token = owner();
     requireWait(
         "[COORD-4/publication-held] a takeover waits for a publication of the owner's",
         publishing("p"),
         () -> publish("p", null, token),
         () -> store.ownership().takeOver(token, "y", soon()),
         (published, taking) -> {
-          assertInstanceOf(Published.Created.class, published);
-          assertInstanceOf(Taking.Won.class, taking);
+          assertInstanceOf(PublishResult.Created.class, published);
+          assertInstanceOf(AcquireResult.Won.class, taking);
         });
   }
 
   @Test
   @Tag("COORD-4")
   void aTakeoverWaitsForAnAction() throws Exception {
-    Token token = owner();
+    FencingToken token = owner();
     requireWait(
         "[COORD-4/action-held] a takeover waits for an action that is being recorded",
         recording("r", "a"),
         () -> store.ownership().record(token, "a", Bytes.EMPTY, soon()),
         () -> store.ownership().takeOver(token, "y", soon()),
         (recording, taking) -> {
-          assertEquals(Recording.RECORDED, recording);
-          assertInstanceOf(Taking.Won.class, taking);
+          assertEquals(RecordResult.RECORDED, recording);
+          assertInstanceOf(AcquireResult.Won.class, taking);
         });
   }
 
@@ -181,7 +182,7 @@ class HeldRowsTest {
   @Test
   @Tag("COORD-4")
   void anOwnersActionsAreRecordedOneAfterTheOther() throws Exception {
-    Token token = owner();
+    FencingToken token = owner();
     requireWait(
         "[COORD-4/order] an owner's actions have the order of their commits",
         recording("r", "a"),
@@ -190,7 +191,7 @@ class HeldRowsTest {
         (first, second) ->
             assertEquals(
                 List.of("a", "b"),
-                store.ownership().actions(Token.Kind.RESOURCE, "r", 0, 10, soon()).stream()
+                store.ownership().actions(FencingToken.Kind.RESOURCE, "r", 0, 10, soon()).stream()
                     .map(action -> action.action())
                     .toList()));
   }

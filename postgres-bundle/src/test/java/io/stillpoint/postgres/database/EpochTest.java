@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Epoch;
-import io.stillpoint.api.coordination.Ownership.Recording;
-import io.stillpoint.api.coordination.Ownership.Taking;
-import io.stillpoint.api.coordination.Token;
+import io.stillpoint.api.coordination.FencingToken;
+import io.stillpoint.api.coordination.Ownership.AcquireResult;
+import io.stillpoint.api.coordination.Ownership.RecordResult;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.LockWaits;
@@ -52,24 +52,25 @@ class EpochTest {
     return started.instance.coordination().epoch(soon());
   }
 
-  private static Token owner(Started started) {
+  private static FencingToken owner(Started started) {
     return assertInstanceOf(
-            Taking.Won.class, started.instance.coordination().ownership().begin("r", "x", soon()))
+            AcquireResult.Won.class,
+            started.instance.coordination().ownership().acquire("r", "x", soon()))
         .token();
   }
 
-  private static Recording record(Started started, Token token, String action) {
+  private static RecordResult record(Started started, FencingToken token, String action) {
     return started.instance.coordination().ownership().record(token, action, Bytes.EMPTY, soon());
   }
 
   @Test
   void whoJoinsOthersLeavesTheEpochAndFencesNobody() {
     try (Started first = serving("first")) {
-      Token token = owner(first);
+      FencingToken token = owner(first);
       Epoch before = epoch(first);
       try (Started second = serving("second")) {
         assertEquals(before, epoch(second), "[COORD-7/joined] a server that joins raises nothing");
-        assertEquals(Recording.RECORDED, record(first, token, "a"));
+        assertEquals(RecordResult.RECORDED, record(first, token, "a"));
       }
       try (Started third = serving("third")) {
         assertEquals(before, epoch(third));
@@ -80,12 +81,12 @@ class EpochTest {
   @Test
   void aServerKnowsWhetherThereAreOthers() {
     try (Started first = serving("first")) {
-      assertFalse(first.instance.coordination().hasOthers(soon()));
+      assertFalse(first.instance.coordination().hasOtherServers(soon()));
       try (Started second = serving("second")) {
-        assertTrue(first.instance.coordination().hasOthers(soon()));
-        assertTrue(second.instance.coordination().hasOthers(soon()));
+        assertTrue(first.instance.coordination().hasOtherServers(soon()));
+        assertTrue(second.instance.coordination().hasOtherServers(soon()));
       }
-      assertFalse(first.instance.coordination().hasOthers(soon()));
+      assertFalse(first.instance.coordination().hasOtherServers(soon()));
     }
   }
 
@@ -124,13 +125,13 @@ class EpochTest {
     try (Started first = serving("first");
         Connection other = TestServer.connect(database);
         Statement statement = other.createStatement()) {
-      Token token = owner(first);
+      FencingToken token = owner(first);
       other.setAutoCommit(false);
       statement.execute(
           "INSERT INTO stillpoint.owned_actions"
               + " (kind, subject, action, owner, epoch, generation, token, value)"
               + " VALUES ('RESOURCE', 'r', 'a', 'x', 1, 1, 'x', '')");
-      CompletableFuture<Recording> action =
+      CompletableFuture<RecordResult> action =
           CompletableFuture.supplyAsync(() -> record(first, token, "a"));
       LockWaits.await(database, "transactionid", 1, action, "the action waits for the other");
       TestServer.execute(database, "UPDATE stillpoint.recovery_epoch SET identity = 'another'");
@@ -142,9 +143,9 @@ class EpochTest {
           second,
           "[COORD-7/raise-waits] the epoch rises after the actions that saw the former one");
       other.rollback();
-      assertEquals(Recording.RECORDED, action.get(20, TimeUnit.SECONDS));
+      assertEquals(RecordResult.RECORDED, action.get(20, TimeUnit.SECONDS));
       try (Started joined = second.get(20, TimeUnit.SECONDS)) {
-        assertEquals(Recording.FENCED, record(joined, token, "b"));
+        assertEquals(RecordResult.FENCED, record(joined, token, "b"));
       }
     }
   }
@@ -154,14 +155,14 @@ class EpochTest {
   void aRestoreUnderARunningServerFencesWhatItIssued() {
     String old = database + "old";
     try (Started started = serving("first")) {
-      Token token = owner(started);
+      FencingToken token = owner(started);
       Epoch before = epoch(started);
       TestServer.execute("postgres", "ALTER DATABASE " + database + " ALLOW_CONNECTIONS false");
       TestServer.endSessions(database);
       TestServer.execute("postgres", "ALTER DATABASE " + database + " RENAME TO " + old);
       TestServer.execute("postgres", "CREATE DATABASE " + database + " TEMPLATE " + old);
       assertEquals(
-          Recording.FENCED,
+          RecordResult.FENCED,
           answered(started, token),
           "[COORD-7/restored-under] a server whose database was restored is fenced");
       assertTrue(epoch(started).number() > before.number());
@@ -169,7 +170,7 @@ class EpochTest {
     }
   }
 
-  private static Recording answered(Started started, Token token) {
+  private static RecordResult answered(Started started, FencingToken token) {
     Deadline deadline = soon();
     TransientException last = null;
     while (!deadline.hasPassed()) {

@@ -8,7 +8,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.EntryKey;
-import io.stillpoint.api.storage.HeldKeys;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
@@ -82,7 +82,7 @@ class SeparateOpenAndDeleteTest extends OpenAndDeleteTest {
   @Tag("SNAP-8")
   void anOpenThatWaitsForAConnectionHoldsNobodyUp() throws Exception {
     cities.create("Cities");
-    List<HeldKeys> busy = new ArrayList<>();
+    List<KeyLock> busy = new ArrayList<>();
     CompletableFuture<TableSnapshot> opening;
     try {
       for (int i = 0; i < cities.connections(); i++) {
@@ -99,13 +99,13 @@ class SeparateOpenAndDeleteTest extends OpenAndDeleteTest {
             "[SNAP-8/no-lock] no lock is held while a connection is waited for");
       }
     } finally {
-      busy.forEach(HeldKeys::close);
+      busy.forEach(KeyLock::close);
     }
     opening.get(20, TimeUnit.SECONDS).close();
   }
 
   /** Takes a connection of the data's for as long as the keys are held. */
-  private HeldKeys lockSomething(StoredTable table) {
+  private KeyLock lockSomething(StoredTable table) {
     EntryKey key = new EntryKey(Bytes.utf8("busy"), Bytes.EMPTY);
     return cities
         .storage()

@@ -10,7 +10,7 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.HeldKeys;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
@@ -104,7 +104,7 @@ class CommitterTest {
     ReadKey judged = new ReadKey(test.table.id(), Spaces.ITEMS, TestTable.key("judged"));
     CompletableFuture<CommitOutcome> waits;
     try (Connection other = test.begin();
-        HeldKeys held =
+        KeyLock held =
             test.storage()
                 .lock(List.of(test.table.at()), List.of(judged), TestTable.soon())
                 .orElseThrow()) {

@@ -6,7 +6,7 @@ import io.stillpoint.api.coordination.Intents;
 import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.coordination.Ownership;
 import io.stillpoint.api.coordination.Publications;
-import io.stillpoint.api.coordination.Revisions;
+import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.sqlite.database.Database;
 import java.util.function.Supplier;
@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /** The coordination contract on whichever database the instance has open. */
 public final class SqliteCoordination implements CoordinationStore {
   private final Supplier<Database> database;
-  private final Revisions revisions;
+  private final VersionedKeyValueStore revisions;
   private final Intents intents;
   private final JobQueue jobs;
   private final Ownership ownership;
@@ -33,7 +33,7 @@ public final class SqliteCoordination implements CoordinationStore {
   }
 
   @Override
-  public Revisions revisions() {
+  public VersionedKeyValueStore keyValues() {
     return revisions;
   }
 

@@ -24,20 +24,21 @@ final class SqliteIntents implements Intents {
   }
 
   @Override
-  public Begun begin(String key, String scope, String kind, Bytes payload, Deadline deadline) {
+  public BeginResult begin(
+      String key, String scope, String kind, Bytes payload, Deadline deadline) {
     return database.get().change(c -> begin(c, key, scope, kind, payload), deadline);
   }
 
-  private static Begun begin(
+  private static BeginResult begin(
       Connection connection, String key, String scope, String kind, Bytes payload)
       throws SQLException {
     Intent existing = select(connection, " FROM intents WHERE key = ?", key);
     if (existing != null) {
-      return new Begun.Existing(existing);
+      return new BeginResult.Existing(existing);
     }
     Intent holder = select(connection, " FROM intents WHERE active = 1 AND scope = ?", scope);
     if (holder != null) {
-      return new Begun.Busy(holder);
+      return new BeginResult.Busy(holder);
     }
     PreparedStatement insert =
         connection.prepare(
@@ -48,7 +49,7 @@ final class SqliteIntents implements Intents {
     insert.setString(3, kind);
     insert.setBytes(4, payload.array());
     insert.executeUpdate();
-    return new Begun.Created(new Intent(key, scope, kind, payload, true, Bytes.EMPTY));
+    return new BeginResult.Created(new Intent(key, scope, kind, payload, true, Bytes.EMPTY));
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.stillpoint.sqlite.coordination;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.JobQueue;
-import io.stillpoint.api.coordination.Token;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
@@ -98,7 +98,8 @@ final class SqliteJobs implements JobQueue {
     if (job == null) {
       return null;
     }
-    Token token = Tokens.next(connection, Token.Kind.JOB, job.id(), owner, job.generation() + 1);
+    FencingToken token =
+        Tokens.next(connection, FencingToken.Kind.JOB, job.id(), owner, job.generation() + 1);
     PreparedStatement update =
         connection.prepare(
             "UPDATE jobs SET state = 'CLAIMED', due = "
@@ -129,14 +130,16 @@ final class SqliteJobs implements JobQueue {
   }
 
   @Override
-  public Standing progress(Token token, Bytes progress, Duration lease, Deadline deadline) {
+  public ClaimStatus checkpoint(
+      FencingToken token, Bytes progress, Duration lease, Deadline deadline) {
     return database.get().change(c -> progress(c, token, progress, lease), deadline);
   }
 
-  private static Standing progress(
-      Connection connection, Token token, Bytes progress, Duration lease) throws SQLException {
+  private static ClaimStatus progress(
+      Connection connection, FencingToken token, Bytes progress, Duration lease)
+      throws SQLException {
     if (!Tokens.holds(connection, token)) {
-      return Standing.FENCED;
+      return ClaimStatus.FENCED;
     }
     PreparedStatement update =
         connection.prepare(
@@ -146,12 +149,12 @@ final class SqliteJobs implements JobQueue {
     update.setString(3, token.subject());
     try (ResultSet row = update.executeQuery()) {
       row.next();
-      return row.getBoolean(1) ? Standing.CANCELLED : Standing.HELD;
+      return row.getBoolean(1) ? ClaimStatus.CANCELLED : ClaimStatus.HELD;
     }
   }
 
   @Override
-  public boolean release(Token token, Duration pause, Deadline deadline) {
+  public boolean release(FencingToken token, Duration pause, Deadline deadline) {
     return database
         .get()
         .change(
@@ -171,11 +174,11 @@ final class SqliteJobs implements JobQueue {
   }
 
   @Override
-  public boolean complete(Token token, Bytes result, Deadline deadline) {
+  public boolean complete(FencingToken token, Bytes result, Deadline deadline) {
     return database.get().change(c -> complete(c, token, result), deadline);
   }
 
-  private static boolean complete(Connection connection, Token token, Bytes result)
+  private static boolean complete(Connection connection, FencingToken token, Bytes result)
       throws SQLException {
     if (!Tokens.holds(connection, token)) {
       return isCompletedBy(connection, token);
@@ -189,7 +192,8 @@ final class SqliteJobs implements JobQueue {
     return true;
   }
 
-  private static boolean isCompletedBy(Connection connection, Token token) throws SQLException {
+  private static boolean isCompletedBy(Connection connection, FencingToken token)
+      throws SQLException {
     PreparedStatement select =
         connection.prepare("SELECT 1 FROM jobs WHERE id = ? AND state = 'DONE' AND token = ?");
     select.setString(1, token.subject());
@@ -215,7 +219,7 @@ final class SqliteJobs implements JobQueue {
   }
 
   @Override
-  public int forget(String queue, Duration age, int limit, Deadline deadline) {
+  public int purge(String queue, Duration age, int limit, Deadline deadline) {
     return database
         .get()
         .change(

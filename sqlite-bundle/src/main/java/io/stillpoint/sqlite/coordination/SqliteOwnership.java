@@ -1,8 +1,8 @@
 package io.stillpoint.sqlite.coordination;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.api.coordination.Ownership;
-import io.stillpoint.api.coordination.Token;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
@@ -23,17 +23,17 @@ final class SqliteOwnership implements Ownership {
   }
 
   @Override
-  public Optional<Token> current(String resource, Deadline deadline) {
+  public Optional<FencingToken> current(String resource, Deadline deadline) {
     return database.get().read(c -> select(c, resource), deadline);
   }
 
   @Override
-  public Taking begin(String resource, String owner, Deadline deadline) {
+  public AcquireResult acquire(String resource, String owner, Deadline deadline) {
     return database.get().change(c -> take(c, resource, null, owner), deadline);
   }
 
   @Override
-  public Taking takeOver(Token replaced, String owner, Deadline deadline) {
+  public AcquireResult takeOver(FencingToken replaced, String owner, Deadline deadline) {
     return database.get().change(c -> take(c, replaced.subject(), replaced, owner), deadline);
   }
 
@@ -42,14 +42,16 @@ final class SqliteOwnership implements Ownership {
    *
    * @param replaced null if there must be none
    */
-  private static Taking take(Connection connection, String resource, Token replaced, String owner)
+  private static AcquireResult take(
+      Connection connection, String resource, FencingToken replaced, String owner)
       throws SQLException {
-    Optional<Token> current = select(connection, resource);
+    Optional<FencingToken> current = select(connection, resource);
     if (!current.equals(Optional.ofNullable(replaced))) {
-      return new Taking.Lost(current);
+      return new AcquireResult.Lost(current);
     }
-    long generation = 1 + current.map(Token::generation).orElse(0L);
-    Token token = Tokens.next(connection, Token.Kind.RESOURCE, resource, owner, generation);
+    long generation = 1 + current.map(FencingToken::generation).orElse(0L);
+    FencingToken token =
+        Tokens.next(connection, FencingToken.Kind.RESOURCE, resource, owner, generation);
     PreparedStatement put =
         connection.prepare(
             "INSERT OR REPLACE INTO owners (resource, owner, epoch, generation, token)"
@@ -60,25 +62,25 @@ final class SqliteOwnership implements Ownership {
     put.setLong(4, token.generation());
     put.setString(5, token.id());
     put.executeUpdate();
-    return new Taking.Won(token);
+    return new AcquireResult.Won(token);
   }
 
-  private static Optional<Token> select(Connection connection, String resource)
+  private static Optional<FencingToken> select(Connection connection, String resource)
       throws SQLException {
     PreparedStatement select =
         connection.prepare("SELECT owner, epoch, generation, token FROM owners WHERE resource = ?");
     select.setString(1, resource);
     try (ResultSet row = select.executeQuery()) {
       return row.next()
-          ? Optional.of(token(row, 1, Token.Kind.RESOURCE, resource))
+          ? Optional.of(token(row, 1, FencingToken.Kind.RESOURCE, resource))
           : Optional.empty();
     }
   }
 
   /** The token in four columns: owner, epoch, generation, id. */
-  private static Token token(ResultSet row, int first, Token.Kind kind, String subject)
-      throws SQLException {
-    return new Token(
+  private static FencingToken token(
+      ResultSet row, int first, FencingToken.Kind kind, String subject) throws SQLException {
+    return new FencingToken(
         kind,
         subject,
         row.getString(first),
@@ -88,17 +90,17 @@ final class SqliteOwnership implements Ownership {
   }
 
   @Override
-  public Recording record(Token token, String action, Bytes value, Deadline deadline) {
+  public RecordResult record(FencingToken token, String action, Bytes value, Deadline deadline) {
     return database.get().change(c -> record(c, token, action, value), deadline);
   }
 
-  private static Recording record(Connection connection, Token token, String action, Bytes value)
-      throws SQLException {
+  private static RecordResult record(
+      Connection connection, FencingToken token, String action, Bytes value) throws SQLException {
     if (isRecorded(connection, token, action)) {
-      return Recording.EXISTING;
+      return RecordResult.EXISTING;
     }
     if (!Tokens.holds(connection, token)) {
-      return Recording.FENCED;
+      return RecordResult.FENCED;
     }
     PreparedStatement insert =
         connection.prepare(
@@ -114,10 +116,10 @@ final class SqliteOwnership implements Ownership {
     insert.setString(7, token.id());
     insert.setBytes(8, value.array());
     insert.executeUpdate();
-    return Recording.RECORDED;
+    return RecordResult.RECORDED;
   }
 
-  private static boolean isRecorded(Connection connection, Token token, String action)
+  private static boolean isRecorded(Connection connection, FencingToken token, String action)
       throws SQLException {
     PreparedStatement select =
         connection.prepare(
@@ -132,7 +134,7 @@ final class SqliteOwnership implements Ownership {
 
   @Override
   public List<Action> actions(
-      Token.Kind kind, String subject, long after, int limit, Deadline deadline) {
+      FencingToken.Kind kind, String subject, long after, int limit, Deadline deadline) {
     return database
         .get()
         .read(
@@ -163,7 +165,7 @@ final class SqliteOwnership implements Ownership {
   }
 
   @Override
-  public int forget(Token token, long upTo, int limit, Deadline deadline) {
+  public int purge(FencingToken token, long upTo, int limit, Deadline deadline) {
     return database
         .get()
         .change(

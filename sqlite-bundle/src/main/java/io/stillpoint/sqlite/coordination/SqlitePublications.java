@@ -31,26 +31,26 @@ final class SqlitePublications implements Publications {
   }
 
   @Override
-  public Published publish(NewPublication publication, Deadline deadline) {
+  public PublishResult publish(NewPublication publication, Deadline deadline) {
     publication.requireWithinLimits();
     return database.get().change(c -> publish(c, publication), deadline);
   }
 
-  private static Published publish(Connection connection, NewPublication wanted)
+  private static PublishResult publish(Connection connection, NewPublication wanted)
       throws SQLException {
     Publication there = select(connection, wanted.name());
     if (there != null) {
       return there.digest().equals(wanted.digest())
-          ? new Published.Existing(there)
-          : new Published.Conflict(there);
+          ? new PublishResult.Existing(there)
+          : new PublishResult.Conflict(there);
     }
-    if (wanted.by().isPresent() && !Tokens.holds(connection, wanted.by().get())) {
-      return new Published.Fenced();
+    if (wanted.token().isPresent() && !Tokens.holds(connection, wanted.token().get())) {
+      return new PublishResult.Fenced();
     }
     for (PinnedRevision source : wanted.sources()) {
       long current = SqliteRevisions.revision(connection, source.collection(), source.key());
       if (current != source.revision()) {
-        return new Published.Stale(source, current);
+        return new PublishResult.Stale(source, current);
       }
     }
     Publication publication =
@@ -63,7 +63,7 @@ final class SqlitePublications implements Publications {
     insert(connection, publication);
     insertSources(connection, publication.id(), wanted.sources());
     insertParts(connection, publication.id(), wanted.parts());
-    return new Published.Created(publication);
+    return new PublishResult.Created(publication);
   }
 
   private static void insert(Connection connection, Publication publication) throws SQLException {
@@ -167,7 +167,7 @@ final class SqlitePublications implements Publications {
   }
 
   @Override
-  public boolean forget(String id, Deadline deadline) {
+  public boolean delete(String id, Deadline deadline) {
     return database
         .get()
         .change(

@@ -1,8 +1,8 @@
 package io.stillpoint.sqlite.coordination;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.coordination.RevisionedRow;
-import io.stillpoint.api.coordination.Revisions;
+import io.stillpoint.api.coordination.VersionedKeyValueStore;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.sqlite.database.Connection;
@@ -19,9 +19,9 @@ import java.util.function.Supplier;
  * Compare-and-set rows (COORD-1). Every accepted write appends to the ledger, and a row's revision
  * is the ledger's row number: so no number is ever used twice, also not after a delete.
  */
-final class SqliteRevisions implements Revisions {
+final class SqliteRevisions implements VersionedKeyValueStore {
   /** What a change did; {@code row} is null where it refused or removed. */
-  private record Change(RevisionedRow row, boolean accepted, long current) {}
+  private record Change(VersionedRow row, boolean accepted, long current) {}
 
   private final Supplier<Database> database;
 
@@ -30,12 +30,12 @@ final class SqliteRevisions implements Revisions {
   }
 
   @Override
-  public Optional<RevisionedRow> get(String collection, String key, Deadline deadline) {
+  public Optional<VersionedRow> get(String collection, String key, Deadline deadline) {
     return database.get().read(c -> Optional.ofNullable(select(c, collection, key)), deadline);
   }
 
   @Override
-  public List<RevisionedRow> list(String collection, String after, int limit, Deadline deadline) {
+  public List<VersionedRow> list(String collection, String after, int limit, Deadline deadline) {
     return database
         .get()
         .read(
@@ -47,11 +47,11 @@ final class SqliteRevisions implements Revisions {
               select.setString(1, collection);
               select.setString(2, after);
               select.setInt(3, limit);
-              List<RevisionedRow> rows = new ArrayList<>();
+              List<VersionedRow> rows = new ArrayList<>();
               try (ResultSet result = select.executeQuery()) {
                 while (result.next()) {
                   rows.add(
-                      new RevisionedRow(
+                      new VersionedRow(
                           collection, result.getString(1), result.getLong(2), value(result, 3)));
                 }
               }
@@ -61,7 +61,7 @@ final class SqliteRevisions implements Revisions {
   }
 
   @Override
-  public RevisionedRow create(String collection, String key, Bytes value, Deadline deadline) {
+  public VersionedRow create(String collection, String key, Bytes value, Deadline deadline) {
     return accepted(
         database.get().change(c -> replace(c, collection, key, 0, value, "create"), deadline),
         collection,
@@ -69,7 +69,7 @@ final class SqliteRevisions implements Revisions {
   }
 
   @Override
-  public RevisionedRow update(
+  public VersionedRow update(
       String collection, String key, long expectedRevision, Bytes value, Deadline deadline) {
     return accepted(
         database
@@ -89,7 +89,7 @@ final class SqliteRevisions implements Revisions {
         key);
   }
 
-  private static RevisionedRow accepted(Change change, String collection, String key) {
+  private static VersionedRow accepted(Change change, String collection, String key) {
     if (!change.accepted()) {
       throw new StaleRevisionException(
           collection + "/" + key + " is at revision " + change.current(), change.current());
@@ -111,7 +111,7 @@ final class SqliteRevisions implements Revisions {
       Bytes value,
       String action)
       throws SQLException {
-    RevisionedRow current = select(connection, collection, key);
+    VersionedRow current = select(connection, collection, key);
     long revision = current == null ? 0 : current.revision();
     if (revision != expected || (current == null && !action.equals("create"))) {
       return new Change(null, false, revision);
@@ -135,7 +135,7 @@ final class SqliteRevisions implements Revisions {
     put.setLong(3, next);
     put.setBytes(4, value.array());
     put.executeUpdate();
-    return new Change(new RevisionedRow(collection, key, next, value), true, next);
+    return new Change(new VersionedRow(collection, key, next, value), true, next);
   }
 
   private static long appendToLedger(
@@ -153,7 +153,7 @@ final class SqliteRevisions implements Revisions {
     }
   }
 
-  private static RevisionedRow select(Connection connection, String collection, String key)
+  private static VersionedRow select(Connection connection, String collection, String key)
       throws SQLException {
     PreparedStatement select =
         connection.prepare(
@@ -162,14 +162,14 @@ final class SqliteRevisions implements Revisions {
     select.setString(2, key);
     try (ResultSet result = select.executeQuery()) {
       return result.next()
-          ? new RevisionedRow(collection, key, result.getLong(1), value(result, 2))
+          ? new VersionedRow(collection, key, result.getLong(1), value(result, 2))
           : null;
     }
   }
 
   /** A row's revision as this operation sees it; 0 if it is not there. */
   static long revision(Connection connection, String collection, String key) throws SQLException {
-    RevisionedRow row = select(connection, collection, key);
+    VersionedRow row = select(connection, collection, key);
     return row == null ? 0 : row.revision();
   }
 

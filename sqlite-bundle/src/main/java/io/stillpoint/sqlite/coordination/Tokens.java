@@ -1,6 +1,6 @@
 package io.stillpoint.sqlite.coordination;
 
-import io.stillpoint.api.coordination.Token;
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.sqlite.database.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -14,10 +14,10 @@ final class Tokens {
 
   private Tokens() {}
 
-  static Token next(
-      Connection connection, Token.Kind kind, String subject, String owner, long generation)
+  static FencingToken next(
+      Connection connection, FencingToken.Kind kind, String subject, String owner, long generation)
       throws SQLException {
-    return new Token(
+    return new FencingToken(
         kind,
         subject,
         owner,
@@ -27,9 +27,9 @@ final class Tokens {
   }
 
   /** Whether a token is its subject's present one. */
-  static boolean holds(Connection connection, Token token) throws SQLException {
+  static boolean holds(Connection connection, FencingToken token) throws SQLException {
     PreparedStatement select =
-        connection.prepare(token.kind() == Token.Kind.RESOURCE ? OF_RESOURCE : OF_JOB);
+        connection.prepare(token.kind() == FencingToken.Kind.RESOURCE ? OF_RESOURCE : OF_JOB);
     select.setString(1, token.subject());
     try (ResultSet row = select.executeQuery()) {
       return row.next()

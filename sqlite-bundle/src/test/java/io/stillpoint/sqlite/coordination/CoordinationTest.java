@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intents;
-import io.stillpoint.api.coordination.Intents.Begun;
-import io.stillpoint.api.coordination.RevisionedRow;
-import io.stillpoint.api.coordination.Revisions;
+import io.stillpoint.api.coordination.Intents.BeginResult;
+import io.stillpoint.api.coordination.VersionedKeyValueStore;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.Started;
@@ -39,13 +39,13 @@ class CoordinationTest {
 
   @TempDir Path folder;
   private Started started;
-  private Revisions revisions;
+  private VersionedKeyValueStore revisions;
   private Intents intents;
 
   @BeforeEach
   void start() {
     started = Started.serving(Settings.file("t", folder.resolve("t.db")));
-    revisions = started.instance.coordination().revisions();
+    revisions = started.instance.coordination().keyValues();
     intents = started.instance.coordination().intents();
   }
 
@@ -64,7 +64,7 @@ class CoordinationTest {
     Set<Long> recorded = new HashSet<>();
     CyclicBarrier barrier = new CyclicBarrier(WRITERS);
     for (int round = 0; round < ROUNDS; round++) {
-      RevisionedRow read = revisions.get("c", "k", in(10)).orElseThrow();
+      VersionedRow read = revisions.get("c", "k", in(10)).orElseThrow();
       List<Callable<Long>> writers = new ArrayList<>();
       for (int i = 0; i < WRITERS; i++) {
         Bytes value = Bytes.utf8(round + "/" + i);
@@ -121,7 +121,7 @@ class CoordinationTest {
   @Test
   @Tag("COORD-1")
   void a_revision_is_never_used_again_also_not_after_a_delete_and_a_restart() {
-    RevisionedRow first = revisions.create("c", "k", Bytes.utf8("1"), in(10));
+    VersionedRow first = revisions.create("c", "k", Bytes.utf8("1"), in(10));
     assertThrows(
         StaleRevisionException.class, () -> revisions.create("c", "k", Bytes.utf8("1"), in(10)));
     revisions.delete("c", "k", first.revision(), in(10));
@@ -133,7 +133,7 @@ class CoordinationTest {
             .currentRevision());
     started.close();
     start();
-    RevisionedRow second = revisions.create("c", "k", Bytes.EMPTY, in(10));
+    VersionedRow second = revisions.create("c", "k", Bytes.EMPTY, in(10));
     assertTrue(second.revision() > first.revision() + 1);
     assertEquals(second, revisions.get("c", "k", in(10)).orElseThrow());
   }
@@ -147,17 +147,17 @@ class CoordinationTest {
       revisions.create("d", keys.get(i), Bytes.EMPTY, in(10));
     }
     assertEquals(
-        keys, revisions.list("c", "", 10, in(10)).stream().map(RevisionedRow::key).toList());
+        keys, revisions.list("c", "", 10, in(10)).stream().map(VersionedRow::key).toList());
     assertEquals(
         keys.subList(1, 3),
-        revisions.list("c", "a", 2, in(10)).stream().map(RevisionedRow::key).toList());
+        revisions.list("c", "a", 2, in(10)).stream().map(VersionedRow::key).toList());
   }
 
   @Test
   @Tag("COORD-3")
   void a_scope_has_one_active_operation_and_a_key_names_one_for_ever() throws Exception {
     CyclicBarrier barrier = new CyclicBarrier(WRITERS);
-    List<Callable<Begun>> writers = new ArrayList<>();
+    List<Callable<BeginResult>> writers = new ArrayList<>();
     for (int i = 0; i < WRITERS; i++) {
       String key = "key" + i;
       writers.add(
@@ -166,28 +166,29 @@ class CoordinationTest {
             return intents.begin(key, "scope", "kind", Bytes.utf8(key), in(20));
           });
     }
-    List<Begun> begun = run(writers);
-    List<Begun.Created> created =
+    List<BeginResult> begun = run(writers);
+    List<BeginResult.Created> created =
         begun.stream()
-            .filter(Begun.Created.class::isInstance)
-            .map(Begun.Created.class::cast)
+            .filter(BeginResult.Created.class::isInstance)
+            .map(BeginResult.Created.class::cast)
             .toList();
     assertEquals(1, created.size());
-    assertEquals(WRITERS - 1, begun.stream().filter(Begun.Busy.class::isInstance).count());
+    assertEquals(WRITERS - 1, begun.stream().filter(BeginResult.Busy.class::isInstance).count());
     String winner = created.get(0).intent().key();
     assertEquals(List.of(created.get(0).intent()), intents.active(in(10)));
     assertInstanceOf(
-        Begun.Created.class, intents.begin("other", "other scope", "k", Bytes.EMPTY, in(10)));
+        BeginResult.Created.class, intents.begin("other", "other scope", "k", Bytes.EMPTY, in(10)));
 
     assertTrue(intents.complete(winner, Bytes.utf8("done"), in(10)));
     assertFalse(intents.complete(winner, Bytes.utf8("again"), in(10)));
-    Begun.Existing existing =
+    BeginResult.Existing existing =
         assertInstanceOf(
-            Begun.Existing.class, intents.begin(winner, "scope", "kind", Bytes.EMPTY, in(10)));
+            BeginResult.Existing.class,
+            intents.begin(winner, "scope", "kind", Bytes.EMPTY, in(10)));
     assertFalse(existing.intent().active());
     assertEquals(Bytes.utf8("done"), existing.intent().result());
     assertInstanceOf(
-        Begun.Created.class, intents.begin("next", "scope", "kind", Bytes.EMPTY, in(10)));
+        BeginResult.Created.class, intents.begin("next", "scope", "kind", Bytes.EMPTY, in(10)));
   }
 
   /** The database itself refuses a second one, whatever the code that looks before does. */

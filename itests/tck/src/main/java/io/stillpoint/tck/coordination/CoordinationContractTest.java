@@ -1,10 +1,10 @@
 package io.stillpoint.tck.coordination;
 
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.coordination.Ownership;
 import io.stillpoint.api.coordination.Publications;
-import io.stillpoint.api.coordination.Revisions;
-import io.stillpoint.api.coordination.Token;
+import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.tck.storage.ContractTest;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,16 +26,16 @@ public abstract class CoordinationContractTest extends ContractTest {
     return instance().coordination().publications();
   }
 
-  final Revisions revisions() {
-    return instance().coordination().revisions();
+  final VersionedKeyValueStore revisions() {
+    return instance().coordination().keyValues();
   }
 
   final boolean add(String id) {
-    return jobs().add(id, "q", text("payload of " + id), Duration.ZERO, soon());
+    return jobs().add(id, "q", text("payload of " + id), Duration.ZERO, defaultDeadline());
   }
 
   final Optional<JobQueue.Claim> claim(String owner, Duration lease) {
-    return jobs().claim("q", owner, lease, soon());
+    return jobs().claim("q", owner, lease, defaultDeadline());
   }
 
   /** Claims what must be there. */
@@ -44,16 +44,16 @@ public abstract class CoordinationContractTest extends ContractTest {
   }
 
   /** Becomes the first owner, which nobody else may be. */
-  final Token begun(String resource, String owner) {
-    return won(ownership().begin(resource, owner, soon()));
+  final FencingToken begun(String resource, String owner) {
+    return won(ownership().acquire(resource, owner, defaultDeadline()));
   }
 
-  final Token takenOver(Token replaced, String owner) {
-    return won(ownership().takeOver(replaced, owner, soon()));
+  final FencingToken takenOver(FencingToken replaced, String owner) {
+    return won(ownership().takeOver(replaced, owner, defaultDeadline()));
   }
 
-  private static Token won(Ownership.Taking taking) {
-    if (taking instanceof Ownership.Taking.Won won) {
+  private static FencingToken won(Ownership.AcquireResult taking) {
+    if (taking instanceof Ownership.AcquireResult.Won won) {
       return won.token();
     }
     throw new AssertionError("not won: " + taking);

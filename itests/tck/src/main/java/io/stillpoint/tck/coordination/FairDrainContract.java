@@ -1,6 +1,6 @@
 package io.stillpoint.tck.coordination;
 
-import static io.stillpoint.tck.snapshot.Promise.require;
+import static io.stillpoint.tck.snapshot.ContractAssertions.require;
 
 import io.stillpoint.api.coordination.JobQueue.Claim;
 import java.util.List;
@@ -42,18 +42,18 @@ public abstract class FairDrainContract extends CoordinationContractTest {
 
   private void fill(String queue) {
     for (int i = 0; i < JOBS; i++) {
-      jobs().add(queue + i, queue, text(""), java.time.Duration.ZERO, soon());
+      jobs().add(queue + i, queue, text(""), java.time.Duration.ZERO, defaultDeadline());
     }
   }
 
   /** A busy database would be an exception, which nobody here catches. */
   private int drain(String queue) {
     int done = 0;
-    Optional<Claim> claim = jobs().claim(queue, "w", LONG, soon());
+    Optional<Claim> claim = jobs().claim(queue, "w", LONG, defaultDeadline());
     while (claim.isPresent()) {
-      jobs().complete(claim.get().token(), text(""), soon());
+      jobs().complete(claim.get().token(), text(""), defaultDeadline());
       done++;
-      claim = jobs().claim(queue, "w", LONG, soon());
+      claim = jobs().claim(queue, "w", LONG, defaultDeadline());
     }
     return done;
   }

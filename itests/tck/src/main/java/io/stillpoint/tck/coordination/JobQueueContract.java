@@ -1,16 +1,16 @@
 package io.stillpoint.tck.coordination;
 
-import static io.stillpoint.tck.snapshot.Promise.require;
-import static io.stillpoint.tck.snapshot.Promise.requireEqual;
+import static io.stillpoint.tck.snapshot.ContractAssertions.require;
+import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.JobQueue.Claim;
-import io.stillpoint.api.coordination.JobQueue.Standing;
-import io.stillpoint.api.coordination.Token;
+import io.stillpoint.api.coordination.JobQueue.ClaimStatus;
 import io.stillpoint.api.storage.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,8 +36,8 @@ public abstract class JobQueueContract extends CoordinationContractTest {
   void anIdNamesOneJobForEver() {
     assertTrue(add("a"));
     require("COORD-5/one-job", "an id names one job", !add("a"), () -> "added twice");
-    Token token = claimed("w", LONG).token();
-    assertTrue(jobs().complete(token, text("done"), soon()));
+    FencingToken token = claimed("w", LONG).token();
+    assertTrue(jobs().complete(token, text("done"), defaultDeadline()));
     require(
         "COORD-5/one-job-for-ever",
         "an id names one job, also when it is done",
@@ -51,39 +51,43 @@ public abstract class JobQueueContract extends CoordinationContractTest {
     for (String id : List.of("a", "b", "c", "held")) {
       add(id);
     }
-    List<Token> tokens = new ArrayList<>();
+    List<FencingToken> tokens = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      Token token = claimed("w", LONG).token();
+      FencingToken token = claimed("w", LONG).token();
       tokens.add(token);
-      instance().coordination().ownership().record(token, "effect", Bytes.EMPTY, soon());
+      instance().coordination().ownership().record(token, "effect", Bytes.EMPTY, defaultDeadline());
     }
     for (int i = 0; i < 3; i++) {
-      assertTrue(jobs().complete(tokens.get(i), Bytes.EMPTY, soon()));
+      assertTrue(jobs().complete(tokens.get(i), Bytes.EMPTY, defaultDeadline()));
     }
-    assertEquals(0, jobs().forget("q", LONG, 10, soon()), "none is done for so long");
-    assertEquals(0, jobs().forget("another queue", Duration.ZERO, 10, soon()));
-    assertEquals(2, jobs().forget("q", Duration.ZERO, 2, soon()));
+    assertEquals(0, jobs().purge("q", LONG, 10, defaultDeadline()), "none is done for so long");
+    assertEquals(0, jobs().purge("another queue", Duration.ZERO, 10, defaultDeadline()));
+    assertEquals(2, jobs().purge("q", Duration.ZERO, 2, defaultDeadline()));
     requireEqual(
         "COORD-5/forgotten",
         "jobs are forgotten with their actions, as many as the limit says, the oldest first",
         List.of(false, false, true, true),
         List.of(has("a"), has("b"), has("c"), has("held")));
-    assertFalse(jobs().complete(tokens.get(0), Bytes.EMPTY, soon()));
-    assertEquals(1, jobs().forget("q", Duration.ZERO, 10, soon()));
+    assertFalse(jobs().complete(tokens.get(0), Bytes.EMPTY, defaultDeadline()));
+    assertEquals(1, jobs().purge("q", Duration.ZERO, 10, defaultDeadline()));
     requireEqual(
         "COORD-5/unfinished-kept", "a job that is not DONE is never forgotten", true, has("held"));
-    assertTrue(jobs().complete(tokens.get(3), Bytes.EMPTY, soon()));
+    assertTrue(jobs().complete(tokens.get(3), Bytes.EMPTY, defaultDeadline()));
     assertTrue(add("a"), "the id is free again");
   }
 
   /** Whether a job is there; its action is there exactly then. */
   private boolean has(String id) {
-    boolean there = jobs().find(id, soon()).isPresent();
+    boolean there = jobs().find(id, defaultDeadline()).isPresent();
     requireEqual(
         "COORD-5/actions-forgotten",
         "a job's actions are there as long as the job is",
         there ? 1 : 0,
-        instance().coordination().ownership().actions(Token.Kind.JOB, id, 0, 10, soon()).size());
+        instance()
+            .coordination()
+            .ownership()
+            .actions(FencingToken.Kind.JOB, id, 0, 10, defaultDeadline())
+            .size());
     return there;
   }
 
@@ -101,9 +105,9 @@ public abstract class JobQueueContract extends CoordinationContractTest {
             Bytes.EMPTY,
             false,
             Bytes.EMPTY);
-    assertEquals(Optional.of(ready), jobs().find("a", soon()));
-    assertEquals(List.of(ready), jobs().unfinished("q", 10, soon()));
-    assertEquals(Optional.empty(), jobs().claim("another queue", "w", LONG, soon()));
+    assertEquals(Optional.of(ready), jobs().find("a", defaultDeadline()));
+    assertEquals(List.of(ready), jobs().unfinished("q", 10, defaultDeadline()));
+    assertEquals(Optional.empty(), jobs().claim("another queue", "w", LONG, defaultDeadline()));
     Claim claim = claimed("w", LONG);
     Job held =
         new Job(
@@ -117,12 +121,13 @@ public abstract class JobQueueContract extends CoordinationContractTest {
             false,
             Bytes.EMPTY);
     assertEquals(held, claim.job());
-    assertEquals(Token.Kind.JOB, claim.token().kind());
+    assertEquals(FencingToken.Kind.JOB, claim.token().kind());
     assertEquals("a", claim.token().subject());
     assertEquals("w", claim.token().owner());
     assertEquals(1, claim.token().generation());
-    assertEquals(Standing.HELD, jobs().progress(claim.token(), text("half"), LONG, soon()));
-    assertTrue(jobs().complete(claim.token(), text("all"), soon()));
+    assertEquals(
+        ClaimStatus.HELD, jobs().checkpoint(claim.token(), text("half"), LONG, defaultDeadline()));
+    assertTrue(jobs().complete(claim.token(), text("all"), defaultDeadline()));
     Job done =
         new Job(
             "a",
@@ -134,9 +139,9 @@ public abstract class JobQueueContract extends CoordinationContractTest {
             text("half"),
             false,
             text("all"));
-    assertEquals(Optional.of(done), jobs().find("a", soon()));
-    assertEquals(List.of(), jobs().unfinished("q", 10, soon()));
-    assertEquals(Optional.empty(), jobs().find("b", soon()));
+    assertEquals(Optional.of(done), jobs().find("a", defaultDeadline()));
+    assertEquals(List.of(), jobs().unfinished("q", 10, defaultDeadline()));
+    assertEquals(Optional.empty(), jobs().find("b", defaultDeadline()));
   }
 
   @Test
@@ -153,12 +158,12 @@ public abstract class JobQueueContract extends CoordinationContractTest {
 
   @Test
   void aPauseIsKept() {
-    jobs().add("late", "q", Bytes.EMPTY, LONG, soon());
+    jobs().add("late", "q", Bytes.EMPTY, LONG, defaultDeadline());
     assertEquals(Optional.empty(), claim("w", LONG));
     add("now");
     Claim claim = claimed("w", LONG);
     assertEquals("now", claim.job().id());
-    assertTrue(jobs().release(claim.token(), LONG, soon()));
+    assertTrue(jobs().release(claim.token(), LONG, defaultDeadline()));
     require(
         "COORD-5/pause",
         "a job that was given back for a while is not claimed before",
@@ -183,7 +188,7 @@ public abstract class JobQueueContract extends CoordinationContractTest {
                   claim.isPresent();
                   claim = claim(name, LONG)) {
                 claims.merge(claim.get().job().id(), 1, Integer::sum);
-                if (jobs().complete(claim.get().token(), text(name), soon())) {
+                if (jobs().complete(claim.get().token(), text(name), defaultDeadline())) {
                   completions.merge(claim.get().job().id(), 1, Integer::sum);
                 }
               }
@@ -206,7 +211,7 @@ public abstract class JobQueueContract extends CoordinationContractTest {
   void aLeaseIsKeptAndThenTheNextWorkerGoesOn() {
     add("a");
     long began = System.nanoTime();
-    Token first = claimed("a", LEASE).token();
+    FencingToken first = claimed("a", LEASE).token();
     require(
         "COORD-5/lease",
         "a job is not claimed before its lease has ended",
@@ -224,20 +229,20 @@ public abstract class JobQueueContract extends CoordinationContractTest {
     requireEqual(
         "COORD-5/late-progress",
         "who was taken over records no progress",
-        Standing.FENCED,
-        jobs().progress(first, text("late"), LONG, soon()));
+        ClaimStatus.FENCED,
+        jobs().checkpoint(first, text("late"), LONG, defaultDeadline()));
     requireEqual(
         "COORD-5/late-completion",
         "who was taken over completes nothing",
         false,
-        jobs().complete(first, text("late"), soon()));
+        jobs().complete(first, text("late"), defaultDeadline()));
     requireEqual(
         "COORD-5/late-release",
         "who was taken over gives nothing back",
         false,
-        jobs().release(first, Duration.ZERO, soon()));
-    assertTrue(jobs().complete(second.token(), text("by b"), soon()));
-    Job done = jobs().find("a", soon()).orElseThrow();
+        jobs().release(first, Duration.ZERO, defaultDeadline()));
+    assertTrue(jobs().complete(second.token(), text("by b"), defaultDeadline()));
+    Job done = jobs().find("a", defaultDeadline()).orElseThrow();
     assertEquals("b", done.owner());
     assertEquals(2, done.generation());
     assertEquals(text("by b"), done.result());
@@ -246,8 +251,8 @@ public abstract class JobQueueContract extends CoordinationContractTest {
   @Test
   void progressBeginsTheLeaseAnew() {
     add("a");
-    Token token = claimed("a", LEASE).token();
-    assertEquals(Standing.HELD, jobs().progress(token, text("half"), LONG, soon()));
+    FencingToken token = claimed("a", LEASE).token();
+    assertEquals(ClaimStatus.HELD, jobs().checkpoint(token, text("half"), LONG, defaultDeadline()));
     Deadline firstLeaseEnded = Deadline.after(LEASE.plus(CLOCKS));
     while (!firstLeaseEnded.hasPassed()) {
       require(
@@ -257,33 +262,35 @@ public abstract class JobQueueContract extends CoordinationContractTest {
           () -> "claimed by another");
       pause();
     }
-    assertTrue(jobs().complete(token, Bytes.EMPTY, soon()));
+    assertTrue(jobs().complete(token, Bytes.EMPTY, defaultDeadline()));
   }
 
   @Test
   void anOwnerWhoseLeaseEndedGoesOnUntilItIsTakenOver() {
     add("a");
-    Token token = claimed("a", Duration.ofMillis(1)).token();
+    FencingToken token = claimed("a", Duration.ofMillis(1)).token();
     Deadline over = Deadline.after(CLOCKS);
     while (!over.hasPassed()) {
       pause();
     }
-    assertEquals(Standing.HELD, jobs().progress(token, text("x"), Duration.ofMillis(1), soon()));
-    assertTrue(jobs().complete(token, Bytes.EMPTY, soon()));
+    assertEquals(
+        ClaimStatus.HELD,
+        jobs().checkpoint(token, text("x"), Duration.ofMillis(1), defaultDeadline()));
+    assertTrue(jobs().complete(token, Bytes.EMPTY, defaultDeadline()));
   }
 
   @Test
   void aReleasedJobIsClaimedAgainWithItsProgress() {
     add("a");
-    Token first = claimed("a", LONG).token();
-    jobs().progress(first, text("half"), LONG, soon());
-    assertTrue(jobs().release(first, Duration.ZERO, soon()));
-    assertFalse(jobs().release(first, Duration.ZERO, soon()));
+    FencingToken first = claimed("a", LONG).token();
+    jobs().checkpoint(first, text("half"), LONG, defaultDeadline());
+    assertTrue(jobs().release(first, Duration.ZERO, defaultDeadline()));
+    assertFalse(jobs().release(first, Duration.ZERO, defaultDeadline()));
     requireEqual(
         "COORD-5/released",
         "who gave a job back does not complete it",
         false,
-        jobs().complete(first, text("late"), soon()));
+        jobs().complete(first, text("late"), defaultDeadline()));
     Claim second = claimed("b", LONG);
     requireEqual(
         "COORD-5/progress-kept",
@@ -296,35 +303,37 @@ public abstract class JobQueueContract extends CoordinationContractTest {
   @Test
   void completingAgainChangesNothing() {
     add("a");
-    Token token = claimed("a", LONG).token();
-    assertTrue(jobs().complete(token, text("first"), soon()));
+    FencingToken token = claimed("a", LONG).token();
+    assertTrue(jobs().complete(token, text("first"), defaultDeadline()));
     requireEqual(
         "COORD-5/complete-again",
         "the token that completed a job completes it again without effect",
         true,
-        jobs().complete(token, text("second"), soon()));
-    assertEquals(text("first"), jobs().find("a", soon()).orElseThrow().result());
-    Token madeUp = new Token(Token.Kind.JOB, "a", "a", token.epoch(), 1, "another id");
+        jobs().complete(token, text("second"), defaultDeadline()));
+    assertEquals(text("first"), jobs().find("a", defaultDeadline()).orElseThrow().result());
+    FencingToken madeUp =
+        new FencingToken(FencingToken.Kind.JOB, "a", "a", token.epoch(), 1, "another id");
     requireEqual(
         "COORD-5/other-token",
         "another token completes nothing",
         false,
-        jobs().complete(madeUp, text("third"), soon()));
-    assertEquals(Standing.FENCED, jobs().progress(token, text("x"), LONG, soon()));
+        jobs().complete(madeUp, text("third"), defaultDeadline()));
+    assertEquals(ClaimStatus.FENCED, jobs().checkpoint(token, text("x"), LONG, defaultDeadline()));
   }
 
   @Test
   void aCancellationReachesTheOwnerAndTheNext() {
     add("a");
-    Token first = claimed("a", LONG).token();
-    assertTrue(jobs().cancel("a", soon()));
-    assertEquals(Standing.CANCELLED, jobs().progress(first, text("half"), LONG, soon()));
-    jobs().release(first, Duration.ZERO, soon());
+    FencingToken first = claimed("a", LONG).token();
+    assertTrue(jobs().cancel("a", defaultDeadline()));
+    assertEquals(
+        ClaimStatus.CANCELLED, jobs().checkpoint(first, text("half"), LONG, defaultDeadline()));
+    jobs().release(first, Duration.ZERO, defaultDeadline());
     Claim second = claimed("b", LONG);
     assertTrue(second.job().cancelled());
-    assertTrue(jobs().complete(second.token(), text("ended"), soon()));
-    assertFalse(jobs().cancel("a", soon()));
-    assertFalse(jobs().cancel("none", soon()));
+    assertTrue(jobs().complete(second.token(), text("ended"), defaultDeadline()));
+    assertFalse(jobs().cancel("a", defaultDeadline()));
+    assertFalse(jobs().cancel("none", defaultDeadline()));
   }
 
   private Claim claimWithin(String owner, Duration bound) {

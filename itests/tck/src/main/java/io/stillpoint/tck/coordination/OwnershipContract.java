@@ -1,14 +1,14 @@
 package io.stillpoint.tck.coordination;
 
-import static io.stillpoint.tck.snapshot.Promise.require;
-import static io.stillpoint.tck.snapshot.Promise.requireEqual;
+import static io.stillpoint.tck.snapshot.ContractAssertions.require;
+import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.api.coordination.NewPublication;
 import io.stillpoint.api.coordination.Ownership;
-import io.stillpoint.api.coordination.Ownership.Recording;
-import io.stillpoint.api.coordination.Publications.Published;
-import io.stillpoint.api.coordination.Token;
+import io.stillpoint.api.coordination.Ownership.RecordResult;
+import io.stillpoint.api.coordination.Publications.PublishResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,141 +26,142 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class OwnershipContract extends CoordinationContractTest {
   private static final int TAKERS = 8;
 
-  private Recording record(Token token, String action) {
-    return ownership().record(token, action, text("value of " + action), soon());
+  private RecordResult record(FencingToken token, String action) {
+    return ownership().record(token, action, text("value of " + action), defaultDeadline());
   }
 
-  private List<Ownership.Action> actions(Token token) {
-    return ownership().actions(token.kind(), token.subject(), 0, 10_000, soon());
+  private List<Ownership.Action> actions(FencingToken token) {
+    return ownership().actions(token.kind(), token.subject(), 0, 10_000, defaultDeadline());
   }
 
   @Test
   void aResourceHasOneOwnerAtATime() {
-    assertEquals(Optional.empty(), ownership().current("r", soon()));
-    Token first = begun("r", "x");
-    assertEquals(Token.Kind.RESOURCE, first.kind());
+    assertEquals(Optional.empty(), ownership().current("r", defaultDeadline()));
+    FencingToken first = begun("r", "x");
+    assertEquals(FencingToken.Kind.RESOURCE, first.kind());
     assertEquals("r", first.subject());
     assertEquals("x", first.owner());
     assertEquals(1, first.generation());
-    assertEquals(instance().coordination().epoch(soon()).number(), first.epoch());
-    assertEquals(Optional.of(first), ownership().current("r", soon()));
+    assertEquals(instance().coordination().epoch(defaultDeadline()).number(), first.epoch());
+    assertEquals(Optional.of(first), ownership().current("r", defaultDeadline()));
     requireEqual(
         "COORD-4/begun-once",
         "a resource that has an owner is taken over, not begun",
-        new Ownership.Taking.Lost(Optional.of(first)),
-        ownership().begin("r", "y", soon()));
-    Token second = takenOver(first, "y");
+        new Ownership.AcquireResult.Lost(Optional.of(first)),
+        ownership().acquire("r", "y", defaultDeadline()));
+    FencingToken second = takenOver(first, "y");
     requireEqual("COORD-4/generation", "a takeover raises it", 2L, second.generation());
     requireEqual(
         "COORD-4/replaced",
         "a takeover names the owner that it replaces",
-        new Ownership.Taking.Lost(Optional.of(second)),
-        ownership().takeOver(first, "z", soon()));
+        new Ownership.AcquireResult.Lost(Optional.of(second)),
+        ownership().takeOver(first, "z", defaultDeadline()));
     assertEquals(1, begun("another", "x").generation());
   }
 
   @Test
   void ofManyTakersOneWins() throws Exception {
-    Token first = begun("r", "x");
-    List<Ownership.Taking> takings =
-        Race.run(TAKERS, i -> () -> ownership().takeOver(first, "y" + i, soon()));
-    long won = takings.stream().filter(Ownership.Taking.Won.class::isInstance).count();
+    FencingToken first = begun("r", "x");
+    List<Ownership.AcquireResult> takings =
+        Race.run(TAKERS, i -> () -> ownership().takeOver(first, "y" + i, defaultDeadline()));
+    long won = takings.stream().filter(Ownership.AcquireResult.Won.class::isInstance).count();
     requireEqual("COORD-4/one-wins", "of those who take over at once one wins", 1L, won);
-    Token current = ownership().current("r", soon()).orElseThrow();
+    FencingToken current = ownership().current("r", defaultDeadline()).orElseThrow();
     assertEquals(2, current.generation());
     require(
         "COORD-4/one-wins",
         "the one who won is the owner",
-        takings.contains(new Ownership.Taking.Won(current)),
+        takings.contains(new Ownership.AcquireResult.Won(current)),
         () -> current);
   }
 
   @Test
   void aFormerOwnersActionsAreNotRecorded() {
-    Token first = begun("r", "x");
-    assertEquals(Recording.RECORDED, record(first, "a"));
-    Token second = takenOver(first, "y");
+    FencingToken first = begun("r", "x");
+    assertEquals(RecordResult.RECORDED, record(first, "a"));
+    FencingToken second = takenOver(first, "y");
     requireEqual(
         "COORD-4/fenced",
         "an action by a former owner is not recorded",
-        Recording.FENCED,
+        RecordResult.FENCED,
         record(first, "b"));
-    assertEquals(Recording.RECORDED, record(second, "c"));
+    assertEquals(RecordResult.RECORDED, record(second, "c"));
     assertEquals(
         List.of("a", "c"), actions(second).stream().map(Ownership.Action::action).toList());
     assertEquals(
-        List.of(first, second), actions(second).stream().map(Ownership.Action::by).toList());
+        List.of(first, second), actions(second).stream().map(Ownership.Action::token).toList());
     assertEquals(text("value of c"), actions(second).get(1).value());
     long after = actions(second).get(0).sequence();
     assertEquals(
         List.of("c"),
-        ownership().actions(second.kind(), "r", after, 10, soon()).stream()
+        ownership().actions(second.kind(), "r", after, 10, defaultDeadline()).stream()
             .map(Ownership.Action::action)
             .toList());
-    assertEquals(1, ownership().actions(second.kind(), "r", 0, 1, soon()).size());
+    assertEquals(1, ownership().actions(second.kind(), "r", 0, 1, defaultDeadline()).size());
   }
 
   @Test
   void anActionIsRecordedOnce() {
-    Token first = begun("r", "x");
-    assertEquals(Recording.RECORDED, record(first, "a"));
+    FencingToken first = begun("r", "x");
+    assertEquals(RecordResult.RECORDED, record(first, "a"));
     requireEqual(
         "COORD-4/recorded-once",
         "a repetition adds nothing and says so",
-        Recording.EXISTING,
+        RecordResult.EXISTING,
         record(first, "a"));
-    Token second = takenOver(first, "y");
-    assertEquals(Recording.EXISTING, record(second, "a"));
+    FencingToken second = takenOver(first, "y");
+    assertEquals(RecordResult.EXISTING, record(second, "a"));
     requireEqual(
         "COORD-4/recorded-once",
         "a former owner still learns that its action was recorded",
-        Recording.EXISTING,
+        RecordResult.EXISTING,
         record(first, "a"));
     assertEquals(1, actions(first).size());
-    assertEquals(Recording.RECORDED, record(begun("another", "x"), "a"));
+    assertEquals(RecordResult.RECORDED, record(begun("another", "x"), "a"));
   }
 
   @Test
   void whatTheOwnerNeedsNoMoreIsForgotten() {
-    Token first = begun("r", "x");
-    Token another = begun("another", "x");
+    FencingToken first = begun("r", "x");
+    FencingToken another = begun("another", "x");
     record(another, "a");
     for (int i = 0; i < 5; i++) {
       record(first, "a" + i);
     }
     long upTo = actions(first).get(3).sequence();
-    Token second = takenOver(first, "y");
+    FencingToken second = takenOver(first, "y");
     requireEqual(
         "COORD-4/forget-fenced",
         "a former owner forgets nothing",
         List.of(0, 5),
-        List.of(ownership().forget(first, upTo, 10, soon()), actions(first).size()));
+        List.of(ownership().purge(first, upTo, 10, defaultDeadline()), actions(first).size()));
     requireEqual(
         "COORD-4/forget-bounded",
         "one transaction forgets as many as it may, the oldest first",
         List.of(3, "a3"),
-        List.of(ownership().forget(second, upTo, 3, soon()), actions(first).get(0).action()));
+        List.of(
+            ownership().purge(second, upTo, 3, defaultDeadline()), actions(first).get(0).action()));
     requireEqual(
         "COORD-4/forget-up-to",
         "what is later stays",
         List.of(1, 0, "a4"),
         List.of(
-            ownership().forget(second, upTo, 3, soon()),
-            ownership().forget(second, upTo, 3, soon()),
+            ownership().purge(second, upTo, 3, defaultDeadline()),
+            ownership().purge(second, upTo, 3, defaultDeadline()),
             actions(first).get(0).action()));
     assertEquals(1, actions(another).size());
-    assertEquals(Recording.RECORDED, record(second, "a0"), "its name is free again");
+    assertEquals(RecordResult.RECORDED, record(second, "a0"), "its name is free again");
   }
 
   /** The takeover waits for an action in progress: what is not there when it ends never is. */
   @Test
   void afterATakeoverNothingOfTheFormerOwnerIsRecorded() throws Exception {
     for (int round = 0; round < 20; round++) {
-      Token first = begun("r" + round, "x");
+      FencingToken first = begun("r" + round, "x");
       List<Callable<List<Ownership.Action>>> callers = new ArrayList<>();
       callers.add(
           () -> {
-            for (int i = 0; record(first, "a" + i) == Recording.RECORDED; i++) {
+            for (int i = 0; record(first, "a" + i) == RecordResult.RECORDED; i++) {
               if (i == 100_000) {
                 throw new AssertionError("never fenced");
               }
@@ -180,34 +181,34 @@ public abstract class OwnershipContract extends CoordinationContractTest {
   @Test
   void theTokenOfAJobIsFencedByTheNextClaim() {
     add("a");
-    Token first = claimed("x", LONG).token();
-    assertEquals(Recording.RECORDED, record(first, "one"));
-    jobs().release(first, Duration.ZERO, soon());
+    FencingToken first = claimed("x", LONG).token();
+    assertEquals(RecordResult.RECORDED, record(first, "one"));
+    jobs().release(first, Duration.ZERO, defaultDeadline());
     requireEqual(
         "COORD-4/job-released",
         "who gave its job back records nothing",
-        Recording.FENCED,
+        RecordResult.FENCED,
         record(first, "two"));
-    Token second = claimed("y", LONG).token();
+    FencingToken second = claimed("y", LONG).token();
     requireEqual(
         "COORD-4/job-fenced",
         "who was taken over records nothing",
-        Recording.FENCED,
+        RecordResult.FENCED,
         record(first, "two"));
-    assertEquals(Recording.RECORDED, record(second, "two"));
+    assertEquals(RecordResult.RECORDED, record(second, "two"));
     assertEquals(2, actions(second).size());
-    jobs().complete(second, text(""), soon());
-    assertEquals(Recording.FENCED, record(second, "three"));
+    jobs().complete(second, text(""), defaultDeadline());
+    assertEquals(RecordResult.FENCED, record(second, "three"));
   }
 
   /** The old owner is frozen before its upload and goes on after the takeover. */
   @Test
   void whatAFormerOwnerStoresOutsideIsNeverPublished(@TempDir Path store) throws Exception {
-    Token first = begun("backup", "x");
-    Token second = takenOver(first, "y");
+    FencingToken first = begun("backup", "x");
+    FencingToken second = takenOver(first, "y");
     upload(store, second, "good");
     assertEquals(
-        Published.Created.class, publish(second, "manifest").getClass(), "the owner publishes");
+        PublishResult.Created.class, publish(second, "manifest").getClass(), "the owner publishes");
     upload(store, first, "late");
     requireEqual(
         "COORD-4/objects-apart",
@@ -219,26 +220,28 @@ public abstract class OwnershipContract extends CoordinationContractTest {
     requireEqual(
         "COORD-4/publish-fenced",
         "a former owner cannot publish",
-        new Published.Fenced(),
+        new PublishResult.Fenced(),
         publish(first, "another manifest"));
-    assertEquals(Optional.empty(), publications().find("another manifest", soon()));
+    assertEquals(Optional.empty(), publications().find("another manifest", defaultDeadline()));
     String published =
         publications()
-            .parts(publications().find("manifest", soon()).orElseThrow().id(), soon())
+            .parts(
+                publications().find("manifest", defaultDeadline()).orElseThrow().id(),
+                defaultDeadline())
             .get(0)
             .utf8();
     assertEquals("good", Files.readString(store.resolve(published)));
   }
 
-  private static void upload(Path store, Token owner, String content) throws IOException {
+  private static void upload(Path store, FencingToken owner, String content) throws IOException {
     Files.writeString(store.resolve(owner.name()), content);
   }
 
-  private Published publish(Token owner, String name) {
+  private PublishResult publish(FencingToken owner, String name) {
     return publications()
         .publish(
             new NewPublication(
                 name, text("digest"), List.of(), List.of(text(owner.name())), Optional.of(owner)),
-            soon());
+            defaultDeadline());
   }
 }

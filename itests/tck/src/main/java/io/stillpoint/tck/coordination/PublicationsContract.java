@@ -1,8 +1,8 @@
 package io.stillpoint.tck.coordination;
 
-import static io.stillpoint.tck.snapshot.Promise.require;
-import static io.stillpoint.tck.snapshot.Promise.requireEqual;
-import static io.stillpoint.tck.snapshot.Promise.requireRefused;
+import static io.stillpoint.tck.snapshot.ContractAssertions.require;
+import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
+import static io.stillpoint.tck.snapshot.ContractAssertions.requireRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -11,8 +11,8 @@ import io.stillpoint.api.coordination.NewPublication;
 import io.stillpoint.api.coordination.PinnedRevision;
 import io.stillpoint.api.coordination.Publication;
 import io.stillpoint.api.coordination.Publications;
-import io.stillpoint.api.coordination.Publications.Published;
-import io.stillpoint.api.coordination.RevisionedRow;
+import io.stillpoint.api.coordination.Publications.PublishResult;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.LimitExceededException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,26 +30,28 @@ public abstract class PublicationsContract extends CoordinationContractTest {
   private static final int PUBLISHERS = 8;
   private static final Duration UNRELATED = Duration.ofMillis(100);
 
-  private RevisionedRow source(String key) {
-    return revisions().create("source", key, text("1"), soon());
+  private VersionedRow source(String key) {
+    return revisions().create("source", key, text("1"), defaultDeadline());
   }
 
-  private static PinnedRevision pin(RevisionedRow row) {
+  private static PinnedRevision pin(VersionedRow row) {
     return new PinnedRevision(row.collection(), row.key(), row.revision());
   }
 
-  private Published publish(String name, String digest, List<PinnedRevision> sources, int parts) {
+  private PublishResult publish(
+      String name, String digest, List<PinnedRevision> sources, int parts) {
     List<Bytes> content = new ArrayList<>();
     for (int i = 0; i < parts; i++) {
       content.add(text("part " + i + " of " + digest));
     }
     return publications()
         .publish(
-            new NewPublication(name, text(digest), sources, content, Optional.empty()), soon());
+            new NewPublication(name, text(digest), sources, content, Optional.empty()),
+            defaultDeadline());
   }
 
-  private Publication created(Published published) {
-    return assertInstanceOf(Published.Created.class, published).publication();
+  private Publication created(PublishResult published) {
+    return assertInstanceOf(PublishResult.Created.class, published).publication();
   }
 
   private void requireNothing(String id, String name) {
@@ -57,7 +59,7 @@ public abstract class PublicationsContract extends CoordinationContractTest {
         id,
         "a publication that is refused leaves nothing",
         Optional.empty(),
-        publications().find(name, soon()));
+        publications().find(name, defaultDeadline()));
   }
 
   @Test
@@ -66,62 +68,65 @@ public abstract class PublicationsContract extends CoordinationContractTest {
     Publication publication = created(publish("p", "d", sources, 8));
     assertEquals("p", publication.name());
     assertEquals(text("d"), publication.digest());
-    assertEquals(instance().coordination().epoch(soon()).number(), publication.epoch());
-    assertEquals(Optional.of(publication), publications().find("p", soon()));
+    assertEquals(instance().coordination().epoch(defaultDeadline()).number(), publication.epoch());
+    assertEquals(Optional.of(publication), publications().find("p", defaultDeadline()));
     requireEqual(
         "COORD-2/whole",
         "a publication has as many parts as it declares",
         publication.parts(),
-        publications().parts(publication.id(), soon()).size());
-    assertEquals(text("part 7 of d"), publications().parts(publication.id(), soon()).get(7));
+        publications().parts(publication.id(), defaultDeadline()).size());
     assertEquals(
-        List.of(sources.get(1), sources.get(0)), publications().sources(publication.id(), soon()));
-    assertEquals(List.of(), publications().parts("no id", soon()));
+        text("part 7 of d"), publications().parts(publication.id(), defaultDeadline()).get(7));
+    assertEquals(
+        List.of(sources.get(1), sources.get(0)),
+        publications().sources(publication.id(), defaultDeadline()));
+    assertEquals(List.of(), publications().parts("no id", defaultDeadline()));
     assertEquals(0, created(publish("empty", "d", List.of(), 0)).parts());
   }
 
   @Test
   void aSourceThatMovedOnRefusesIt() {
-    RevisionedRow a = source("a");
-    RevisionedRow b = source("b");
-    RevisionedRow later = revisions().update("source", "b", b.revision(), text("2"), soon());
+    VersionedRow a = source("a");
+    VersionedRow b = source("b");
+    VersionedRow later =
+        revisions().update("source", "b", b.revision(), text("2"), defaultDeadline());
     requireEqual(
         "COORD-2/stale",
         "a source of another revision refuses the publication and is named",
-        new Published.Stale(pin(b), later.revision()),
+        new PublishResult.Stale(pin(b), later.revision()),
         publish("p", "d", List.of(pin(a), pin(b)), 3));
     requireNothing("COORD-2/stale-nothing", "p");
-    revisions().delete("source", "a", a.revision(), soon());
+    revisions().delete("source", "a", a.revision(), defaultDeadline());
     requireEqual(
         "COORD-2/gone",
         "a source that is gone refuses the publication",
-        new Published.Stale(pin(a), 0),
+        new PublishResult.Stale(pin(a), 0),
         publish("p", "d", List.of(pin(a)), 3));
     PinnedRevision none = new PinnedRevision("source", "b", 0);
     requireEqual(
         "COORD-2/there",
         "a source that must not be there refuses the publication",
-        new Published.Stale(none, later.revision()),
+        new PublishResult.Stale(none, later.revision()),
         publish("p", "d", List.of(none), 3));
     created(publish("p", "d", List.of(pin(later), new PinnedRevision("source", "c", 0)), 3));
   }
 
   @Test
   void aRepetitionFindsIt() {
-    RevisionedRow row = source("a");
+    VersionedRow row = source("a");
     Publication first = created(publish("p", "d", List.of(pin(row)), 3));
-    revisions().update("source", "a", row.revision(), text("2"), soon());
+    revisions().update("source", "a", row.revision(), text("2"), defaultDeadline());
     requireEqual(
         "COORD-2/existing",
         "the same name and digest is the same publication, whatever its sources are now",
-        new Published.Existing(first),
+        new PublishResult.Existing(first),
         publish("p", "d", List.of(pin(row)), 3));
     requireEqual(
         "COORD-2/conflict",
         "the same name with other content is refused",
-        new Published.Conflict(first),
+        new PublishResult.Conflict(first),
         publish("p", "other", List.of(), 3));
-    assertEquals(3, publications().parts(first.id(), soon()).size());
+    assertEquals(3, publications().parts(first.id(), defaultDeadline()).size());
   }
 
   @Test
@@ -129,18 +134,18 @@ public abstract class PublicationsContract extends CoordinationContractTest {
     List<PinnedRevision> sources = List.of(pin(source("a")));
     Publication forgotten = created(publish("p", "d", sources, Publications.MAX_PARTS));
     Publication kept = created(publish("q", "d", sources, 3));
-    assertEquals(true, publications().forget(forgotten.id(), soon()));
+    assertEquals(true, publications().delete(forgotten.id(), defaultDeadline()));
     requireNothing("COORD-2/forgotten", "p");
     requireEqual(
         "COORD-2/forgotten-whole",
         "a forgotten publication has no sources and parts, and the others have theirs",
         List.of(0, 0, 1, 3),
         List.of(
-            publications().sources(forgotten.id(), soon()).size(),
-            publications().parts(forgotten.id(), soon()).size(),
-            publications().sources(kept.id(), soon()).size(),
-            publications().parts(kept.id(), soon()).size()));
-    assertEquals(false, publications().forget(forgotten.id(), soon()));
+            publications().sources(forgotten.id(), defaultDeadline()).size(),
+            publications().parts(forgotten.id(), defaultDeadline()).size(),
+            publications().sources(kept.id(), defaultDeadline()).size(),
+            publications().parts(kept.id(), defaultDeadline()).size()));
+    assertEquals(false, publications().delete(forgotten.id(), defaultDeadline()));
     created(publish("p", "other", sources, 2));
   }
 
@@ -164,35 +169,35 @@ public abstract class PublicationsContract extends CoordinationContractTest {
                         List.of(),
                         List.of(Bytes.wrap(new byte[(int) Publications.MAX_BYTES + 1])),
                         Optional.empty()),
-                    soon()));
+                    defaultDeadline()));
     requireNothing("COORD-8/nothing", "p");
   }
 
   @Test
   void ofManyPublishersOneCreates() throws Exception {
-    List<Published> same = Race.run(PUBLISHERS, i -> () -> publish("p", "d", List.of(), 20));
-    Publication publication = publications().find("p", soon()).orElseThrow();
+    List<PublishResult> same = Race.run(PUBLISHERS, i -> () -> publish("p", "d", List.of(), 20));
+    Publication publication = publications().find("p", defaultDeadline()).orElseThrow();
     requireEqual(
         "COORD-2/one-creates",
         "of publishers of the same content one creates and the others find it",
         List.of(1, PUBLISHERS - 1),
         List.of(
-            Collections.frequency(same, new Published.Created(publication)),
-            Collections.frequency(same, new Published.Existing(publication))));
+            Collections.frequency(same, new PublishResult.Created(publication)),
+            Collections.frequency(same, new PublishResult.Existing(publication))));
     requireEqual(
         "COORD-2/whole-once",
         "its parts are there once",
         20,
-        publications().parts(publication.id(), soon()).size());
-    List<Published> different =
+        publications().parts(publication.id(), defaultDeadline()).size());
+    List<PublishResult> different =
         Race.run(PUBLISHERS, i -> () -> publish("r", "d" + i, List.of(), 20));
     requireEqual(
         "COORD-2/one-wins",
         "of publishers of different content one creates and the others are refused",
         List.of(1L, PUBLISHERS - 1L),
         List.of(
-            different.stream().filter(Published.Created.class::isInstance).count(),
-            different.stream().filter(Published.Conflict.class::isInstance).count()));
+            different.stream().filter(PublishResult.Created.class::isInstance).count(),
+            different.stream().filter(PublishResult.Conflict.class::isInstance).count()));
   }
 
   /**
@@ -201,19 +206,19 @@ public abstract class PublicationsContract extends CoordinationContractTest {
    */
   @Test
   void noneAppearsAfterItsSourceMovedOn() throws Exception {
-    RevisionedRow row = source("a");
+    VersionedRow row = source("a");
     for (int round = 0; round < 40; round++) {
       String name = "p" + round;
-      RevisionedRow read = row;
+      VersionedRow read = row;
       List<Callable<Boolean>> callers = new ArrayList<>();
       callers.add(
           () ->
               publish(name, "d", List.of(pin(read)), Publications.MAX_PARTS)
-                  instanceof Published.Created);
+                  instanceof PublishResult.Created);
       callers.add(
           () -> {
-            revisions().update("source", "a", read.revision(), text("x"), soon());
-            return publications().find(name, soon()).isPresent();
+            revisions().update("source", "a", read.revision(), text("x"), defaultDeadline());
+            return publications().find(name, defaultDeadline()).isPresent();
           });
       List<Boolean> ended = Race.run(callers);
       boolean created = ended.get(0);
@@ -223,7 +228,7 @@ public abstract class PublicationsContract extends CoordinationContractTest {
           "no publication appears on a source that has moved on",
           !created || seenAfterTheChange,
           () -> name + " appeared after the change of its source was acknowledged");
-      row = revisions().get("source", "a", soon()).orElseThrow();
+      row = revisions().get("source", "a", defaultDeadline()).orElseThrow();
     }
   }
 
@@ -231,7 +236,7 @@ public abstract class PublicationsContract extends CoordinationContractTest {
   @Test
   @Tag("COORD-8")
   void unrelatedWritesGoOnMeanwhile() throws Exception {
-    RevisionedRow unrelated = revisions().create("unrelated", "k", text("0"), soon());
+    VersionedRow unrelated = revisions().create("unrelated", "k", text("0"), defaultDeadline());
     CountDownLatch published = new CountDownLatch(1);
     List<Callable<List<Long>>> callers = new ArrayList<>();
     callers.add(
@@ -248,10 +253,11 @@ public abstract class PublicationsContract extends CoordinationContractTest {
     callers.add(
         () -> {
           List<Long> nanos = new ArrayList<>();
-          RevisionedRow row = unrelated;
+          VersionedRow row = unrelated;
           do {
             long began = System.nanoTime();
-            row = revisions().update("unrelated", "k", row.revision(), text("x"), soon());
+            row =
+                revisions().update("unrelated", "k", row.revision(), text("x"), defaultDeadline());
             nanos.add(System.nanoTime() - began);
           } while (published.getCount() > 0);
           return nanos;

@@ -1,18 +1,18 @@
 package io.stillpoint.tck.coordination;
 
-import static io.stillpoint.tck.snapshot.Promise.require;
-import static io.stillpoint.tck.snapshot.Promise.requireEqual;
+import static io.stillpoint.tck.snapshot.ContractAssertions.require;
+import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.stillpoint.api.coordination.Epoch;
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.api.coordination.JobQueue.Claim;
-import io.stillpoint.api.coordination.JobQueue.Standing;
+import io.stillpoint.api.coordination.JobQueue.ClaimStatus;
 import io.stillpoint.api.coordination.NewPublication;
-import io.stillpoint.api.coordination.Ownership.Recording;
+import io.stillpoint.api.coordination.Ownership.RecordResult;
 import io.stillpoint.api.coordination.Publication;
-import io.stillpoint.api.coordination.Publications.Published;
-import io.stillpoint.api.coordination.Token;
+import io.stillpoint.api.coordination.Publications.PublishResult;
 import io.stillpoint.tck.storage.BackendUnderTest;
 import java.io.IOException;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("COORD-7")
 public abstract class RecoveryContract extends CoordinationContractTest {
   private Epoch epoch() {
-    return instance().coordination().epoch(soon());
+    return instance().coordination().epoch(defaultDeadline());
   }
 
   private BackendUnderTest.Restores restores() {
@@ -33,25 +33,25 @@ public abstract class RecoveryContract extends CoordinationContractTest {
         .orElseThrow(() -> new AssertionError("the backend says nothing of how it is restored"));
   }
 
-  private Recording record(Token token, String action) {
-    return ownership().record(token, action, text(""), soon());
+  private RecordResult record(FencingToken token, String action) {
+    return ownership().record(token, action, text(""), defaultDeadline());
   }
 
   private Publication publish(String name) {
-    Published published =
+    PublishResult published =
         publications()
             .publish(
                 new NewPublication(
                     name, text(name), List.of(), List.of(text("part")), Optional.empty()),
-                soon());
-    return assertInstanceOf(Published.Created.class, published).publication();
+                defaultDeadline());
+    return assertInstanceOf(PublishResult.Created.class, published).publication();
   }
 
   @Test
   void anOpeningRaisesTheEpochAndFencesWhatWasIssued() throws Exception {
     Epoch before = epoch();
     assertEquals(before, epoch());
-    Token owner = begun("r", "x");
+    FencingToken owner = begun("r", "x");
     add("a");
     Claim claim = claimed("x", LONG);
     reopen();
@@ -64,13 +64,13 @@ public abstract class RecoveryContract extends CoordinationContractTest {
     requireEqual(
         "COORD-7/owner-fenced",
         "an owner of an earlier epoch is fenced",
-        Recording.FENCED,
+        RecordResult.FENCED,
         record(owner, "late"));
     requireEqual(
         "COORD-7/job-fenced",
         "a job's owner of an earlier epoch is fenced",
-        Standing.FENCED,
-        jobs().progress(claim.token(), text("late"), LONG, soon()));
+        ClaimStatus.FENCED,
+        jobs().checkpoint(claim.token(), text("late"), LONG, defaultDeadline()));
     Claim again = claim("x", LONG).orElse(null);
     require(
         "COORD-7/claimed-at-once",
@@ -83,12 +83,12 @@ public abstract class RecoveryContract extends CoordinationContractTest {
   /** No restart between the copy and the restore; the mark outside is not restored. */
   @Test
   void aRestoredDatabaseRefusesWhatWasIssuedAfterTheCopy() throws Exception {
-    Token first = begun("r", "x");
+    FencingToken first = begun("r", "x");
     keep();
-    Token retaken = takenOver(first, "x");
+    FencingToken retaken = takenOver(first, "x");
     Epoch lostEpoch = epoch();
-    Token second = takenOver(retaken, "y");
-    Token third = takenOver(second, "x");
+    FencingToken second = takenOver(retaken, "y");
+    FencingToken third = takenOver(second, "x");
     Publication lost = publish("r2");
     restore(false);
     require(
@@ -96,20 +96,20 @@ public abstract class RecoveryContract extends CoordinationContractTest {
         "after a restore the epoch is above every one that was issued",
         epoch().number() > lostEpoch.number(),
         () -> lostEpoch + ", then " + epoch());
-    assertEquals(Optional.of(first), ownership().current("r", soon()));
+    assertEquals(Optional.of(first), ownership().current("r", defaultDeadline()));
     requireEqual(
         "COORD-7/restored-owner-fenced",
         "the owner that the copy has is fenced too",
-        Recording.FENCED,
+        RecordResult.FENCED,
         record(first, "late"));
-    Token issuedAgain = takenOver(takenOver(first, "y"), "x");
+    FencingToken issuedAgain = takenOver(takenOver(first, "y"), "x");
     assertEquals(third.generation(), issuedAgain.generation() + 1);
     requireEqual(
         "COORD-7/lost-token-fenced",
         "a token of the time that was lost is refused",
-        Recording.FENCED,
+        RecordResult.FENCED,
         record(third, "late"));
-    assertEquals(Recording.RECORDED, record(issuedAgain, "mine"));
+    assertEquals(RecordResult.RECORDED, record(issuedAgain, "mine"));
     Publication again = publish("r2");
     require(
         "COORD-7/other-id",
@@ -121,18 +121,18 @@ public abstract class RecoveryContract extends CoordinationContractTest {
   /** The mark is restored as well, so the epoch may be one of the lost time; ids are not. */
   @Test
   void aRestoredFolderRefusesTokensOfTheSameEpochAndGeneration() throws Exception {
-    Token first = begun("r", "x");
+    FencingToken first = begun("r", "x");
     keep();
-    Token lost = takenOver(first, "x");
+    FencingToken lost = takenOver(first, "x");
     restore(true);
-    Token issuedAgain = takenOver(first, "x");
+    FencingToken issuedAgain = takenOver(first, "x");
     assertEquals(lost.generation(), issuedAgain.generation());
     requireEqual(
         "COORD-7/same-epoch-fenced",
         "a token of the time that was lost is refused, whatever its epoch and generation",
-        Recording.FENCED,
+        RecordResult.FENCED,
         record(lost, "late"));
-    assertEquals(Recording.RECORDED, record(issuedAgain, "mine"));
+    assertEquals(RecordResult.RECORDED, record(issuedAgain, "mine"));
   }
 
   /** Copies the database; the instance is open again afterwards, so under the next epoch. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 public abstract class DescriptionContract extends SnapshotContractTest {
   private TableDefinition described() {
     return TableDocument.decode(
-        storage().tables(soon()).stream()
+        storage().tables(defaultDeadline()).stream()
             .filter(table -> table.name().equals("Cities"))
             .findFirst()
             .orElseThrow()
@@ -33,12 +33,12 @@ public abstract class DescriptionContract extends SnapshotContractTest {
     writer.alter(
         d -> d.withSettings(TableDefinition.PROVISIONED, d.throughput(), "STANDARD", true));
     try (TableSnapshot snapshot = open("Cities")) {
-      Promise.requireEqual(
+      ContractAssertions.requireEqual(
           "CONF-3/description",
           "the description is what DescribeTable's is made of",
           described(),
           TableSnapshots.definition(snapshot.table()));
-      Promise.require(
+      ContractAssertions.require(
           "SNAP-1/marker",
           "the marker names the instant, in text",
           !snapshot.marker().kind().isBlank() && !snapshot.marker().text().isBlank(),
@@ -55,7 +55,7 @@ public abstract class DescriptionContract extends SnapshotContractTest {
             index(2, IndexStatus.DELETING));
     TableWriter.create(storage(), definition("Cities", TableStatus.UPDATING, KEY, indexes));
     try (TableSnapshot snapshot = open("Cities")) {
-      Promise.requireEqual(
+      ContractAssertions.requireEqual(
           "SNAP-4/index-states",
           "an index that is being built is described, one that is being deleted is not",
           indexes.subList(0, 2),
@@ -69,22 +69,22 @@ public abstract class DescriptionContract extends SnapshotContractTest {
     writer.put(items(0, 10, 0));
     try (TableSnapshot snapshot = open("Cities")) {
       TableNotFoundException unused =
-          Promise.requireRefused(
+          ContractAssertions.requireRefused(
               "SNAP-1/no-such-space",
               "a space that the table did not have is 'table not found'",
               TableNotFoundException.class,
               () -> snapshot.entries(Spaces.FIRST_INDEX + 1));
       EntryCursor index = snapshot.entries(Spaces.FIRST_INDEX);
       IllegalStateException second =
-          Promise.requireRefused(
+          ContractAssertions.requireRefused(
               "SNAP-1/one-cursor",
               "one cursor is open at a time",
               IllegalStateException.class,
               snapshot::items);
-      Promise.requireEqual(
+      ContractAssertions.requireEqual(
           "SNAP-1/entries", "the index's space is read", 10, Drain.all(index, "index").size());
       index.close();
-      Promise.requireEqual(
+      ContractAssertions.requireEqual(
           "SNAP-1/entries",
           "the items can be read after another space (" + second.getMessage() + ")",
           10,

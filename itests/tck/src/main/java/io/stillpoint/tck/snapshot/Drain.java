@@ -55,7 +55,7 @@ final class Drain {
       return reading.get(seconds, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       reading.cancel(true);
-      throw Promise.broken(
+      throw ContractAssertions.broken(
           "CONF-4/drain-deadline",
           "a stream ends after its last item (within " + seconds + " s)",
           "still reading at stage '" + stage + "' after " + count + " entries",

@@ -8,7 +8,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.format.table.IndexStatus;
-import io.stillpoint.tck.snapshot.SnapshotBehaviour.Ending;
+import io.stillpoint.tck.snapshot.SnapshotBehavior.Ending;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,7 @@ public abstract class EndingsContract extends SnapshotContractTest {
         "CONF-6/delete",
         behaviour().onDelete(),
         writer -> {
-          boolean unused = storage().delete(writer.table().id(), soon()).isPresent();
+          boolean unused = storage().delete(writer.table().id(), defaultDeadline()).isPresent();
         });
   }
 
@@ -58,13 +58,13 @@ public abstract class EndingsContract extends SnapshotContractTest {
     TableId table = writer.table().id();
     Pause pause = hooks.pauseAt(PausePoint.BETWEEN_PROBE_AND_DROPS);
     CompletableFuture<Boolean> deferred =
-        CompletableFuture.supplyAsync(() -> storage().delete(table, soon()).isPresent());
+        CompletableFuture.supplyAsync(() -> storage().delete(table, defaultDeadline()).isPresent());
     try {
       pause.awaitReached(LONGEST);
       try (TableSnapshot snapshot = open("Cities")) {
         pause.resume();
         boolean unused = deferred.get(LONGEST.toSeconds(), TimeUnit.SECONDS);
-        Promise.requireEqual(
+        ContractAssertions.requireEqual(
             "CONF-6/late-open",
             "a snapshot that opened is complete, though a delete under way did not see it",
             ITEMS,
@@ -78,8 +78,8 @@ public abstract class EndingsContract extends SnapshotContractTest {
     }
     boolean unused = deferred.get(LONGEST.toSeconds(), TimeUnit.SECONDS);
     Deadline deadline = Deadline.after(LONGEST);
-    while (storage().describe(table, soon()).isPresent()) {
-      Promise.require(
+    while (storage().describe(table, defaultDeadline()).isPresent()) {
+      ContractAssertions.require(
           "CONF-6/late-open-gone",
           "the deleted table goes when its reader is done",
           !deadline.hasPassed(),
@@ -119,7 +119,7 @@ public abstract class EndingsContract extends SnapshotContractTest {
           long began = System.nanoTime();
           storage().abort();
           Duration took = Duration.ofNanos(System.nanoTime() - began);
-          Promise.require(
+          ContractAssertions.require(
               "RT-4/abort",
               "abort does not wait for open snapshots; within a second all is ended",
               took.compareTo(Duration.ofSeconds(1)) < 0,
@@ -144,10 +144,11 @@ public abstract class EndingsContract extends SnapshotContractTest {
         ReleaseContract.requireOneError(id, items);
       } else {
         read.addAll(rest(id, items));
-        Promise.requireEqual(id, "the stream is complete, as declared", ITEMS, read.size());
+        ContractAssertions.requireEqual(
+            id, "the stream is complete, as declared", ITEMS, read.size());
       }
       if (!id.equals("CONF-6/stop")) {
-        Promise.requireEqual(
+        ContractAssertions.requireEqual(
             "SNAP-2/ended", "a stream that has ended holds no permit", permits, freePermits());
       }
     } finally {
@@ -159,7 +160,7 @@ public abstract class EndingsContract extends SnapshotContractTest {
     try {
       return Drain.all(items, "the rest of a stream declared to be complete");
     } catch (RuntimeException e) {
-      throw Promise.broken(id, "the stream is complete, as declared", e, e);
+      throw ContractAssertions.broken(id, "the stream is complete, as declared", e, e);
     }
   }
 }

@@ -55,7 +55,7 @@ public abstract class HeldCommitContract extends SnapshotContractTest {
       try (TableSnapshot snapshot = opened(threads.submit(() -> open("HeldCommit")))) {
         requireBeforeOrAfter(snapshot);
       }
-      Promise.require(
+      ContractAssertions.require(
           "CONF-2/still-held",
           "the commit was held all the while",
           !writing.isDone(),
@@ -63,7 +63,7 @@ public abstract class HeldCommitContract extends SnapshotContractTest {
     }
     writing.get(LONGEST_SECONDS, TimeUnit.SECONDS);
     try (TableSnapshot later = open("HeldCommit")) {
-      Promise.requireEqual(
+      ContractAssertions.requireEqual(
           "CONF-2/later",
           "a snapshot that is opened afterwards has the batch",
           Set.of(1),
@@ -77,21 +77,21 @@ public abstract class HeldCommitContract extends SnapshotContractTest {
     try {
       return opening.get(patience.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw Promise.broken("CONF-2/held-commit", promised, "it waits", e);
+      throw ContractAssertions.broken("CONF-2/held-commit", promised, "it waits", e);
     } catch (ExecutionException e) {
-      throw Promise.broken("CONF-2/held-commit", promised, e.getCause(), e);
+      throw ContractAssertions.broken("CONF-2/held-commit", promised, e.getCause(), e);
     }
   }
 
   private static void requireBeforeOrAfter(TableSnapshot snapshot) {
     Set<Integer> entries = rounds(snapshot.entries(Spaces.FIRST_INDEX), true);
     Set<Integer> items = rounds(snapshot.items(), false);
-    Promise.require(
+    ContractAssertions.require(
         "CONF-2/half-a-batch",
         "an instant is before a batch or after it, never inside",
         items.equals(Set.of(0)) || items.equals(Set.of(1)),
         () -> "items of rounds " + items);
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "CONF-2/index-of-another-time", "index entries are of the items' instant", items, entries);
   }
 
@@ -99,7 +99,7 @@ public abstract class HeldCommitContract extends SnapshotContractTest {
   private static Set<Integer> rounds(EntryCursor cursor, boolean ofIndex) {
     String what = ofIndex ? "index entries" : "items";
     List<Entry> all = Drain.all(cursor, "the " + what + " beside a held commit");
-    Promise.requireEqual("CONF-2/all", "all " + what + " are there", ITEMS, all.size());
+    ContractAssertions.requireEqual("CONF-2/all", "all " + what + " are there", ITEMS, all.size());
     return all.stream()
         .map(entry -> ofIndex ? indexed(entry) : TableWriter.item(entry))
         .map(item -> ((AttributeValue.N) item.get("round")).value().intValueExact())

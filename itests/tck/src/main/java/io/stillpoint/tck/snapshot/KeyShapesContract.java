@@ -150,11 +150,11 @@ public abstract class KeyShapesContract extends SnapshotContractTest {
         read.add(TableWriter.item(entry));
       }
     }
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "CONF-3/each-once", "each item comes once", new HashSet<>(read).size(), read.size());
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "CONF-3/all-items", "all items come", new HashSet<>(items), new HashSet<>(read));
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "SNAP-5/declared",
         "whether items arrive in key order is as the backend declares it",
         behaviour().keyOrdered(),
@@ -162,18 +162,19 @@ public abstract class KeyShapesContract extends SnapshotContractTest {
     if (ordered) {
       List<Map<String, AttributeValue>> sorted = new ArrayList<>(items);
       sorted.sort(new KeyOrder(key));
-      Promise.requireEqual(
+      ContractAssertions.requireEqual(
           "SNAP-5/order", "items arrive in key order, numbers by value", sorted, read);
     }
     try (TableSnapshot snapshot = open("Shape");
         EntryCursor any = snapshot.itemsInAnyOrder()) {
       List<Entry> entries = Drain.all(any, "key shape " + hash + " " + range + " in any order");
-      Promise.requireEqual(
+      ContractAssertions.requireEqual(
           "CONF-3/any-order",
           "the stream in any order has the same items, each once",
           items.size(),
           new HashSet<>(entries.stream().map(TableWriter::item).toList()).size());
-      Promise.requireEqual("CONF-3/any-order", "and no other", items.size(), entries.size());
+      ContractAssertions.requireEqual(
+          "CONF-3/any-order", "and no other", items.size(), entries.size());
     }
   }
 

@@ -52,7 +52,7 @@ public abstract class OneInstantContract extends SnapshotContractTest {
       EntryCursor items = snapshot.items();
       for (int i = 0; i < PAGE + 1; i++) {
         Entry entry = items.next();
-        Promise.require(
+        ContractAssertions.require(
             "CONF-1/all-items",
             "the snapshot's stream has all " + ITEMS + " items",
             entry != null,
@@ -61,7 +61,7 @@ public abstract class OneInstantContract extends SnapshotContractTest {
       }
       hooks.ifPresent(
           h ->
-              Promise.require(
+              ContractAssertions.require(
                   "CONF-1/paged",
                   "a fetch reads what it is told, so that 51 items at a page of 50 are two fetches",
                   h.roundTrips() - before >= 2,
@@ -71,7 +71,7 @@ public abstract class OneInstantContract extends SnapshotContractTest {
       read.addAll(Drain.all(items, "the rest of 700 items after the writes"));
       hooks.ifPresent(
           h ->
-              Promise.require(
+              ContractAssertions.require(
                   "CONF-1/read-after-writes",
                   "memory stays flat: the rest is fetched when it is asked for",
                   h.roundTrips() > written,
@@ -106,24 +106,24 @@ public abstract class OneInstantContract extends SnapshotContractTest {
         otherwise.add(item);
       }
     }
-    Promise.require(
+    ContractAssertions.require(
         id + "/no-duplicate",
         "an item comes once",
         twice.isEmpty(),
         () -> twice.size() + " came more than once: " + few(twice));
-    Promise.require(
+    ContractAssertions.require(
         id + "/version",
         "an item is as it was at the instant",
         otherwise.isEmpty(),
         () -> otherwise.size() + " of another time: " + few(otherwise));
-    Promise.require(
+    ContractAssertions.require(
         id + "/no-newcomer",
         "an item that was written later does not come",
         foreign.isEmpty(),
         () -> foreign.size() + " came: " + few(foreign));
     Set<Object> lost = new LinkedHashSet<>(wanted.keySet());
     lost.removeAll(seen);
-    Promise.require(
+    ContractAssertions.require(
         id + "/all-items",
         "every item of the instant comes, deleted since or not",
         lost.isEmpty(),
@@ -135,7 +135,7 @@ public abstract class OneInstantContract extends SnapshotContractTest {
   }
 
   private void requireOrder(TableWriter writer, TableSnapshot snapshot, List<Entry> read) {
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "SNAP-5/declared",
         "whether items arrive in key order is as the backend declares it",
         behaviour().keyOrdered(),
@@ -147,7 +147,7 @@ public abstract class OneInstantContract extends SnapshotContractTest {
     for (int i = 1; i < read.size(); i++) {
       Map<String, AttributeValue> one = TableWriter.item(read.get(i - 1));
       Map<String, AttributeValue> next = TableWriter.item(read.get(i));
-      Promise.require(
+      ContractAssertions.require(
           "SNAP-5/strict",
           "items arrive in strictly ascending key order",
           order.compare(one, next) < 0,
@@ -172,18 +172,18 @@ public abstract class OneInstantContract extends SnapshotContractTest {
         projected.put(index.baseKey(), CanonicalJson.decodeItem(index.json()));
       }
       for (Entry item : Drain.all(snapshot.items(), "the items")) {
-        Promise.requireEqual(
+        ContractAssertions.requireEqual(
             "CONF-1/index-instant",
             "every item has its index entry of the same write",
             item.writeId().toString(),
             String.valueOf(writes.remove(item.key())));
-        Promise.requireEqual(
+        ContractAssertions.requireEqual(
             "CONF-1/index-instant",
             "an index entry shows what its item is",
             TableWriter.item(item),
             projected.get(item.key()));
       }
-      Promise.require(
+      ContractAssertions.require(
           "CONF-1/index-instant",
           "no index entry is without its item",
           writes.isEmpty(),

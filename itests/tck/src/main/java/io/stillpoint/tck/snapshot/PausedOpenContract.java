@@ -54,7 +54,7 @@ public abstract class PausedOpenContract extends SnapshotContractTest {
 
   private void heldAt(PausePoint point) throws Exception {
     SnapshotHooks hooks = requireHooks("an open held at " + point);
-    Promise.require(
+    ContractAssertions.require(
         "CONF-2/pause",
         "a backend with hooks can be held at " + point,
         hooks.pausePoints().contains(point),
@@ -77,13 +77,13 @@ public abstract class PausedOpenContract extends SnapshotContractTest {
     } finally {
       pause.resume();
     }
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "CONF-2/resumed-by",
         "whether writers wait for an open that is held at " + point + " is as declared",
         behaviour().writersWaitAt().contains(point),
         waited);
     try (TableSnapshot later = open("Held")) {
-      Promise.require(
+      ContractAssertions.require(
           "CONF-2/later",
           "a snapshot that is opened afterwards has the index and both writes",
           TableSnapshots.definition(later.table()).indexes().size() == 1
@@ -121,12 +121,12 @@ public abstract class PausedOpenContract extends SnapshotContractTest {
     List<Entry> items = Drain.all(snapshot.items(), "the items of an open that was held");
     boolean first = contains(items, W1);
     boolean second = contains(items, W2);
-    Promise.require(
+    ContractAssertions.require(
         "CONF-2/second-write",
         "the instant is inside the open, so that a write while it is held is not in the items",
         !second,
         () -> "W2 is in the items");
-    Promise.require(
+    ContractAssertions.require(
         "CONF-2/index-without-write",
         "a description with the index is of an instant at which W1 was there",
         !index || first,

@@ -36,7 +36,7 @@ public abstract class RefusalsContract extends SnapshotContractTest {
 
   private <T extends Exception> T refused(
       String id, String promised, Class<T> error, String table) {
-    return Promise.requireRefused(id, promised, error, () -> open(table).close());
+    return ContractAssertions.requireRefused(id, promised, error, () -> open(table).close());
   }
 
   @Test
@@ -49,12 +49,12 @@ public abstract class RefusalsContract extends SnapshotContractTest {
             "a table that is not there is 'table not found'",
             TableNotFoundException.class,
             "Towns");
-    Promise.require(
+    ContractAssertions.require(
         "SNAP-6/names-table",
         "a refusal names the table",
         refusal.getMessage().contains("Towns"),
         refusal::getMessage);
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "SNAP-8/refused-open-keeps-nothing",
         "an open that is refused gives its permit back",
         free,
@@ -72,14 +72,14 @@ public abstract class RefusalsContract extends SnapshotContractTest {
             "a table that is CREATING is 'table in use'",
             TableInUseException.class,
             "New");
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "SNAP-8/refused-open-keeps-nothing",
         "an open that is refused gives its permit back",
         free,
         freePermits());
     writer.alter(d -> d.withStatus(TableStatus.UPDATING, null));
     try (TableSnapshot snapshot = open("New")) {
-      Promise.requireEqual(
+      ContractAssertions.requireEqual(
           "SNAP-6/updating",
           "a table that is UPDATING can be read (" + unused.getMessage() + ")",
           List.of(),
@@ -92,7 +92,7 @@ public abstract class RefusalsContract extends SnapshotContractTest {
     TableWriter writer = indexedTable("Going");
     writer.put(items(0, 1500, 0));
     boolean deleting =
-        storage().delete(writer.table().id(), soon()).stream()
+        storage().delete(writer.table().id(), defaultDeadline()).stream()
             .anyMatch(left -> left.state() == TableState.DELETING);
     StorageException refusal =
         refused(
@@ -100,7 +100,7 @@ public abstract class RefusalsContract extends SnapshotContractTest {
             "a table that is DELETING is 'table in use', one that is gone 'table not found'",
             StorageException.class,
             "Going");
-    Promise.require(
+    ContractAssertions.require(
         "SNAP-6/deleted",
         "a table that is DELETING is 'table in use', one that is gone 'table not found'",
         refusal instanceof TableNotFoundException
@@ -112,15 +112,15 @@ public abstract class RefusalsContract extends SnapshotContractTest {
   void overTheLimitAnOpenIsRefusedAtOnce() {
     indexedTable("Cities").put(items(0, 10, 0));
     int permits = storage().limits().permits();
-    Promise.require(
+    ContractAssertions.require(
         "SNAP-8/at-least-one", "there is at least one permit", permits >= 1, () -> permits);
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "SNAP-8/free", "with no snapshot open all permits are free", permits, freePermits());
     List<TableSnapshot> open = new ArrayList<>();
     try {
       for (int i = 1; i <= permits; i++) {
         open.add(open("Cities"));
-        Promise.requireEqual(
+        ContractAssertions.requireEqual(
             "SNAP-8/free", "an open snapshot takes one permit", permits - i, freePermits());
       }
       for (int round = 0; round < 2; round++) {
@@ -132,7 +132,7 @@ public abstract class RefusalsContract extends SnapshotContractTest {
                 LimitExceededException.class,
                 "Cities");
         Duration took = Duration.ofNanos(System.nanoTime() - began);
-        Promise.require(
+        ContractAssertions.require(
             "SNAP-6/limit-at-once",
             "the refusal does not wait (" + unused.getMessage() + ")",
             took.compareTo(AT_ONCE) < 0,
@@ -143,7 +143,8 @@ public abstract class RefusalsContract extends SnapshotContractTest {
     } finally {
       open.forEach(TableSnapshot::close);
     }
-    Promise.requireEqual("SNAP-2/closed", "closing gives the permit back", permits, freePermits());
+    ContractAssertions.requireEqual(
+        "SNAP-2/closed", "closing gives the permit back", permits, freePermits());
   }
 
   @Test
@@ -167,14 +168,14 @@ public abstract class RefusalsContract extends SnapshotContractTest {
         try {
           opened.add(future.get(30, TimeUnit.SECONDS));
         } catch (ExecutionException e) {
-          Promise.require(
+          ContractAssertions.require(
               "SNAP-6/limit",
               "the others are 'limit exceeded'",
               e.getCause() instanceof LimitExceededException,
               e::getCause);
         }
       }
-      Promise.requireEqual(
+      ContractAssertions.requireEqual(
           "SNAP-8/as-many-as-permits",
           "of twice as many opens at once as there are permits, so many succeed",
           permits,
@@ -182,6 +183,7 @@ public abstract class RefusalsContract extends SnapshotContractTest {
     } finally {
       opened.forEach(TableSnapshot::close);
     }
-    Promise.requireEqual("SNAP-2/closed", "closing gives the permits back", permits, freePermits());
+    ContractAssertions.requireEqual(
+        "SNAP-2/closed", "closing gives the permits back", permits, freePermits());
   }
 }

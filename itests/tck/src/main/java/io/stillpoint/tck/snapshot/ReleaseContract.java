@@ -35,7 +35,7 @@ public abstract class ReleaseContract extends SnapshotContractTest {
   }
 
   private void requireFree(String id, String promised) {
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         id, promised + ": as many permits are free as before", permits, freePermits());
   }
 
@@ -45,13 +45,14 @@ public abstract class ReleaseContract extends SnapshotContractTest {
     EntryCursor items = snapshot.items();
     for (int i = 0; i < ITEMS; i++) {
       int count = i;
-      Promise.require(
+      ContractAssertions.require(
           "SNAP-2/all-items", "all items come", items.next() != null, () -> count + " items");
     }
     requireFree("SNAP-2/drained", "the fetch that shows the end ends the snapshot");
-    Promise.require(
+    ContractAssertions.require(
         "SNAP-2/end", "null follows the last item", items.next() == null, () -> "another");
-    Promise.require("SNAP-2/end", "and stays", items.next() == null, () -> "another after null");
+    ContractAssertions.require(
+        "SNAP-2/end", "and stays", items.next() == null, () -> "another after null");
     snapshot.close();
     requireFree("SNAP-2/close-twice", "closing what has ended changes nothing");
   }
@@ -97,10 +98,10 @@ public abstract class ReleaseContract extends SnapshotContractTest {
   void aFurtherCursorKeepsTheSnapshotOpenAndItsCloseToo() {
     TableSnapshot snapshot = open("Cities");
     try (EntryCursor index = snapshot.entries(Spaces.FIRST_INDEX)) {
-      Promise.requireEqual(
+      ContractAssertions.requireEqual(
           "SNAP-2/entries", "the index's space is read", ITEMS, Drain.all(index, "index").size());
     }
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "SNAP-2/entries-hold",
         "the end of another space's cursor does not end the snapshot",
         permits - 1,
@@ -118,7 +119,7 @@ public abstract class ReleaseContract extends SnapshotContractTest {
     hooks.failNextFetch();
     List<Entry> read = new ArrayList<>(List.of(first));
     StorageException error =
-        Promise.requireRefused(
+        ContractAssertions.requireRefused(
             "SNAP-3/error-shown",
             "a stream that cannot be read to its end says so",
             StorageException.class,
@@ -129,12 +130,12 @@ public abstract class ReleaseContract extends SnapshotContractTest {
             });
     int free = freePermits();
     requireNothingMore("SNAP-3", items);
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "SNAP-2/failed",
         "when the first error is thrown, all is released (" + error.getMessage() + ")",
         permits,
         free);
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "SNAP-3/up-to-the-error", "what was fetched before came", PAGE, read.size());
     snapshot.close();
   }
@@ -142,7 +143,7 @@ public abstract class ReleaseContract extends SnapshotContractTest {
   /** The stream ends with 'snapshot expired', at once or after what was fetched already. */
   static void requireOneError(String id, EntryCursor items) {
     SnapshotExpiredException unused =
-        Promise.requireRefused(
+        ContractAssertions.requireRefused(
             id,
             "a stream that ends early says 'snapshot expired' and never looks complete",
             SnapshotExpiredException.class,
@@ -156,10 +157,10 @@ public abstract class ReleaseContract extends SnapshotContractTest {
       try {
         after = items.next();
       } catch (RuntimeException e) {
-        throw Promise.broken(
+        throw ContractAssertions.broken(
             id + "/thrown-once", "the error is thrown once, then null is returned", e, e);
       }
-      Promise.require(
+      ContractAssertions.require(
           id + "/nothing-after-error",
           "nothing follows the first error",
           after == null,

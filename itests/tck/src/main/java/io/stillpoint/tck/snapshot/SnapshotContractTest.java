@@ -42,8 +42,8 @@ public abstract class SnapshotContractTest extends ContractTest {
           attribute("colour", AttributeValue.Type.S), attribute("round", AttributeValue.Type.N));
 
   /** What the backend declares. */
-  final SnapshotBehaviour behaviour() {
-    return backendUnderTest().snapshotBehaviour();
+  final SnapshotBehavior behaviour() {
+    return backendUnderTest().snapshotBehavior();
   }
 
   /** A backend without snapshots is judged by {@link UnsupportedSnapshotsContract} alone. */

@@ -123,7 +123,7 @@ final class TableWriter {
     CommitOutcome outcome =
         Commits.commit(
             storage, new Batch(id, List.of(table.at()), changes), Deadline.after(PATIENCE));
-    Promise.require(
+    ContractAssertions.require(
         "DDB-4/applied",
         "a batch whose expectations hold is applied",
         outcome instanceof CommitOutcome.Applied,

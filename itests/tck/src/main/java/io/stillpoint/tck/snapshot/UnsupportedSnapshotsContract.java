@@ -18,7 +18,7 @@ public abstract class UnsupportedSnapshotsContract extends ContractTest {
   @Test
   void anOpenIsRefusedBeforeTheTableIsLookedUp() {
     Assumptions.assumeFalse(
-        backendUnderTest().snapshotBehaviour().supported(), "not run: declared as supported");
+        backendUnderTest().snapshotBehavior().supported(), "not run: declared as supported");
     if (instance().snapshots() == null) {
       return;
     }
@@ -28,12 +28,12 @@ public abstract class UnsupportedSnapshotsContract extends ContractTest {
             "Cities", TableStatus.ACTIVE, SnapshotContractTest.KEY, List.of()));
     for (String table : List.of("Cities", "Missing")) {
       UnsupportedException refusal =
-          Promise.requireRefused(
+          ContractAssertions.requireRefused(
               "SNAP-6/unsupported",
               "a backend without a read of one instant answers 'unsupported' before a look-up",
               UnsupportedException.class,
               () -> instance().snapshots().openTableSnapshot(ACCOUNT, table));
-      Promise.require(
+      ContractAssertions.require(
           "SNAP-6/unsupported",
           "the refusal names the backend",
           refusal.getMessage().contains(backendName()),

@@ -3,7 +3,7 @@ package io.stillpoint.tck.storage;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.tck.snapshot.SnapshotBehaviour;
+import io.stillpoint.tck.snapshot.SnapshotBehavior;
 import io.stillpoint.tck.snapshot.SnapshotHooks;
 import java.io.IOException;
 import java.time.Duration;
@@ -45,7 +45,7 @@ public interface BackendUnderTest extends AutoCloseable {
   boolean isDurable();
 
   /** What it declares of its snapshots, where the contract leaves it a choice. */
-  SnapshotBehaviour snapshotBehaviour();
+  SnapshotBehavior snapshotBehavior();
 
   /** How the database is restored; empty if the kit cannot do that. */
   default Optional<Restores> restores() {

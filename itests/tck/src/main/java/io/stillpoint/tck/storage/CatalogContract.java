@@ -35,26 +35,26 @@ public abstract class CatalogContract extends ContractTest {
     assertEquals("Music", table.name());
     assertEquals(ACCOUNT, table.account());
     assertEquals(text("v1"), table.document());
-    assertEquals(Optional.of(table), storage().describe(table.id(), soon()));
-    assertEquals(List.of(table), storage().tables(soon()));
+    assertEquals(Optional.of(table), storage().describe(table.id(), defaultDeadline()));
+    assertEquals(List.of(table), storage().tables(defaultDeadline()));
   }
 
   @Test
   void creatingWithTheSameIdIsTheSameCreate() {
     StoredTable table = createTable("Music");
     NewTable again = new NewTable(table.id(), ACCOUNT, "Music", table.spaces(), table.document());
-    assertEquals(table, storage().create(again, soon()));
-    assertEquals(1, storage().tables(soon()).size());
+    assertEquals(table, storage().create(again, defaultDeadline()));
+    assertEquals(1, storage().tables(defaultDeadline()).size());
   }
 
   @Test
   void aTableBeginsAtTheRevisionThatItsFirstCreateNames() {
     TableId id = TableId.random();
-    StoredTable table = storage().create(musicAt(id, 7), soon());
+    StoredTable table = storage().create(musicAt(id, 7), defaultDeadline());
     assertEquals(7, table.revision());
     assertEquals(
         table,
-        storage().create(musicAt(id, 9), soon()),
+        storage().create(musicAt(id, 9), defaultDeadline()),
         "a create that is repeated answers the table as it is, whatever revision it names");
   }
 
@@ -68,7 +68,7 @@ public abstract class CatalogContract extends ContractTest {
     assertThrows(TableInUseException.class, () -> createTable("Music"));
     NewTable other =
         new NewTable(TableId.random(), "111111111111", "Music", Spaces.FIXED, text("other"));
-    assertEquals("111111111111", storage().create(other, soon()).account());
+    assertEquals("111111111111", storage().create(other, defaultDeadline()).account());
   }
 
   @Test
@@ -76,30 +76,35 @@ public abstract class CatalogContract extends ContractTest {
     createTable("b");
     createTable("a");
     createTable("Z");
-    storage().create(new NewTable(TableId.random(), "0", "z", Spaces.FIXED, text("d")), soon());
+    storage()
+        .create(
+            new NewTable(TableId.random(), "0", "z", Spaces.FIXED, text("d")), defaultDeadline());
     assertEquals(
         List.of("0/z", ACCOUNT + "/Z", ACCOUNT + "/a", ACCOUNT + "/b"),
-        storage().tables(soon()).stream().map(t -> t.account() + "/" + t.name()).toList());
+        storage().tables(defaultDeadline()).stream()
+            .map(t -> t.account() + "/" + t.name())
+            .toList());
   }
 
   @Test
   void anUnknownTableIsEmptyOrNotFound() {
     TableId unknown = TableId.random();
-    assertEquals(Optional.empty(), storage().describe(unknown, soon()));
-    assertThrows(TableNotFoundException.class, () -> storage().delete(unknown, soon()));
+    assertEquals(Optional.empty(), storage().describe(unknown, defaultDeadline()));
+    assertThrows(TableNotFoundException.class, () -> storage().delete(unknown, defaultDeadline()));
     assertThrows(
         TableNotFoundException.class,
-        () -> storage().alter(unknown, 1, text("x"), Spaces.FIXED, soon()));
+        () -> storage().alter(unknown, 1, text("x"), Spaces.FIXED, defaultDeadline()));
   }
 
   @Test
   void alterReplacesTheDocumentAndRaisesTheRevision() {
     StoredTable table = createTable("Music");
     StoredTable altered =
-        storage().alter(table.id(), table.revision(), text("v2"), table.spaces(), soon());
+        storage()
+            .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
     assertTrue(altered.revision() > table.revision());
     assertEquals(text("v2"), altered.document());
-    assertEquals(Optional.of(altered), storage().describe(table.id(), soon()));
+    assertEquals(Optional.of(altered), storage().describe(table.id(), defaultDeadline()));
   }
 
   @Test
@@ -107,14 +112,22 @@ public abstract class CatalogContract extends ContractTest {
   void alterRefusesAStaleRevisionAndChangesNothing() {
     StoredTable table = createTable("Music");
     StoredTable altered =
-        storage().alter(table.id(), table.revision(), text("v2"), table.spaces(), soon());
+        storage()
+            .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
     StaleRevisionException refusal =
         assertThrows(
             StaleRevisionException.class,
-            () -> storage().alter(table.id(), table.revision(), text("v3"), table.spaces(), soon()),
+            () ->
+                storage()
+                    .alter(
+                        table.id(),
+                        table.revision(),
+                        text("v3"),
+                        table.spaces(),
+                        defaultDeadline()),
             "[COORD-1/alter] a change of the definition names the revision that it was made from");
     assertEquals(altered.revision(), refusal.currentRevision());
-    assertEquals(Optional.of(altered), storage().describe(table.id(), soon()));
+    assertEquals(Optional.of(altered), storage().describe(table.id(), defaultDeadline()));
   }
 
   @Test
@@ -122,7 +135,8 @@ public abstract class CatalogContract extends ContractTest {
   void aBatchUnderAnOlderRevisionIsStaleAndWritesNothing() {
     StoredTable table = createTable("Music");
     StoredTable altered =
-        storage().alter(table.id(), table.revision(), text("v2"), table.spaces(), soon());
+        storage()
+            .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
     assertEquals(
         new CommitOutcome.Stale(table.id(), altered.revision(), TableState.LIVE),
         commit(
@@ -140,7 +154,8 @@ public abstract class CatalogContract extends ContractTest {
         Change.put(table.id(), Spaces.FIRST_INDEX, key("p", "s"), Expectation.any(), text("old")));
     Set<Integer> spaces = new HashSet<>(Spaces.FIXED);
     spaces.add(Spaces.FIRST_INDEX + 1);
-    StoredTable altered = storage().alter(table.id(), table.revision(), text("v2"), spaces, soon());
+    StoredTable altered =
+        storage().alter(table.id(), table.revision(), text("v2"), spaces, defaultDeadline());
     assertEquals(spaces, altered.spaces());
     assertNull(read(altered.at(), Spaces.FIRST_INDEX + 1, key("p", "s")));
     assertThrows(
@@ -153,16 +168,17 @@ public abstract class CatalogContract extends ContractTest {
   void aDeletionRefusesAStaleRevisionAndChangesNothing() {
     StoredTable table = createTable("Music");
     StoredTable altered =
-        storage().alter(table.id(), table.revision(), text("v2"), table.spaces(), soon());
+        storage()
+            .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
     StaleRevisionException refusal =
         assertThrows(
             StaleRevisionException.class,
-            () -> storage().delete(table.at(), soon()),
+            () -> storage().delete(table.at(), defaultDeadline()),
             "[COORD-1/delete] a deletion names the revision that it was decided at");
     assertEquals(altered.revision(), refusal.currentRevision());
-    assertEquals(Optional.of(altered), storage().describe(table.id(), soon()));
+    assertEquals(Optional.of(altered), storage().describe(table.id(), defaultDeadline()));
     put(altered.at(), key("p", "s"), "x");
-    storage().delete(altered.at(), soon());
+    storage().delete(altered.at(), defaultDeadline());
     awaitGone(table.id());
   }
 
@@ -171,7 +187,7 @@ public abstract class CatalogContract extends ContractTest {
   void aDeletedTableRefusesEveryCallAndGoesAway() {
     StoredTable table = createTable("Music");
     put(table.at(), key("p", "s"), "x");
-    Optional<StoredTable> left = storage().delete(table.id(), soon());
+    Optional<StoredTable> left = storage().delete(table.id(), defaultDeadline());
     left.ifPresent(
         deleting -> {
           assertEquals(TableState.DELETING, deleting.state());
@@ -198,7 +214,7 @@ public abstract class CatalogContract extends ContractTest {
     for (int i = 0; i < 500; i++) {
       put(table.at(), key("p", "s" + i), "x".repeat(1000));
     }
-    storage().delete(table.id(), soon());
+    storage().delete(table.id(), defaultDeadline());
     reopen();
     awaitGone(table.id());
     createTable("Music");
@@ -206,18 +222,18 @@ public abstract class CatalogContract extends ContractTest {
 
   @Test
   void anInstanceBelongsToOneCluster() throws Exception {
-    assertEquals("cluster-1", storage().join("cluster-1", soon()));
-    assertEquals("cluster-1", storage().join("cluster-1", soon()));
-    assertEquals("cluster-1", storage().join("cluster-2", soon()));
+    assertEquals("cluster-1", storage().join("cluster-1", defaultDeadline()));
+    assertEquals("cluster-1", storage().join("cluster-1", defaultDeadline()));
+    assertEquals("cluster-1", storage().join("cluster-2", defaultDeadline()));
     if (isDurable()) {
       reopen();
-      assertEquals("cluster-1", storage().join("cluster-2", soon()));
+      assertEquals("cluster-1", storage().join("cluster-2", defaultDeadline()));
     }
   }
 
   private void awaitGone(TableId table) {
-    Deadline deadline = soon();
-    while (storage().describe(table, soon()).isPresent()) {
+    Deadline deadline = defaultDeadline();
+    while (storage().describe(table, defaultDeadline()).isPresent()) {
       assertFalse(deadline.hasPassed(), "a DELETING table goes away by itself within 10 s");
       Thread.onSpinWait();
     }

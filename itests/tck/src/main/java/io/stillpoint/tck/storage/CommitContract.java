@@ -72,7 +72,9 @@ public abstract class CommitContract extends ContractTest {
     for (Expectation expectation : List.of(Expectation.absent(), Expectation.any())) {
       WriteId id = WriteId.fresh();
       Commits.commit(
-          storage(), new Batch(id, List.of(table.at()), List.of(put(A, expectation, "1"))), soon());
+          storage(),
+          new Batch(id, List.of(table.at()), List.of(put(A, expectation, "1"))),
+          defaultDeadline());
       assertEquals(
           new Entry(A, id, text("1")),
           current(A),
@@ -242,7 +244,8 @@ public abstract class CommitContract extends ContractTest {
                 put(A, Expectation.any(), "1"),
                 put(ELSEWHERE, Expectation.any(), "2"),
                 Change.put(other.id(), Spaces.ITEMS, A, Expectation.absent(), text("3"))));
-    assertInstanceOf(CommitOutcome.Applied.class, Commits.commit(storage(), batch, soon()));
+    assertInstanceOf(
+        CommitOutcome.Applied.class, Commits.commit(storage(), batch, defaultDeadline()));
     assertEquals("2", value(table.at(), ELSEWHERE));
     assertEquals("3", value(other.at(), A));
     Batch refused =
@@ -252,7 +255,8 @@ public abstract class CommitContract extends ContractTest {
             List.of(
                 put(A, Expectation.any(), "4"),
                 Change.put(other.id(), Spaces.ITEMS, A, Expectation.absent(), text("4"))));
-    assertInstanceOf(CommitOutcome.Mismatch.class, Commits.commit(storage(), refused, soon()));
+    assertInstanceOf(
+        CommitOutcome.Mismatch.class, Commits.commit(storage(), refused, defaultDeadline()));
     assertEquals("1", value(table.at(), A));
   }
 
@@ -278,7 +282,7 @@ public abstract class CommitContract extends ContractTest {
       changes.add(put(key("p", "s" + i), Expectation.any(), "x"));
     }
     Batch batch = new Batch(WriteId.fresh(), List.of(table.at()), changes);
-    Deadline deadline = soon();
+    Deadline deadline = defaultDeadline();
     CompletableFuture<CommitOutcome> refused = Commits.begin(storage(), batch, deadline);
     assertThrows(
         LimitExceededException.class,

@@ -4,7 +4,7 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.tck.snapshot.Promise;
+import io.stillpoint.tck.snapshot.ContractAssertions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,7 +24,7 @@ public final class Commits {
     try {
       return storage.commit(batch, deadline).toCompletableFuture();
     } catch (RuntimeException e) {
-      throw Promise.broken(
+      throw ContractAssertions.broken(
           "DDB-12/through-the-stage",
           "a commit's failure comes through its stage",
           e + " thrown",
@@ -42,7 +42,7 @@ public final class Commits {
       return commit.get(
           Math.max(0, deadline.remainingNanos()) + LATE.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      throw Promise.broken(
+      throw ContractAssertions.broken(
           "DDB-12/by-the-deadline",
           "a commit's stage completes soon after its deadline",
           "not completed " + LATE.toMillis() + " ms after it",

@@ -148,7 +148,7 @@ public abstract class ConcurrencyContract extends ContractTest {
                       new ReadKey(table.id(), Spaces.ITEMS, A),
                       new ReadKey(table.id(), Spaces.ITEMS, B)),
                   true,
-                  soon());
+                  defaultDeadline());
       assertEquals(
           pair.get(0).value(),
           pair.get(1).value(),
@@ -194,7 +194,8 @@ public abstract class ConcurrencyContract extends ContractTest {
       }
       assertTrue(writing.await(10, TimeUnit.SECONDS), "every writer wrote once within 10 s");
       StoredTable altered =
-          storage().alter(table.id(), table.revision(), text("v2"), table.spaces(), soon());
+          storage()
+              .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
       int seen = count(altered);
       int written = 0;
       for (Future<Integer> count : counts) {
@@ -243,7 +244,7 @@ public abstract class ConcurrencyContract extends ContractTest {
                       1 << 20,
                       Fetch.KEYS,
                       true),
-                  soon());
+                  defaultDeadline());
       count += page.entries().size();
       if (!page.more()) {
         return count;

@@ -116,7 +116,7 @@ public abstract class ContractTest {
     Assumptions.assumeTrue(observable, () -> "not observable: " + what);
   }
 
-  protected static Deadline soon() {
+  protected static Deadline defaultDeadline() {
     return Deadline.after(Duration.ofSeconds(10));
   }
 
@@ -133,12 +133,13 @@ public abstract class ContractTest {
     Set<Integer> spaces = new LinkedHashSet<>(Spaces.FIXED);
     spaces.add(Spaces.FIRST_INDEX);
     return storage()
-        .create(new NewTable(TableId.random(), ACCOUNT, name, spaces, text("v1")), soon());
+        .create(
+            new NewTable(TableId.random(), ACCOUNT, name, spaces, text("v1")), defaultDeadline());
   }
 
   protected final CommitOutcome commit(TableRevision table, Change... changes) {
     return Commits.commit(
-        storage(), new Batch(WriteId.fresh(), List.of(table), List.of(changes)), soon());
+        storage(), new Batch(WriteId.fresh(), List.of(table), List.of(changes)), defaultDeadline());
   }
 
   protected final CommitOutcome.Applied apply(TableRevision table, Change... changes) {
@@ -154,7 +155,11 @@ public abstract class ContractTest {
   protected final Entry read(TableRevision table, int space, EntryKey key) {
     List<Entry> entries =
         storage()
-            .read(List.of(table), List.of(new ReadKey(table.table(), space, key)), true, soon());
+            .read(
+                List.of(table),
+                List.of(new ReadKey(table.table(), space, key)),
+                true,
+                defaultDeadline());
     assertEquals(1, entries.size(), "read answers each key once");
     return entries.get(0);
   }

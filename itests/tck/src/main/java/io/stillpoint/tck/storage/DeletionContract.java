@@ -8,7 +8,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.tck.snapshot.Promise;
+import io.stillpoint.tck.snapshot.ContractAssertions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -34,8 +34,8 @@ public abstract class DeletionContract extends ContractTest {
     requireObservable(reopenWithDelayedDeletes(delay), "a table that stays DELETING for " + delay);
     StoredTable table = createTable("Music");
     put(table.at(), key("p", "s"), "x");
-    Optional<StoredTable> left = storage().delete(table.id(), soon());
-    Promise.require(
+    Optional<StoredTable> left = storage().delete(table.id(), defaultDeadline());
+    ContractAssertions.require(
         "DROP-10/deferred",
         "with a delay of a second or more a delete answers DELETING",
         left.filter(t -> t.state() == TableState.DELETING).isPresent(),
@@ -46,16 +46,16 @@ public abstract class DeletionContract extends ContractTest {
   @Test
   void itIsShownUntilItIsGone() throws IOException {
     StoredTable deleting = deleting(LONG);
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "DROP-6/described",
         "a table that is DELETING is described so",
         Optional.of(deleting),
-        storage().describe(deleting.id(), soon()));
-    Promise.requireEqual(
+        storage().describe(deleting.id(), defaultDeadline()));
+    ContractAssertions.requireEqual(
         "DROP-6/listed",
         "a table that is DELETING is among the tables",
         List.of(deleting),
-        storage().tables(soon()));
+        storage().tables(defaultDeadline()));
   }
 
   @Test
@@ -64,21 +64,21 @@ public abstract class DeletionContract extends ContractTest {
     for (int i = 0; i < 2; i++) {
       Optional<StoredTable> again;
       try {
-        again = storage().delete(deleting.id(), soon());
+        again = storage().delete(deleting.id(), defaultDeadline());
       } catch (TableNotFoundException e) {
-        throw Promise.broken(
+        throw ContractAssertions.broken(
             "DROP-6/again", "a table that is DELETING can be deleted once more", e, e);
       }
-      Promise.requireEqual(
+      ContractAssertions.requireEqual(
           "DROP-6/again",
           "its delete answers what the first one did",
           Optional.of(deleting),
           again);
-      Promise.requireEqual(
+      ContractAssertions.requireEqual(
           "DROP-6/changes-nothing",
           "and changes nothing",
           Optional.of(deleting),
-          storage().describe(deleting.id(), soon()));
+          storage().describe(deleting.id(), defaultDeadline()));
     }
   }
 
@@ -86,7 +86,7 @@ public abstract class DeletionContract extends ContractTest {
   void itsNameIsTaken() throws IOException {
     StoredTable unusedTable = deleting(LONG);
     TableInUseException unused =
-        Promise.requireRefused(
+        ContractAssertions.requireRefused(
             "DROP-6/name-taken",
             "the name of a table that is DELETING is 'in use'",
             TableInUseException.class,
@@ -98,12 +98,13 @@ public abstract class DeletionContract extends ContractTest {
     StoredTable deleting = deleting(SHORT);
     awaitGone(deleting.id());
     TableNotFoundException unused =
-        Promise.requireRefused(
+        ContractAssertions.requireRefused(
             "DROP-6/gone",
             "a table that is gone is 'table not found'",
             TableNotFoundException.class,
             () -> {
-              Optional<StoredTable> unusedTable = storage().delete(deleting.id(), soon());
+              Optional<StoredTable> unusedTable =
+                  storage().delete(deleting.id(), defaultDeadline());
             });
     createAndDelete();
   }
@@ -117,15 +118,16 @@ public abstract class DeletionContract extends ContractTest {
 
   private void createAndDelete() {
     TableId id = TableId.random();
-    storage().create(new NewTable(id, ACCOUNT, "Music", Spaces.FIXED, text("v2")), soon());
-    storage().delete(id, soon());
+    storage()
+        .create(new NewTable(id, ACCOUNT, "Music", Spaces.FIXED, text("v2")), defaultDeadline());
+    storage().delete(id, defaultDeadline());
     awaitGone(id);
   }
 
   private void awaitGone(TableId table) {
-    Deadline deadline = soon();
-    while (storage().describe(table, soon()).isPresent()) {
-      Promise.require(
+    Deadline deadline = defaultDeadline();
+    while (storage().describe(table, defaultDeadline()).isPresent()) {
+      ContractAssertions.require(
           "DROP-6/goes-away",
           "a table that is DELETING goes away by itself",
           !deadline.hasPassed(),

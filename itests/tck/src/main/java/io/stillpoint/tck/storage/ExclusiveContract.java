@@ -1,7 +1,7 @@
 package io.stillpoint.tck.storage;
 
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.tck.snapshot.Promise;
+import io.stillpoint.tck.snapshot.ContractAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,7 @@ public abstract class ExclusiveContract extends ContractTest {
   }
 
   private static void requireRefused(String id, String who, String refusal) {
-    Promise.require(
+    ContractAssertions.require(
         id,
         who + " is refused a database that has an owner",
         !refusal.isEmpty(),
@@ -32,7 +32,7 @@ public abstract class ExclusiveContract extends ContractTest {
     requireRefused(
         "DDB-12/one-loader", "another class loader of this process", rivals().inAnotherLoader());
     put(table.at(), key("p", "a"), "after");
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "DDB-12/owner-serves-on",
         "the owner goes on as if nobody had come",
         "after",
@@ -57,12 +57,12 @@ public abstract class ExclusiveContract extends ContractTest {
     whileClosed(
         () -> {
           try {
-            Promise.requireEqual(
+            ContractAssertions.requireEqual(
                 "DDB-12/successor",
                 "a database that nobody has open is free for another class loader",
                 "",
                 rivals().inAnotherLoader());
-            Promise.requireEqual(
+            ContractAssertions.requireEqual(
                 "DDB-12/successor", "and for another process", "", rivals().inAnotherProcess());
           } catch (Exception e) {
             throw new AssertionError("no rival could be made", e);

@@ -25,12 +25,12 @@ public abstract class IntentsContract extends ContractTest {
     return instance().coordination().intents();
   }
 
-  private Intents.Begun begin(String key, String scope) {
-    return intents().begin(key, scope, "CreateTable", text("payload of " + key), soon());
+  private Intents.BeginResult begin(String key, String scope) {
+    return intents().begin(key, scope, "CreateTable", text("payload of " + key), defaultDeadline());
   }
 
-  private static Intent created(Intents.Begun begun) {
-    return assertInstanceOf(Intents.Begun.Created.class, begun).intent();
+  private static Intent created(Intents.BeginResult begun) {
+    return assertInstanceOf(Intents.BeginResult.Created.class, begun).intent();
   }
 
   @Test
@@ -38,10 +38,11 @@ public abstract class IntentsContract extends ContractTest {
     Intent intent = created(begin("k", "s"));
     assertEquals(
         new Intent("k", "s", "CreateTable", text("payload of k"), true, Bytes.EMPTY), intent);
-    assertEquals(new Intents.Begun.Existing(intent), begin("k", "another scope"));
-    assertTrue(intents().complete("k", text("done"), soon()));
-    assertFalse(intents().complete("k", text("again"), soon()));
-    Intent completed = assertInstanceOf(Intents.Begun.Existing.class, begin("k", "s")).intent();
+    assertEquals(new Intents.BeginResult.Existing(intent), begin("k", "another scope"));
+    assertTrue(intents().complete("k", text("done"), defaultDeadline()));
+    assertFalse(intents().complete("k", text("again"), defaultDeadline()));
+    Intent completed =
+        assertInstanceOf(Intents.BeginResult.Existing.class, begin("k", "s")).intent();
     assertFalse(completed.active());
     assertEquals(text("done"), completed.result());
   }
@@ -50,11 +51,11 @@ public abstract class IntentsContract extends ContractTest {
   void aScopeHasOneActiveOperation() {
     Intent holder = created(begin("k1", "s"));
     assertEquals(
-        new Intents.Begun.Busy(holder),
+        new Intents.BeginResult.Busy(holder),
         begin("k2", "s"),
         "[COORD-3/one-active] a scope has one active operation at a time");
     created(begin("k3", "another scope"));
-    intents().complete("k1", Bytes.EMPTY, soon());
+    intents().complete("k1", Bytes.EMPTY, defaultDeadline());
     created(begin("k2", "s"));
   }
 
@@ -63,11 +64,14 @@ public abstract class IntentsContract extends ContractTest {
     created(begin("z", "1"));
     created(begin("a", "2"));
     created(begin("m", "3"));
-    intents().complete("a", Bytes.EMPTY, soon());
-    assertEquals(List.of("z", "m"), intents().active(soon()).stream().map(Intent::key).toList());
+    intents().complete("a", Bytes.EMPTY, defaultDeadline());
+    assertEquals(
+        List.of("z", "m"), intents().active(defaultDeadline()).stream().map(Intent::key).toList());
     if (isDurable()) {
       reopen();
-      assertEquals(List.of("z", "m"), intents().active(soon()).stream().map(Intent::key).toList());
+      assertEquals(
+          List.of("z", "m"),
+          intents().active(defaultDeadline()).stream().map(Intent::key).toList());
     }
   }
 
@@ -79,7 +83,7 @@ public abstract class IntentsContract extends ContractTest {
     int created = 0;
     int busy = 0;
     try {
-      List<Future<Intents.Begun>> futures = new ArrayList<>();
+      List<Future<Intents.BeginResult>> futures = new ArrayList<>();
       for (int c = 0; c < callers; c++) {
         String key = "k" + c;
         futures.add(
@@ -89,16 +93,16 @@ public abstract class IntentsContract extends ContractTest {
                   return begin(key, "one scope");
                 }));
       }
-      for (Future<Intents.Begun> future : futures) {
-        Intents.Begun begun = future.get(30, TimeUnit.SECONDS);
-        created += begun instanceof Intents.Begun.Created ? 1 : 0;
-        busy += begun instanceof Intents.Begun.Busy ? 1 : 0;
+      for (Future<Intents.BeginResult> future : futures) {
+        Intents.BeginResult begun = future.get(30, TimeUnit.SECONDS);
+        created += begun instanceof Intents.BeginResult.Created ? 1 : 0;
+        busy += begun instanceof Intents.BeginResult.Busy ? 1 : 0;
       }
     } finally {
       pool.shutdownNow();
     }
     assertEquals(1, created);
     assertEquals(callers - 1, busy);
-    assertEquals(1, intents().active(soon()).size());
+    assertEquals(1, intents().active(defaultDeadline()).size());
   }
 }

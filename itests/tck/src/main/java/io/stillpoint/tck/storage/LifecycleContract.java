@@ -16,7 +16,7 @@ import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.tck.snapshot.Promise;
+import io.stillpoint.tck.snapshot.ContractAssertions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,10 +41,10 @@ public abstract class LifecycleContract extends ContractTest {
     put(table.at(), key("p", "a"), "a");
     reopen();
     if (isDurable()) {
-      assertEquals(List.of(table), storage().tables(soon()));
+      assertEquals(List.of(table), storage().tables(defaultDeadline()));
       assertEquals("a", value(table.at(), key("p", "a")));
     } else {
-      assertEquals(List.of(), storage().tables(soon()), "durable=false means gone");
+      assertEquals(List.of(), storage().tables(defaultDeadline()), "durable=false means gone");
     }
   }
 
@@ -58,7 +58,7 @@ public abstract class LifecycleContract extends ContractTest {
         commit(
             table.at(),
             Change.put(table.id(), Spaces.ITEMS, key("p", "a"), Expectation.any(), text("x"))));
-    assertThrows(TransientException.class, () -> storage().tables(soon()));
+    assertThrows(TransientException.class, () -> storage().tables(defaultDeadline()));
   }
 
   /** Acknowledged or surely refused, and no call hangs; what is unknown may be either. */
@@ -120,7 +120,9 @@ public abstract class LifecycleContract extends ContractTest {
     Bytes value = text("x".repeat(16_000));
     CompletableFuture<Void> abort = null;
     while ((abort == null || !abort.isDone()) && begun.size() < 100_000) {
-      begun.add(Commits.begin(storage(), one(table, key("p" + begun.size(), "a"), value), soon()));
+      begun.add(
+          Commits.begin(
+              storage(), one(table, key("p" + begun.size(), "a"), value), defaultDeadline()));
       if (begun.size() == 300) {
         abort = CompletableFuture.runAsync(storage()::abort);
       }
@@ -130,7 +132,7 @@ public abstract class LifecycleContract extends ContractTest {
       try {
         CommitOutcome outcome =
             commit.get(Math.max(0, aSecond.remainingNanos()), TimeUnit.NANOSECONDS);
-        Promise.require(
+        ContractAssertions.require(
             "RT-4/aborted-commit",
             "a commit that abort met is applied, transient or unknown",
             outcome instanceof CommitOutcome.Applied
@@ -138,7 +140,7 @@ public abstract class LifecycleContract extends ContractTest {
                 || outcome instanceof CommitOutcome.Unknown,
             () -> outcome);
       } catch (TimeoutException e) {
-        throw Promise.broken(
+        throw ContractAssertions.broken(
             "RT-4/commits-end",
             "every commit's stage completes within a second of abort",
             "one that did not",
@@ -181,7 +183,7 @@ public abstract class LifecycleContract extends ContractTest {
     for (int i = 0; i < begun.size(); i++) {
       CommitOutcome outcome = outcomes.get(i);
       boolean there = value(table.at(), key("p" + i, "" + bytes)) != null;
-      Promise.require(
+      ContractAssertions.require(
           "DDB-12/deadline-outcome",
           "applied is there, transient never will be",
           outcome instanceof CommitOutcome.Applied

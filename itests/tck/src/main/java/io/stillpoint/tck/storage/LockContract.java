@@ -11,12 +11,12 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
-import io.stillpoint.api.storage.HeldKeys;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.tck.snapshot.Promise;
+import io.stillpoint.tck.snapshot.ContractAssertions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -46,8 +46,8 @@ public abstract class LockContract extends ContractTest {
   }
 
   /** Both keys, for longer than a slow machine needs; where the backend cannot, the test ends. */
-  private HeldKeys lock() {
-    Optional<HeldKeys> held =
+  private KeyLock lock() {
+    Optional<KeyLock> held =
         storage()
             .lock(
                 List.of(table.at()),
@@ -75,7 +75,7 @@ public abstract class LockContract extends ContractTest {
       throws Exception {
     try {
       CommitOutcome outcome = other.get(UNDISTURBED.toMillis(), TimeUnit.MILLISECONDS);
-      throw Promise.broken(
+      throw ContractAssertions.broken(
           "DDB-4/locked", "nobody else changes a key that is held", outcome + " for " + key, null);
     } catch (TimeoutException e) {
       // It waits.
@@ -86,7 +86,7 @@ public abstract class LockContract extends ContractTest {
   void nobodyElseChangesKeysThatAreHeld() throws Exception {
     for (EntryKey key : List.of(THERE, ABSENT)) {
       CompletableFuture<CommitOutcome> other;
-      try (HeldKeys held = lock()) {
+      try (KeyLock held = lock()) {
         Entry there = read(table.at(), Spaces.ITEMS, THERE);
         Entry absent = read(table.at(), Spaces.ITEMS, ABSENT);
         assertEquals(
@@ -114,7 +114,7 @@ public abstract class LockContract extends ContractTest {
 
   @Test
   void keysAreLetGoOfWithoutACommit() throws Exception {
-    try (HeldKeys held = lock()) {
+    try (KeyLock held = lock()) {
       assertFalse(held.entries().isEmpty());
     }
     assertInstanceOf(CommitOutcome.Applied.class, putByAnother(THERE).get(20, TimeUnit.SECONDS));

@@ -57,7 +57,7 @@ public abstract class RangeContract extends ContractTest {
     }
     List<Entry> shuffled = new ArrayList<>(model.values());
     Collections.shuffle(shuffled, random);
-    storage().load(table.at(), Spaces.ITEMS, shuffled, soon());
+    storage().load(table.at(), Spaces.ITEMS, shuffled, defaultDeadline());
   }
 
   private Bytes octets(int least) {
@@ -76,7 +76,7 @@ public abstract class RangeContract extends ContractTest {
     return storage()
         .range(
             new RangeRequest(table.at(), Spaces.ITEMS, range, maxEntries, maxBytes, fetch, true),
-            soon());
+            defaultDeadline());
   }
 
   private Page range(KeyRange range, int maxEntries) {
@@ -225,7 +225,8 @@ public abstract class RangeContract extends ContractTest {
   @Test
   void aStaleRevisionIsRefused() {
     StoredTable altered =
-        storage().alter(table.id(), table.revision(), text("v2"), table.spaces(), soon());
+        storage()
+            .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
     StaleRevisionException refusal =
         assertThrows(
             StaleRevisionException.class,
@@ -250,9 +251,10 @@ public abstract class RangeContract extends ContractTest {
     long bytes = model.values().stream().mapToLong(e -> EntryHeader.read(e.value()).size()).sum();
     assertEquals(
         new SpaceSize(model.size(), bytes),
-        storage().measure(table.at(), Spaces.ITEMS, soon()),
+        storage().measure(table.at(), Spaces.ITEMS, defaultDeadline()),
         replay("measure"));
-    assertEquals(new SpaceSize(0, 0), storage().measure(table.at(), Spaces.TOKENS, soon()));
+    assertEquals(
+        new SpaceSize(0, 0), storage().measure(table.at(), Spaces.TOKENS, defaultDeadline()));
   }
 
   @Test
@@ -260,7 +262,7 @@ public abstract class RangeContract extends ContractTest {
     Entry old = model.firstEntry().getValue();
     Entry replaced =
         new Entry(old.key(), WriteId.fresh(), ItemEntry.value(old.key(), 1, text("n")));
-    storage().load(table.at(), Spaces.ITEMS, List.of(replaced), soon());
+    storage().load(table.at(), Spaces.ITEMS, List.of(replaced), defaultDeadline());
     assertEquals(replaced, read(table.at(), Spaces.ITEMS, old.key()));
   }
 
@@ -278,7 +280,7 @@ public abstract class RangeContract extends ContractTest {
     }
     loaded.forEach(entry -> model.put(entry.key(), entry));
     Collections.shuffle(loaded, random);
-    storage().load(table.at(), Spaces.ITEMS, loaded, soon());
+    storage().load(table.at(), Spaces.ITEMS, loaded, defaultDeadline());
     assertEquals(
         new ArrayList<>(model.values()),
         range(new KeyRange.OfSpace(null, null), 10_000).entries(),

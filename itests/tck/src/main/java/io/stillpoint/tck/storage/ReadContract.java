@@ -44,7 +44,7 @@ public abstract class ReadContract extends ContractTest {
                     new ReadKey(table.id(), Spaces.ITEMS, key("p", "none")),
                     new ReadKey(table.id(), Spaces.ITEMS, key("p", "a"))),
                 true,
-                soon());
+                defaultDeadline());
     assertEquals(
         Arrays.asList("b", "other", null, "a"),
         entries.stream().map(e -> e == null ? null : e.value().utf8()).toList());
@@ -67,7 +67,8 @@ public abstract class ReadContract extends ContractTest {
     StoredTable table = createTable("Music");
     put(table.at(), key("p", "a"), "a");
     StoredTable altered =
-        storage().alter(table.id(), table.revision(), text("v2"), table.spaces(), soon());
+        storage()
+            .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
     StaleRevisionException refusal =
         assertThrows(
             StaleRevisionException.class,
@@ -100,7 +101,8 @@ public abstract class ReadContract extends ContractTest {
       }
     }
     StoredTable altered =
-        storage().alter(table.id(), table.revision(), text("v2"), table.spaces(), soon());
+        storage()
+            .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
     Optional<CompletionStage<List<Entry>>> stale = begin(table.at(), key("p", "a"));
     if (stale.isPresent()) {
       ExecutionException refusal =
@@ -117,6 +119,9 @@ public abstract class ReadContract extends ContractTest {
   private Optional<CompletionStage<List<Entry>>> begin(TableRevision table, EntryKey key) {
     return storage()
         .beginRead(
-            List.of(table), List.of(new ReadKey(table.table(), Spaces.ITEMS, key)), true, soon());
+            List.of(table),
+            List.of(new ReadKey(table.table(), Spaces.ITEMS, key)),
+            true,
+            defaultDeadline());
   }
 }

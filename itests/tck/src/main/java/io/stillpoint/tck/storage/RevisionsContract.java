@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.coordination.RevisionedRow;
-import io.stillpoint.api.coordination.Revisions;
+import io.stillpoint.api.coordination.VersionedKeyValueStore;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,39 +25,44 @@ import org.junit.jupiter.api.Test;
 /** Rows that change by compare and set. */
 @Tag("COORD-1")
 public abstract class RevisionsContract extends ContractTest {
-  private Revisions revisions() {
-    return instance().coordination().revisions();
+  private VersionedKeyValueStore revisions() {
+    return instance().coordination().keyValues();
   }
 
   @Test
   void aRowIsCreatedReadUpdatedAndDeleted() {
-    RevisionedRow created = revisions().create("c", "k", text("1"), soon());
-    assertEquals(Optional.of(created), revisions().get("c", "k", soon()));
-    assertEquals(Optional.empty(), revisions().get("other", "k", soon()));
-    RevisionedRow updated = revisions().update("c", "k", created.revision(), text("2"), soon());
+    VersionedRow created = revisions().create("c", "k", text("1"), defaultDeadline());
+    assertEquals(Optional.of(created), revisions().get("c", "k", defaultDeadline()));
+    assertEquals(Optional.empty(), revisions().get("other", "k", defaultDeadline()));
+    VersionedRow updated =
+        revisions().update("c", "k", created.revision(), text("2"), defaultDeadline());
     assertTrue(updated.revision() > created.revision());
-    assertEquals(Optional.of(updated), revisions().get("c", "k", soon()));
-    revisions().delete("c", "k", updated.revision(), soon());
-    assertEquals(Optional.empty(), revisions().get("c", "k", soon()));
+    assertEquals(Optional.of(updated), revisions().get("c", "k", defaultDeadline()));
+    revisions().delete("c", "k", updated.revision(), defaultDeadline());
+    assertEquals(Optional.empty(), revisions().get("c", "k", defaultDeadline()));
   }
 
   @Test
   void aStaleChangeIsRefusedAndChangesNothing() {
-    RevisionedRow first = revisions().create("c", "k", text("1"), soon());
-    RevisionedRow second = revisions().update("c", "k", first.revision(), text("2"), soon());
+    VersionedRow first = revisions().create("c", "k", text("1"), defaultDeadline());
+    VersionedRow second =
+        revisions().update("c", "k", first.revision(), text("2"), defaultDeadline());
     assertStale(
-        second.revision(), () -> revisions().update("c", "k", first.revision(), text("3"), soon()));
-    assertStale(second.revision(), () -> revisions().delete("c", "k", first.revision(), soon()));
-    assertStale(second.revision(), () -> revisions().create("c", "k", text("3"), soon()));
-    assertStale(0, () -> revisions().update("c", "none", 1, text("3"), soon()));
-    assertEquals(Optional.of(second), revisions().get("c", "k", soon()));
+        second.revision(),
+        () -> revisions().update("c", "k", first.revision(), text("3"), defaultDeadline()));
+    assertStale(
+        second.revision(), () -> revisions().delete("c", "k", first.revision(), defaultDeadline()));
+    assertStale(
+        second.revision(), () -> revisions().create("c", "k", text("3"), defaultDeadline()));
+    assertStale(0, () -> revisions().update("c", "none", 1, text("3"), defaultDeadline()));
+    assertEquals(Optional.of(second), revisions().get("c", "k", defaultDeadline()));
   }
 
   @Test
   void aRevisionIsNeverUsedAgain() {
-    RevisionedRow first = revisions().create("c", "k", text("1"), soon());
-    revisions().delete("c", "k", first.revision(), soon());
-    RevisionedRow again = revisions().create("c", "k", text("1"), soon());
+    VersionedRow first = revisions().create("c", "k", text("1"), defaultDeadline());
+    revisions().delete("c", "k", first.revision(), defaultDeadline());
+    VersionedRow again = revisions().create("c", "k", text("1"), defaultDeadline());
     assertTrue(
         again.revision() > first.revision(),
         "[COORD-1/never-again] a recreated row does not look unchanged");
@@ -66,13 +71,13 @@ public abstract class RevisionsContract extends ContractTest {
   @Test
   void rowsAreListedInKeyOrderInPages() {
     for (String key : List.of("b", "a", "\uD83D\uDE00", "\uFFFD", "Z")) {
-      revisions().create("c", key, text(key), soon());
+      revisions().create("c", key, text(key), defaultDeadline());
     }
-    revisions().create("d", "a", text("elsewhere"), soon());
+    revisions().create("d", "a", text("elsewhere"), defaultDeadline());
     List<String> keys = new ArrayList<>();
     String after = "";
     while (true) {
-      List<RevisionedRow> page = revisions().list("c", after, 2, soon());
+      List<VersionedRow> page = revisions().list("c", after, 2, defaultDeadline());
       page.forEach(row -> keys.add(row.key()));
       if (page.size() < 2) {
         break;
@@ -87,7 +92,7 @@ public abstract class RevisionsContract extends ContractTest {
   void oneOfManyWritersWinsEachRound() throws Exception {
     int writers = 8;
     int rounds = 20;
-    RevisionedRow row = revisions().create("c", "k", text("0"), soon());
+    VersionedRow row = revisions().create("c", "k", text("0"), defaultDeadline());
     AtomicInteger wins = new AtomicInteger();
     AtomicInteger losses = new AtomicInteger();
     ConcurrentLinkedQueue<Long> accepted = new ConcurrentLinkedQueue<>();
@@ -100,11 +105,14 @@ public abstract class RevisionsContract extends ContractTest {
             pool.submit(
                 () -> {
                   for (int round = 0; round < rounds; round++) {
-                    long read = revisions().get("c", "k", soon()).orElseThrow().revision();
+                    long read =
+                        revisions().get("c", "k", defaultDeadline()).orElseThrow().revision();
                     barrier.await(30, TimeUnit.SECONDS);
                     try {
                       accepted.add(
-                          revisions().update("c", "k", read, text("x"), soon()).revision());
+                          revisions()
+                              .update("c", "k", read, text("x"), defaultDeadline())
+                              .revision());
                       wins.incrementAndGet();
                     } catch (StaleRevisionException e) {
                       losses.incrementAndGet();

@@ -232,8 +232,8 @@ final class Mechanisms {
     return sqlite("stands still before the commit")
         .edit(
             "coordination/SqlitePublications.java",
-            "    return new Published.Created(publication);\n",
-            STAND + "    return new Published.Created(publication);\n");
+            "    return new PublishResult.Created(publication);\n",
+            STAND + "    return new PublishResult.Created(publication);\n");
   }
 
   /** Says so, and stands still, in the second migration before it is recorded. */

@@ -53,7 +53,7 @@ final class CoordinationMutants {
                     + "          SqliteRevisions.revision(connection, source.collection(),"
                     + " source.key());\n"
                     + "      if (now != source.revision()) {\n"
-                    + "        return new Published.Stale(source, now);\n"
+                    + "        return new PublishResult.Stale(source, now);\n"
                     + "      }\n"
                     + "    }\n"
                     + "    if (there != null) {"),
@@ -69,8 +69,8 @@ final class CoordinationMutants {
             .edit(
                 PUBLICATIONS,
                 "return database.get().change(c -> publish(c, publication), deadline);",
-                "Published seen = database.get().change(c -> publish(c, publication), deadline);\n"
-                    + "    if (!(seen instanceof Published.Created)) {\n"
+                "PublishResult seen = database.get().change(c -> publish(c, publication), deadline);\n"
+                    + "    if (!(seen instanceof PublishResult.Created)) {\n"
                     + "      return seen;\n"
                     + "    }\n"
                     + "    java.util.concurrent.locks.LockSupport.parkNanos(20_000_000L);\n"
@@ -80,11 +80,11 @@ final class CoordinationMutants {
                 "    insert(connection, publication);\n"
                     + "    insertSources(connection, publication.id(), wanted.sources());\n"
                     + "    insertParts(connection, publication.id(), wanted.parts());\n"
-                    + "    return new Published.Created(publication);\n"
+                    + "    return new PublishResult.Created(publication);\n"
                     + "  }\n",
-                "    return new Published.Created(publication);\n"
+                "    return new PublishResult.Created(publication);\n"
                     + "  }\n\n"
-                    + "  private static Published make(Connection connection, NewPublication"
+                    + "  private static PublishResult make(Connection connection, NewPublication"
                     + " wanted)\n"
                     + "      throws SQLException {\n"
                     + "    Publication publication =\n"
@@ -97,7 +97,7 @@ final class CoordinationMutants {
                     + "    insert(connection, publication);\n"
                     + "    insertSources(connection, publication.id(), wanted.sources());\n"
                     + "    insertParts(connection, publication.id(), wanted.parts());\n"
-                    + "    return new Published.Created(publication);\n"
+                    + "    return new PublishResult.Created(publication);\n"
                     + "  }\n"),
         Mutant.of(
                 "a takeover replaces whoever is there",
@@ -132,7 +132,7 @@ final class CoordinationMutants {
                     + "    return held\n"
                     + "        ? database.get().change(c -> record(c, token, action, value),"
                     + " deadline)\n"
-                    + "        : Recording.FENCED;")
+                    + "        : RecordResult.FENCED;")
             .edit(OWNERSHIP, "if (!Tokens.holds(connection, token)) {", "if (value == null) {"),
         Mutant.of(
                 "an action is recorded as often as it is told",
@@ -149,7 +149,7 @@ final class CoordinationMutants {
                 "COORD-4/publish-fenced")
             .edit(
                 PUBLICATIONS,
-                "if (wanted.by().isPresent() && !Tokens.holds(connection, wanted.by().get())) {",
+                "if (wanted.token().isPresent() && !Tokens.holds(connection, wanted.token().get())) {",
                 "if (false) {"),
         Mutant.of(
                 "a job that was given back is still its owner's",
@@ -192,8 +192,8 @@ final class CoordinationMutants {
         Mutant.of("progress without the fence", LEASE, "COORD-5/late-progress")
             .edit(
                 JOBS,
-                "    if (!Tokens.holds(connection, token)) {\n      return Standing.FENCED;",
-                "    if (token == null) {\n      return Standing.FENCED;"),
+                "    if (!Tokens.holds(connection, token)) {\n      return ClaimStatus.FENCED;",
+                "    if (token == null) {\n      return ClaimStatus.FENCED;"),
         Mutant.of("a release without the fence", LEASE, "COORD-5/late-release")
             .edit(
                 JOBS,

@@ -80,7 +80,7 @@ final class PostgresCoordinationMutants {
                 "COORD-4/publish-fenced")
             .edit(
                 PUBLICATIONS,
-                "if (wanted.by().isPresent() && !Tokens.holds(session, wanted.by().get())) {",
+                "if (wanted.token().isPresent() && !Tokens.holds(session, wanted.token().get())) {",
                 "if (session == null) {"),
         Mutant.ofPostgres(
                 "a publisher that is not held",

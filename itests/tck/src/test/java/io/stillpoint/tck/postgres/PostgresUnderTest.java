@@ -8,8 +8,8 @@ import io.stillpoint.postgres.PostgresInstance;
 import io.stillpoint.postgres.Settings;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.tck.snapshot.PausePoint;
-import io.stillpoint.tck.snapshot.SnapshotBehaviour;
-import io.stillpoint.tck.snapshot.SnapshotBehaviour.Ending;
+import io.stillpoint.tck.snapshot.SnapshotBehavior;
+import io.stillpoint.tck.snapshot.SnapshotBehavior.Ending;
 import io.stillpoint.tck.snapshot.SnapshotHooks;
 import io.stillpoint.tck.storage.BackendUnderTest;
 import java.io.IOException;
@@ -26,13 +26,13 @@ import java.util.concurrent.TimeUnit;
 /** PostgreSQL, in a database of its own on the server of the tests' JVM. */
 final class PostgresUnderTest implements BackendUnderTest {
   /** One database: no row is locked, and nobody waits for an open. */
-  private static final SnapshotBehaviour SHARED =
-      new SnapshotBehaviour(
+  private static final SnapshotBehavior SHARED =
+      new SnapshotBehavior(
           true, true, true, Set.of(), Ending.COMPLETE, Ending.COMPLETE, Ending.ONE_ERROR);
 
   /** Two databases: whoever changes the definition waits for an open that has read it. */
-  private static final SnapshotBehaviour SEPARATE =
-      new SnapshotBehaviour(
+  private static final SnapshotBehavior SEPARATE =
+      new SnapshotBehavior(
           true,
           true,
           true,
@@ -121,7 +121,7 @@ final class PostgresUnderTest implements BackendUnderTest {
   }
 
   @Override
-  public SnapshotBehaviour snapshotBehaviour() {
+  public SnapshotBehavior snapshotBehavior() {
     return catalog == null ? SHARED : SEPARATE;
   }
 

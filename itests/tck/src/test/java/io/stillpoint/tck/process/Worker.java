@@ -3,13 +3,13 @@ package io.stillpoint.tck.process;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.coordination.NewPublication;
 import io.stillpoint.api.coordination.PinnedRevision;
-import io.stillpoint.api.coordination.Publications.Published;
-import io.stillpoint.api.coordination.RevisionedRow;
-import io.stillpoint.api.coordination.Token;
+import io.stillpoint.api.coordination.Publications.PublishResult;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
@@ -49,7 +49,7 @@ final class Worker {
   private final CoordinationStore store;
   private final CopyOwners copy;
   private final String name = "worker " + ProcessHandle.current().pid();
-  private Token token;
+  private FencingToken token;
   private Duration patience = Duration.ofSeconds(30);
 
   private Worker(Opened instance) {
@@ -164,7 +164,7 @@ final class Worker {
         token = claim.map(Claim::token).orElse(token);
         yield claim.map(c -> c.job().id()).orElse("none");
       }
-      case "progress" -> store.jobs().progress(token, Bytes.utf8("half"), LEASE, soon()).name();
+      case "progress" -> store.jobs().checkpoint(token, Bytes.utf8("half"), LEASE, soon()).name();
       case "record" ->
           store
               .ownership()
@@ -181,8 +181,8 @@ final class Worker {
               token.id());
       case "use" -> {
         token =
-            new Token(
-                Token.Kind.valueOf(command[1]),
+            new FencingToken(
+                FencingToken.Kind.valueOf(command[1]),
                 command[2],
                 command[3].replace('_', ' '),
                 Long.parseLong(command[4]),
@@ -202,12 +202,13 @@ final class Worker {
       case "complete" -> String.valueOf(store.jobs().complete(token, Bytes.EMPTY, soon()));
       case "counter" ->
           Long.toString(
-              store.revisions().create("counter", command[1], Bytes.utf8("0"), soon()).revision());
+              store.keyValues().create("counter", command[1], Bytes.utf8("0"), soon()).revision());
       case "drainall" -> drainAll(command[1]);
       case "claims" -> claims(command[1], Integer.parseInt(command[2]));
       case "addmany" -> addMany(command[1], Integer.parseInt(command[2]));
       case "drain" -> String.valueOf(drain());
-      case "begin" -> store.ownership().begin(command[1], name, soon()).getClass().getSimpleName();
+      case "begin" ->
+          store.ownership().acquire(command[1], name, soon()).getClass().getSimpleName();
       case "see" -> {
         token = store.ownership().current(command[1], soon()).orElseThrow();
         yield Long.toString(token.generation());
@@ -227,7 +228,7 @@ final class Worker {
 
   private String set(String key, long revision, String value) {
     return Long.toString(
-        store.revisions().update("counter", key, revision, Bytes.utf8(value), soon()).revision());
+        store.keyValues().update("counter", key, revision, Bytes.utf8(value), soon()).revision());
   }
 
   /**
@@ -237,7 +238,7 @@ final class Worker {
   private String cas(String key, int writers, int rounds) {
     int[] ends = new int[3];
     for (int round = 1; round <= rounds; round++) {
-      long read = store.revisions().get("counter", key, soon()).orElseThrow().revision();
+      long read = store.keyValues().get("counter", key, soon()).orElseThrow().revision();
       String value = Integer.toString(round);
       CyclicBarrier barrier = new CyclicBarrier(writers);
       List<CompletableFuture<Integer>> racers = new ArrayList<>();
@@ -279,11 +280,11 @@ final class Worker {
     return new NewPublication(command[1], Bytes.utf8(command[2]), sources, parts, Optional.empty());
   }
 
-  private static String published(Published published) {
+  private static String published(PublishResult published) {
     String how = published.getClass().getSimpleName();
-    if (published instanceof Published.Created created) {
+    if (published instanceof PublishResult.Created created) {
       return how + " " + created.publication().id();
-    } else if (published instanceof Published.Existing existing) {
+    } else if (published instanceof PublishResult.Existing existing) {
       return how + " " + existing.publication().id();
     }
     return how;
@@ -312,8 +313,8 @@ final class Worker {
   }
 
   private void write(String key) {
-    RevisionedRow row = store.revisions().get("counter", key, soon()).orElseThrow();
-    store.revisions().update("counter", key, row.revision(), Bytes.utf8("x"), soon());
+    VersionedRow row = store.keyValues().get("counter", key, soon()).orElseThrow();
+    store.keyValues().update("counter", key, row.revision(), Bytes.utf8("x"), soon());
   }
 
   private long longestWrite(String key, AtomicBoolean ended) {
@@ -377,7 +378,7 @@ final class Worker {
     int done = 0;
     Optional<Claim> claim = store.jobs().claim(QUEUE, name, LONG, soon());
     while (claim.isPresent()) {
-      Token held = claim.get().token();
+      FencingToken held = claim.get().token();
       store.ownership().record(held, "by " + held.id(), Bytes.EMPTY, soon());
       done += store.jobs().complete(held, Bytes.EMPTY, soon()) ? 1 : 0;
       claim = store.jobs().claim(QUEUE, name, LONG, soon());
@@ -389,10 +390,10 @@ final class Worker {
   private int count(String key, int wins) {
     int lost = 0;
     for (int won = 0; won < wins; ) {
-      RevisionedRow row = store.revisions().get("counter", key, soon()).orElseThrow();
+      VersionedRow row = store.keyValues().get("counter", key, soon()).orElseThrow();
       Bytes next = Bytes.utf8(Integer.toString(Integer.parseInt(row.value().utf8()) + 1));
       try {
-        store.revisions().update("counter", key, row.revision(), next, soon());
+        store.keyValues().update("counter", key, row.revision(), next, soon());
         won++;
       } catch (StaleRevisionException e) {
         lost++;

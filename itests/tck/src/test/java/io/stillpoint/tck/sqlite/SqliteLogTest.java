@@ -7,7 +7,7 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.tck.snapshot.Promise;
+import io.stillpoint.tck.snapshot.ContractAssertions;
 import io.stillpoint.tck.storage.BackendSource;
 import io.stillpoint.tck.storage.BackendUnderTest;
 import io.stillpoint.tck.storage.ContractTest;
@@ -64,7 +64,7 @@ class SqliteLogTest extends ContractTest implements BackendSource {
         entries.add(
             new Entry(key("p", String.format("s%03d", j)), WriteId.fresh(), text(j + value)));
       }
-      storage().load(table, Spaces.ITEMS, entries, soon());
+      storage().load(table, Spaces.ITEMS, entries, defaultDeadline());
       longest = Math.max(longest, logBytes());
     }
     requireShort(longest);
@@ -79,9 +79,9 @@ class SqliteLogTest extends ContractTest implements BackendSource {
     for (int i = 0; i < 30; i++) {
       entries.add(new Entry(key("p", String.format("s%03d", i)), WriteId.fresh(), text(i + value)));
     }
-    storage().load(table, Spaces.ITEMS, entries, soon());
+    storage().load(table, Spaces.ITEMS, entries, defaultDeadline());
     long largest = Collections.max(transactions(file.log()));
-    Promise.require(
+    ContractAssertions.require(
         "LITE-6/load-in-pieces",
         "a bulk load holds the write lock for a piece at a time",
         largest <= PIECE,
@@ -99,7 +99,7 @@ class SqliteLogTest extends ContractTest implements BackendSource {
     int wanted = least;
     int forTheRest = transactionsOfADelete(0);
     int seen = transactionsOfADelete(rows) - forTheRest;
-    Promise.require(
+    ContractAssertions.require(
         "LITE-6/cleared-in-pieces",
         "clearing a deleted table away holds the write lock for a piece at a time",
         seen >= wanted,
@@ -113,11 +113,11 @@ class SqliteLogTest extends ContractTest implements BackendSource {
     for (int i = 0; i < rows; i++) {
       entries.add(new Entry(key("p", String.format("s%04d", i)), WriteId.fresh(), text("v")));
     }
-    storage().load(table, Spaces.ITEMS, entries, soon());
+    storage().load(table, Spaces.ITEMS, entries, defaultDeadline());
     int before = transactions(file.log()).size();
-    storage().delete(table.table(), soon());
-    Deadline deadline = soon();
-    while (storage().describe(table.table(), soon()).isPresent()) {
+    storage().delete(table.table(), defaultDeadline());
+    Deadline deadline = defaultDeadline();
+    while (storage().describe(table.table(), defaultDeadline()).isPresent()) {
       assertFalse(deadline.hasPassed(), "waited 10 s for the table to be gone");
       Thread.onSpinWait();
     }
@@ -142,7 +142,7 @@ class SqliteLogTest extends ContractTest implements BackendSource {
   }
 
   private static void requireShort(long longest) {
-    Promise.require(
+    ContractAssertions.require(
         "LITE-6/log-stays-short",
         "a checkpoint keeps up with the writers",
         longest <= SHORT,

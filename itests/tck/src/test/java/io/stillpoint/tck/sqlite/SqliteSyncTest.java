@@ -2,8 +2,8 @@ package io.stillpoint.tck.sqlite;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.stillpoint.tck.snapshot.ContractAssertions;
 import io.stillpoint.tck.snapshot.HeldCommitContract;
-import io.stillpoint.tck.snapshot.Promise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ class SqliteSyncTest {
 
   @Test
   void aCommitIsSyncedBeforeItIsAcknowledged() throws Exception {
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "LITE-6/synced-first",
         "nothing is acknowledged before it is synced",
         HeldSync.SYNCED_FIRST,
@@ -56,7 +56,7 @@ class SqliteSyncTest {
   @Test
   @Tag("CONF-2")
   void anOpenWaitsForNobodysSync() throws Exception {
-    Promise.requireEqual(
+    ContractAssertions.requireEqual(
         "CONF-2/held-sync",
         "the contract of held commits is kept while syncs are held",
         HeldOpen.KEPT,

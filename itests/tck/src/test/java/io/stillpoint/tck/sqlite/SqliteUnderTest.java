@@ -7,8 +7,8 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
 import io.stillpoint.tck.snapshot.PausePoint;
-import io.stillpoint.tck.snapshot.SnapshotBehaviour;
-import io.stillpoint.tck.snapshot.SnapshotBehaviour.Ending;
+import io.stillpoint.tck.snapshot.SnapshotBehavior;
+import io.stillpoint.tck.snapshot.SnapshotBehavior.Ending;
 import io.stillpoint.tck.snapshot.SnapshotHooks;
 import io.stillpoint.tck.storage.BackendUnderTest;
 import java.io.IOException;
@@ -27,13 +27,13 @@ import org.sqlite.SQLiteJDBCLoader;
 /** SQLite, in a file of a folder of its own or in memory. */
 final class SqliteUnderTest implements BackendUnderTest {
   /** A file's snapshots hold no lock, and see nothing of what comes later. */
-  private static final SnapshotBehaviour IN_A_FILE =
-      new SnapshotBehaviour(
+  private static final SnapshotBehavior IN_A_FILE =
+      new SnapshotBehavior(
           true, true, true, Set.of(), Ending.COMPLETE, Ending.COMPLETE, Ending.ONE_ERROR);
 
   /** In memory, an open has the one connection until it has copied the table. */
-  private static final SnapshotBehaviour IN_MEMORY =
-      new SnapshotBehaviour(
+  private static final SnapshotBehavior IN_MEMORY =
+      new SnapshotBehavior(
           true,
           true,
           true,
@@ -113,7 +113,7 @@ final class SqliteUnderTest implements BackendUnderTest {
   }
 
   @Override
-  public SnapshotBehaviour snapshotBehaviour() {
+  public SnapshotBehavior snapshotBehavior() {
     return folder == null ? IN_MEMORY : IN_A_FILE;
   }
 

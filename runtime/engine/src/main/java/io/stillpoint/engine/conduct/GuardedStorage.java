@@ -13,7 +13,7 @@ import io.stillpoint.api.storage.DeferredDrop;
 import io.stillpoint.api.storage.Diagnostics;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Gauge;
-import io.stillpoint.api.storage.HeldKeys;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Orphan;
 import io.stillpoint.api.storage.Page;
@@ -226,20 +226,19 @@ public final class GuardedStorage implements StorageEngine {
   }
 
   @Override
-  public Optional<HeldKeys> lock(
-      List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
-    Optional<HeldKeys> held =
+  public Optional<KeyLock> lock(List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
+    Optional<KeyLock> held =
         read("lock", deadline, () -> Objects.requireNonNull(storage.lock(tables, keys, deadline)));
     return held.map(locked -> new GuardedKeys(locked, keys, deadline));
   }
 
   /** Locked keys, whose calls are guarded as the storage's own. */
-  private final class GuardedKeys implements HeldKeys {
-    private final HeldKeys held;
+  private final class GuardedKeys implements KeyLock {
+    private final KeyLock held;
     private final List<Entry> entries;
     private final Deadline deadline;
 
-    GuardedKeys(HeldKeys held, List<ReadKey> keys, Deadline deadline) {
+    GuardedKeys(KeyLock held, List<ReadKey> keys, Deadline deadline) {
       this.held = held;
       this.deadline = deadline;
       boolean isSound = false;

@@ -3,7 +3,7 @@ package io.stillpoint.engine.job;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.JobQueue.Claim;
-import io.stillpoint.api.coordination.JobQueue.Standing;
+import io.stillpoint.api.coordination.JobQueue.ClaimStatus;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.error.ServiceException;
@@ -107,22 +107,22 @@ final class HeldJob<W extends Work> implements Runnable {
   }
 
   private Duration save() {
-    Standing standing;
+    ClaimStatus standing;
     try (Lease<CoordinationStore> store = machine.store()) {
       standing =
           store
               .service()
               .jobs()
-              .progress(claim.token(), progress, machine.lease(), JobMachine.soon());
+              .checkpoint(claim.token(), progress, machine.lease(), JobMachine.soon());
     }
-    if (standing == Standing.FENCED) {
+    if (standing == ClaimStatus.FENCED) {
       LOG.info("The job {} is another server's now, or ended", id());
       machine.ended(this);
       return null;
     }
     saved = true;
     savedAt = System.nanoTime();
-    if (standing == Standing.CANCELLED) {
+    if (standing == ClaimStatus.CANCELLED) {
       result = CANCELLED;
     }
     return Duration.ZERO;

@@ -197,7 +197,7 @@ public final class JobMachine<W extends Work> implements AutoCloseable {
       JobQueue jobs = store.service().jobs();
       int forgotten;
       do {
-        forgotten = jobs.forget(kind.queue(), age, CLEANED_AT_ONCE, soon());
+        forgotten = jobs.purge(kind.queue(), age, CLEANED_AT_ONCE, soon());
       } while (forgotten == CLEANED_AT_ONCE);
     } catch (StorageException | ServiceException e) {
       LOG.debug(

@@ -2,8 +2,8 @@ package io.stillpoint.engine.registry;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
-import io.stillpoint.api.coordination.RevisionedRow;
-import io.stillpoint.api.coordination.Revisions;
+import io.stillpoint.api.coordination.VersionedKeyValueStore;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
@@ -80,7 +80,7 @@ public final class JoinedTables {
                   .map(TableId::toString)
                   .collect(Collectors.toCollection(TreeSet::new)));
       for (String other : ids.subList(1, ids.size())) {
-        write(lease.service().revisions(), ids.get(0) + "/" + other, today, deadline);
+        write(lease.service().keyValues(), ids.get(0) + "/" + other, today, deadline);
       }
       if (known.size() >= MOST_KNOWN) {
         known.clear();
@@ -92,7 +92,8 @@ public final class JoinedTables {
     }
   }
 
-  private static void write(Revisions rows, String pair, long today, Deadline deadline) {
+  private static void write(
+      VersionedKeyValueStore rows, String pair, long today, Deadline deadline) {
     Bytes value = Bytes.utf8(Long.toString(today));
     try {
       rows.create(COLLECTION, pair, value, deadline);
@@ -129,10 +130,10 @@ public final class JoinedTables {
     List<Set<TableId>> pairs = new ArrayList<>();
     String after = "";
     try (Lease<CoordinationStore> lease = home.lease()) {
-      Revisions rows = lease.service().revisions();
+      VersionedKeyValueStore rows = lease.service().keyValues();
       while (true) {
-        List<RevisionedRow> page = rows.list(COLLECTION, after, PAGE, deadline);
-        for (RevisionedRow row : page) {
+        List<VersionedRow> page = rows.list(COLLECTION, after, PAGE, deadline);
+        for (VersionedRow row : page) {
           if (Long.parseLong(row.value().utf8()) >= today() - DAYS) {
             String[] ids = row.key().split("/", 2);
             pairs.add(Set.of(TableId.of(ids[0]), TableId.of(ids[1])));
@@ -148,7 +149,7 @@ public final class JoinedTables {
     }
   }
 
-  private static void remove(Revisions rows, RevisionedRow row, Deadline deadline) {
+  private static void remove(VersionedKeyValueStore rows, VersionedRow row, Deadline deadline) {
     try {
       rows.delete(COLLECTION, row.key(), row.revision(), deadline);
     } catch (StaleRevisionException e) {

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.registry;
 
 import io.stillpoint.api.coordination.CoordinationStore;
-import io.stillpoint.api.coordination.RevisionedRow;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
@@ -60,7 +60,7 @@ public final class NameRegistry {
     try (Lease<CoordinationStore> lease = lease()) {
       return lease
           .service()
-          .revisions()
+          .keyValues()
           .get(COLLECTION, key(account, name), deadline)
           .map(NameRegistry::row);
     }
@@ -76,7 +76,7 @@ public final class NameRegistry {
     try (Lease<CoordinationStore> lease = lease()) {
       return lease
           .service()
-          .revisions()
+          .keyValues()
           .list(COLLECTION, key(account, after), limit, deadline)
           .stream()
           .map(NameRegistry::row)
@@ -89,7 +89,7 @@ public final class NameRegistry {
   public List<TableRegistration> listAll(TableRegistration after, int limit, Deadline deadline) {
     try (Lease<CoordinationStore> lease = lease()) {
       String afterKey = after == null ? "" : key(after.account(), after.name());
-      return lease.service().revisions().list(COLLECTION, afterKey, limit, deadline).stream()
+      return lease.service().keyValues().list(COLLECTION, afterKey, limit, deadline).stream()
           .map(NameRegistry::row)
           .toList();
     }
@@ -114,7 +114,7 @@ public final class NameRegistry {
     try (Lease<CoordinationStore> lease = lease()) {
       lease
           .service()
-          .revisions()
+          .keyValues()
           .create(COLLECTION, key(row.account(), row.name()), row.encode(), deadline);
     } catch (StaleRevisionException e) {
       boolean same =
@@ -151,7 +151,7 @@ public final class NameRegistry {
     try (Lease<CoordinationStore> lease = lease()) {
       lease
           .service()
-          .revisions()
+          .keyValues()
           .update(
               COLLECTION,
               key(row.account(), row.name()),
@@ -179,7 +179,7 @@ public final class NameRegistry {
     try (Lease<CoordinationStore> lease = lease()) {
       lease
           .service()
-          .revisions()
+          .keyValues()
           .delete(COLLECTION, key(row.account(), row.name()), row.revision(), deadline);
     } catch (StaleRevisionException e) {
       if (e.currentRevision() != 0) {
@@ -204,7 +204,7 @@ public final class NameRegistry {
       return Optional.empty();
     }
     try (Lease<CoordinationStore> lease = lease()) {
-      return lease.service().hasOthers(deadline)
+      return lease.service().hasOtherServers(deadline)
           ? Optional.of(
               "Other servers have the same home instance, and would not find a table on '"
                   + instance
@@ -227,7 +227,7 @@ public final class NameRegistry {
     return account + "/" + name;
   }
 
-  private static TableRegistration row(RevisionedRow row) {
+  private static TableRegistration row(VersionedRow row) {
     return TableRegistration.decode(row.value(), row.revision());
   }
 }

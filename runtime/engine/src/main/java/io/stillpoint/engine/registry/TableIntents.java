@@ -27,7 +27,7 @@ public final class TableIntents {
    */
   public Optional<TableIntent> begin(TableIntent intent, Deadline deadline) {
     try (Lease<CoordinationStore> lease = registry.lease()) {
-      Intents.Begun begun =
+      Intents.BeginResult begun =
           lease
               .service()
               .intents()
@@ -38,7 +38,7 @@ public final class TableIntents {
                   intent.payload(),
                   deadline);
       // Only creations and deletions use the scope of a name.
-      return begun instanceof Intents.Begun.Busy busy
+      return begun instanceof Intents.BeginResult.Busy busy
           ? Optional.of(TableIntent.of(busy.holder()))
           : Optional.empty();
     }

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.swap;
 
 import io.stillpoint.api.coordination.CoordinationStore;
-import io.stillpoint.api.coordination.RevisionedRow;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.directory.Lease;
@@ -29,7 +29,7 @@ public final class SwapRows {
     try (Lease<CoordinationStore> lease = home.lease()) {
       return lease
           .service()
-          .revisions()
+          .keyValues()
           .get(COLLECTION, key(account, name), deadline)
           .map(SwapRows::row);
     }
@@ -70,8 +70,8 @@ public final class SwapRows {
     String after = "";
     try (Lease<CoordinationStore> lease = home.lease()) {
       while (true) {
-        List<RevisionedRow> page =
-            lease.service().revisions().list(COLLECTION, after, PAGE, deadline);
+        List<VersionedRow> page =
+            lease.service().keyValues().list(COLLECTION, after, PAGE, deadline);
         page.forEach(row -> rows.add(row(row)));
         if (page.size() < PAGE) {
           return rows;
@@ -90,7 +90,7 @@ public final class SwapRows {
       return row(
           lease
               .service()
-              .revisions()
+              .keyValues()
               .create(COLLECTION, key(row.account(), row.name()), row.encode(), deadline));
     }
   }
@@ -105,7 +105,7 @@ public final class SwapRows {
       return row(
           lease
               .service()
-              .revisions()
+              .keyValues()
               .update(
                   COLLECTION, key(row.account(), row.name()), expected, row.encode(), deadline));
     }
@@ -115,7 +115,7 @@ public final class SwapRows {
     return account + "/" + name;
   }
 
-  private static SwapRow row(RevisionedRow row) {
+  private static SwapRow row(VersionedRow row) {
     return SwapRow.decode(row.value(), row.revision());
   }
 }

@@ -9,7 +9,7 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.HeldKeys;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.StorageEngine;
 import java.time.Duration;
@@ -97,7 +97,7 @@ public final class BatchWriter {
       }
       CommitOutcome outcome;
       boolean locked;
-      try (HeldKeys held =
+      try (KeyLock held =
           overtaken < LockedKeys.AFTER ? null : LockedKeys.lock(engine, plan, deadline)) {
         locked = held != null;
         if (!locked) {

@@ -4,7 +4,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.HeldKeys;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.StorageEngine;
 import java.util.List;
@@ -24,7 +24,7 @@ final class LockedKeys {
    *
    * @return null if the backend cannot do that, or others have them
    */
-  static HeldKeys lock(StorageEngine engine, Plan plan, Deadline deadline) {
+  static KeyLock lock(StorageEngine engine, Plan plan, Deadline deadline) {
     List<ReadKey> keys =
         plan.changes().stream()
             .map(change -> new ReadKey(change.table(), change.space(), change.key()))
@@ -40,7 +40,7 @@ final class LockedKeys {
   }
 
   /** Takes over what is there of the items that the write looks at. */
-  static void learn(HeldKeys held, Plan plan, List<ItemWrite> writes, List<Entry> currents) {
+  static void learn(KeyLock held, Plan plan, List<ItemWrite> writes, List<Entry> currents) {
     List<Change> changes = plan.changes();
     for (int i = 0; i < changes.size(); i++) {
       int item = plan.owner(i);

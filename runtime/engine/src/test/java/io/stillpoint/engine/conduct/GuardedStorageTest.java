@@ -15,7 +15,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Fetch;
-import io.stillpoint.api.storage.HeldKeys;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
@@ -160,9 +160,9 @@ class GuardedStorageTest {
   void keysWhoseEntriesCannotBeHadAreLetGo() {
     for (Behaviour answer : List.<Behaviour>of(() -> List.of().get(0), () -> List.of(entry(2)))) {
       AtomicBoolean closed = new AtomicBoolean();
-      HeldKeys held =
+      KeyLock held =
           proxy(
-              HeldKeys.class,
+              KeyLock.class,
               method -> {
                 closed.compareAndSet(false, method.equals("close"));
                 return method.equals("entries") ? answer.call() : null;

@@ -16,7 +16,7 @@ final class JobMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofEngine("a step after the lease was lost", NO_STEP, "COORD-4/no-further-step")
-            .edit(HELD, "if (standing == Standing.FENCED) {", "if (standing == null) {"),
+            .edit(HELD, "if (standing == ClaimStatus.FENCED) {", "if (standing == null) {"),
         Mutant.ofEngine(
                 "the next step without a look at the token", NO_STEP, "COORD-4/no-further-step")
             .edit(HELD, "      saved = false;\n", ""),
@@ -43,7 +43,7 @@ final class JobMutants {
                 "a cancelled job goes on",
                 TEST + "endsACancelledJobBeforeItsNextStep",
                 "COORD-5/cancelled")
-            .edit(HELD, "if (standing == Standing.CANCELLED) {", "if (standing == null) {"));
+            .edit(HELD, "if (standing == ClaimStatus.CANCELLED) {", "if (standing == null) {"));
   }
 
   /** What is said under the last token that anybody got for the job, instead of one's own. */
@@ -52,7 +52,7 @@ final class JobMutants {
         .edit(
             HELD,
             "  private Bytes progress;\n",
-            "  private static final java.util.Map<String, io.stillpoint.api.coordination.Token>"
+            "  private static final java.util.Map<String, io.stillpoint.api.coordination.FencingToken>"
                 + " TOKENS = new java.util.concurrent.ConcurrentHashMap<>();\n"
                 + "  private Bytes progress;\n")
         .edit(HELD, BEGUN, BEGUN + "    TOKENS.put(claim.job().id(), claim.token());\n");

@@ -8,7 +8,7 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.HeldKeys;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
@@ -103,8 +103,7 @@ final class FaultyStorage implements StorageEngine {
   }
 
   @Override
-  public Optional<HeldKeys> lock(
-      List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
+  public Optional<KeyLock> lock(List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
     return real.lock(tables, keys, deadline);
   }
 

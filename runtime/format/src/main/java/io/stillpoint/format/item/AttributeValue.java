@@ -53,7 +53,7 @@ public sealed interface AttributeValue {
    */
   record N(BigDecimal value) implements AttributeValue {
     public N {
-      value = Numbers.normalise(value);
+      value = Numbers.normalize(value);
     }
 
     @Override
@@ -117,7 +117,7 @@ public sealed interface AttributeValue {
   /** A set of numbers: not empty, no duplicates by value. */
   record NS(List<BigDecimal> values) implements AttributeValue {
     public NS {
-      values = values.stream().map(Numbers::normalise).toList();
+      values = values.stream().map(Numbers::normalize).toList();
     }
 
     @Override

@@ -137,7 +137,7 @@ public final class Numbers {
    *
    * @throws NumberRangeException as {@link #parse}
    */
-  public static BigDecimal normalise(BigDecimal value) {
+  public static BigDecimal normalize(BigDecimal value) {
     return check(value, 0);
   }
 

@@ -73,7 +73,7 @@ public final class KeyCodec {
     if (number.signum() == 0) {
       return Bytes.wrap(new byte[] {ZERO});
     }
-    BigDecimal stripped = Numbers.normalise(number);
+    BigDecimal stripped = Numbers.normalize(number);
     boolean negative = stripped.signum() < 0;
     String digits = stripped.unscaledValue().abs().toString();
     int exponent = stripped.precision() - stripped.scale() - 1;
@@ -117,6 +117,6 @@ public final class KeyCodec {
     }
     BigDecimal value =
         new BigDecimal(new BigInteger(digits.toString()), digits.length() - 1 - exponent);
-    return Numbers.normalise(negative ? value.negate() : value);
+    return Numbers.normalize(negative ? value.negate() : value);
   }
 }

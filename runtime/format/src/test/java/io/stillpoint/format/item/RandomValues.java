@@ -56,7 +56,7 @@ final class RandomValues {
       case 3 -> new AttributeValue.Bool(random.nextBoolean());
       case 4 -> AttributeValue.Null.INSTANCE;
       case 5 -> new AttributeValue.SS(distinct(() -> text(5)));
-      case 6 -> new AttributeValue.NS(distinct(() -> Numbers.normalise(number())));
+      case 6 -> new AttributeValue.NS(distinct(() -> Numbers.normalize(number())));
       case 7 -> new AttributeValue.BS(distinct(this::bytes));
       case 8 -> new AttributeValue.M(members(random.nextInt(4), depth + 1));
       default -> {

@@ -15,7 +15,7 @@ import java.util.Objects;
  * @param generation from 1; one more than that of the token before it of the same subject
  * @param id random, never issued again, also not by a store that was restored to an earlier time
  */
-public record Token(
+public record FencingToken(
     Kind kind, String subject, String owner, long epoch, long generation, String id) {
   /** What a token is about. */
   public enum Kind {
@@ -25,7 +25,7 @@ public record Token(
     JOB
   }
 
-  public Token {
+  public FencingToken {
     Objects.requireNonNull(kind, "kind");
     Objects.requireNonNull(subject, "subject");
     Objects.requireNonNull(owner, "owner");

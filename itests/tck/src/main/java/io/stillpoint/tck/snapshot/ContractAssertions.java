@@ -7,8 +7,8 @@ import java.util.function.Supplier;
  * says which promise was broken, in the contract's words, and what was seen instead. The mutants
  * (CONF-5) are judged by these IDs.
  */
-public final class Promise {
-  private Promise() {}
+public final class ContractAssertions {
+  private ContractAssertions() {}
 
   /**
    * Fails unless a promise was kept.

@@ -6,7 +6,7 @@ import java.util.List;
  * Keys that nobody else's commit changes until {@link #commit} or {@link #close}, so that a batch
  * planned from {@link #entries} does not lose another race. Used by one thread, which closes it.
  */
-public interface HeldKeys extends AutoCloseable {
+public interface KeyLock extends AutoCloseable {
   /** What is there: an element for each key, in their order; null where there is no entry. */
   List<Entry> entries();
 

@@ -16,7 +16,7 @@ import java.util.Set;
  * @param onIndexDrop what the removal of an index does to an open stream (CONF-6)
  * @param onStop what the instance's stop does to an open stream (CONF-6)
  */
-public record SnapshotBehaviour(
+public record SnapshotBehavior(
     boolean supported,
     boolean observable,
     boolean keyOrdered,
@@ -32,13 +32,13 @@ public record SnapshotBehaviour(
     ONE_ERROR
   }
 
-  public SnapshotBehaviour {
+  public SnapshotBehavior {
     writersWaitAt = Set.copyOf(writersWaitAt);
   }
 
   /** A backend that cannot fix an instant across a table. */
-  public static SnapshotBehaviour unsupported() {
-    return new SnapshotBehaviour(
+  public static SnapshotBehavior unsupported() {
+    return new SnapshotBehavior(
         false, false, false, Set.of(), Ending.COMPLETE, Ending.COMPLETE, Ending.COMPLETE);
   }
 }

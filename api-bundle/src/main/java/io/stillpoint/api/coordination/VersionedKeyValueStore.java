@@ -12,22 +12,22 @@ import org.osgi.annotation.versioning.ProviderType;
  * caller reads the row and compares.
  */
 @ProviderType
-public interface Revisions {
-  Optional<RevisionedRow> get(String collection, String key, Deadline deadline);
+public interface VersionedKeyValueStore {
+  Optional<VersionedRow> get(String collection, String key, Deadline deadline);
 
   /**
    * Rows in key order (UTF-8 bytes).
    *
    * @param after only keys greater than this one; empty for all
    */
-  List<RevisionedRow> list(String collection, String after, int limit, Deadline deadline);
+  List<VersionedRow> list(String collection, String after, int limit, Deadline deadline);
 
   /**
    * Adds a row.
    *
    * @throws io.stillpoint.api.error.StaleRevisionException if there is one, with its revision
    */
-  RevisionedRow create(String collection, String key, Bytes value, Deadline deadline);
+  VersionedRow create(String collection, String key, Bytes value, Deadline deadline);
 
   /**
    * Replaces a row's value.
@@ -35,7 +35,7 @@ public interface Revisions {
    * @throws io.stillpoint.api.error.StaleRevisionException if its revision is another, or it is
    *     gone (revision 0); nothing was changed
    */
-  RevisionedRow update(
+  VersionedRow update(
       String collection, String key, long expectedRevision, Bytes value, Deadline deadline);
 
   /**
