@@ -117,7 +117,6 @@
             <configuration>
               <archive combine.self="override"/>
               <includes>
-                <include>io/stillpoint/tck/mutant/Broken*</include>
                 <include>io/stillpoint/tck/mutant/Mutant*</include>
                 <include>io/stillpoint/tck/matrix/**</include>
                 <include>io/stillpoint/tck/process/**</include>

@@ -323,7 +323,7 @@ class PollerTest {
     StoredTable table = table("Cities");
     List<String> statements =
         Pattern.compile("(?m)^ +SELECT [^;]+;")
-            .matcher(Files.readString(Path.of("..", "docs", "troubleshooting.md")))
+            .matcher(Files.readString(Path.of("..", "docs", "operating", "troubleshooting.md")))
             .results()
             .map(MatchResult::group)
             .toList();

@@ -74,7 +74,7 @@ final class DeferredRows {
             semantic,
             "naive-" + what,
             Store.SQLITE,
-            Mechanisms.bypassed("the transaction around look and write"),
+            MatrixMutants.bypassed("the transaction around look and write"),
             false,
             expected("1", "1"),
             run -> interleave(run, interleaving, false)));

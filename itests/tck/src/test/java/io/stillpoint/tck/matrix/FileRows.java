@@ -32,7 +32,7 @@ final class FileRows {
             "COORD-9",
             "processes-busy-handler-control",
             store,
-            Mechanisms.bypassed("a queue that is fair"),
+            MatrixMutants.bypassed("a queue that is fair"),
             false,
             Map.of("least jobs of a worker", "<12", "jobs claimed once", Integer.toString(JOBS)),
             run -> processes(run, "5000")),

@@ -27,7 +27,7 @@ final class IntentRows {
             "COORD-3",
             "race-control",
             store,
-            Mechanisms.oneActive(store),
+            MatrixMutants.oneActive(store),
             true,
             expected("created/busy", "8/0", "8"),
             IntentRows::race),

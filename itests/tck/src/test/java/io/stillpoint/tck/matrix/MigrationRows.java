@@ -67,7 +67,7 @@ final class MigrationRows {
                   "COORD-6",
                   "concurrent-control",
                   store,
-                  Mechanisms.migrationsLock(),
+                  MatrixMutants.migrationsLock(),
                   false,
                   Map.of(
                       "runners that serve",
@@ -124,7 +124,7 @@ final class MigrationRows {
   private static void failedRunner(Run run) throws Exception {
     Store store = run.row().store();
     String versions = store == Store.SQLITE ? SQLITE_VERSIONS : VERSIONS;
-    WorkerProcess client = run.begin(Mechanisms.failsInMigration(store));
+    WorkerProcess client = run.begin(MatrixMutants.failsInMigration(store));
     if (!"fails".equals(client.answer())) {
       throw new AssertionError("the migration does not fail");
     }
@@ -143,7 +143,7 @@ final class MigrationRows {
   }
 
   private static void killedSqliteRunner(Run run) throws Exception {
-    WorkerProcess client = run.begin(Mechanisms.standsInMigration2());
+    WorkerProcess client = run.begin(MatrixMutants.standsInMigration2());
     if (!"stands".equals(client.answer())) {
       throw new AssertionError("the client does not stand still");
     }

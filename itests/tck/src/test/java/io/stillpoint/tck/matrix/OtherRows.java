@@ -25,7 +25,7 @@ final class OtherRows {
             "COORD-7",
             "restored-control",
             store,
-            Mechanisms.epoch(store),
+            MatrixMutants.epoch(store),
             true,
             restored("RECORDED"),
             OtherRows::restored));
@@ -44,7 +44,7 @@ final class OtherRows {
               "COORD-8",
               "unrelated-writer-of-a-held-file",
               store,
-              Mechanisms.bypassed("the one writer of a file"),
+              MatrixMutants.bypassed("the one writer of a file"),
               false,
               Map.of("answer", "TransientException", "waited, ms", ">=1000", "written", "0"),
               OtherRows::heldFile));

@@ -30,7 +30,7 @@ final class OwnershipRows {
             "COORD-4",
             "takeover-race-control",
             store,
-            Mechanisms.replacedToken(store),
+            MatrixMutants.replacedToken(store),
             false,
             expected("won/lost", "8/0", "9", "0"),
             OwnershipRows::takeovers));
@@ -46,7 +46,7 @@ final class OwnershipRows {
             "COORD-4",
             "stale-owner-control",
             store,
-            Mechanisms.comparedToken(store),
+            MatrixMutants.comparedToken(store),
             true,
             expected("answers", "Won RECORDED RECORDED", "2", "1"),
             OwnershipRows::staleOwner));
@@ -62,7 +62,7 @@ final class OwnershipRows {
             "COORD-4",
             "frozen-swap-owner-control",
             store,
-            Mechanisms.tableRevision(store),
+            MatrixMutants.tableRevision(store),
             false,
             copied("load switch", 1),
             OwnershipRows::frozenSwapOwner));
@@ -79,7 +79,7 @@ final class OwnershipRows {
               "COORD-4",
               "action-race-control",
               store,
-              Mechanisms.heldOwner(),
+              MatrixMutants.heldOwner(),
               true,
               expected("taken over while the action was recorded", "1", "2", "0"),
               OwnershipRows::actionRace));

@@ -31,7 +31,7 @@ final class PublicationRows {
             "COORD-2",
             "stale-source-control",
             store,
-            Mechanisms.comparedSources(store),
+            MatrixMutants.comparedSources(store),
             true,
             expected(Map.of("answer", "Created"), 1, 1),
             PublicationRows::stale));
@@ -67,7 +67,7 @@ final class PublicationRows {
             0,
             0,
             run -> {
-              killedStanding(run, Mechanisms.standsAtPart5());
+              killedStanding(run, MatrixMutants.standsAtPart5());
               read(run);
             }),
         row(
@@ -78,7 +78,7 @@ final class PublicationRows {
             1,
             0,
             run -> {
-              killedStanding(run, Mechanisms.standsBeforeCommit());
+              killedStanding(run, MatrixMutants.standsBeforeCommit());
               run.read("before the retry", "SELECT count(*) FROM publications");
               answer(run, run.client().ask("publish p d 8"));
               read(run);
@@ -138,7 +138,7 @@ final class PublicationRows {
             "COORD-2",
             "race-unlocked-control",
             store,
-            Mechanisms.heldSources(),
+            MatrixMutants.heldSources(),
             true,
             expected(Map.of("answer", "Created", "source moved on before the commit", "1"), 1, 1),
             PublicationRows::race),

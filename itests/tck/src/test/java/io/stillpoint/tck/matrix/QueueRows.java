@@ -36,7 +36,7 @@ final class QueueRows {
             "COORD-5",
             "lease-expiry-control",
             store,
-            Mechanisms.completionsFence(store),
+            MatrixMutants.completionsFence(store),
             true,
             lease("true", "FENCED"),
             QueueRows::lease));
@@ -64,7 +64,7 @@ final class QueueRows {
               "COORD-5",
               "naive-late-claimer-control",
               store,
-              Mechanisms.eligibility(),
+              MatrixMutants.eligibility(),
               true,
               late("job", "2"),
               QueueRows::lateClaimer));
@@ -85,7 +85,7 @@ final class QueueRows {
               "COORD-5",
               "shifted-clock-control",
               store,
-              Mechanisms.databasesClock(),
+              MatrixMutants.databasesClock(),
               false,
               early("job"),
               QueueRows::early));
@@ -206,7 +206,7 @@ final class QueueRows {
    */
   private static void skipAgainstGuarded(Run run) throws Exception {
     List<WorkerProcess> skipping = run.clients(8);
-    List<WorkerProcess> guarded = run.clients(8, Mechanisms.skipLocked());
+    List<WorkerProcess> guarded = run.clients(8, MatrixMutants.skipLocked());
     run.inject(
         "CREATE FUNCTION public.sync() RETURNS trigger LANGUAGE plpgsql AS"
             + " 'BEGIN PERFORM pg_sleep(0.008); RETURN NULL; END'");

@@ -53,7 +53,7 @@ final class RevisionRows {
             "COORD-1",
             "blind-control",
             store,
-            Mechanisms.revision(store),
+            MatrixMutants.revision(store),
             true,
             expected(ROUNDS * WRITERS + "/0/0", ROUNDS * WRITERS, Integer.toString(140)),
             RevisionRows::race),

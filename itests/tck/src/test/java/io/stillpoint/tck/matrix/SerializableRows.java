@@ -27,21 +27,21 @@ final class SerializableRows {
         row(
             "COORD-2",
             "race-unlocked-serializable",
-            Mechanisms.heldSources(),
+            MatrixMutants.heldSources(),
             PublicationRows.expected(
                 Map.of("answer", "Created", "source moved on before the commit", "1"), 1, 1),
             PublicationRows::race),
         row(
             "COORD-4",
             "action-race-serializable",
-            Mechanisms.heldOwner(),
+            MatrixMutants.heldOwner(),
             OwnershipRows.expected("taken over while the action was recorded", "1", "2", "0"),
             OwnershipRows::actionRace),
         // Refused as a concurrent update, and then chosen anew: the naive claim does no harm here.
         row(
             "COORD-5",
             "naive-late-claimer-serializable",
-            Mechanisms.eligibility(),
+            MatrixMutants.eligibility(),
             QueueRows.late("none", "1"),
             QueueRows::lateClaimer));
   }
@@ -52,7 +52,7 @@ final class SerializableRows {
         semantic,
         name,
         Store.POSTGRES,
-        Mechanisms.isolation(removed),
+        MatrixMutants.isolation(removed),
         false,
         expected,
         run -> {

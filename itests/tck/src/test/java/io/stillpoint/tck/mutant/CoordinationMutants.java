@@ -3,7 +3,7 @@ package io.stillpoint.tck.mutant;
 import java.util.List;
 
 /** Coordination stores without the mechanism that a guarantee rests on, one each. */
-// A text block would hide the indentation that an edit has to match.
+// Edits are fragments of lines, which text blocks would not make clearer.
 @SuppressWarnings("StringConcatToTextBlock")
 final class CoordinationMutants {
   private static final String TEST = "SqliteCoordinationTest$";

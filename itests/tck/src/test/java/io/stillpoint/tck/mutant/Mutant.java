@@ -1,52 +1,67 @@
 package io.stillpoint.tck.mutant;
 
+import java.util.regex.Pattern;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A backend or the engine, broken on purpose in one way, and the assertion that has to notice.
+ * A deliberate defect in a backend or the engine, together with the assertion that must detect it.
  *
- * @param backend which
- * @param name what is broken
- * @param edits what is changed in the sources
- * @param target the nested test class and the method that is run: {@code
- *     SqliteFileSnapshotTest$Releases#method}; with its package if it is not in the kit's own
- * @param id the ID of the assertion that must fail
- * @param equivalent null; or the reason why nothing can notice, and then nothing may
+ * @param module the module to mutate
+ * @param name a description of the defect
+ * @param edits the source edits, applied in order
+ * @param target the test to run, such as {@code SqliteFileSnapshotTest$Releases#method}; a class
+ *     outside the module's TCK package needs its full name. Null for mutants of the matrix
+ * @param id the ID of the assertion that must fail; null for mutants of the matrix
+ * @param equivalent null, or the reason why the edits do not change behavior and the test must pass
  */
 public record Mutant(
-    Broken backend, String name, List<Edit> edits, String target, String id, String equivalent) {
+    MutantModule module, String name, List<Edit> edits, String target, String id, String equivalent) {
+  /** The regular expression that selects mutants, or null if none was given. */
+  static final String FILTER = System.getProperty("stillpoint.mutants");
+
   /**
-   * A replacement of text that occurs exactly once.
+   * Replaces a fragment of source code.
    *
-   * @param file of the backend's sources, from its package on, such as io.stillpoint.sqlite; or
-   *     {@code hooks/} and a file of the hooks; or {@code api/} and a file of the API with a class
-   *     that only backends use
+   * @param file a path relative to the module's root package. The prefix {@code api/} selects the SPI instead,
+   *     {@code support/} the backend support library, and {@code hooks/} the module's TCK package
+   * @param before whole tokens that occur exactly once, ignoring the file's whitespace and comments
+   * @param after the replacement
    */
   public record Edit(String file, String before, String after) {}
 
   public static Mutant of(String name, String target, String id) {
-    return new Mutant(Broken.SQLITE, name, List.of(), target, id, null);
+    return new Mutant(MutantModule.SQLITE, name, List.of(), target, id, null);
   }
 
   public static Mutant ofPostgres(String name, String target, String id) {
-    return new Mutant(Broken.POSTGRES, name, List.of(), target, id, null);
+    return new Mutant(MutantModule.POSTGRES, name, List.of(), target, id, null);
   }
 
-  /** One of the engine's. */
+  
   public static Mutant ofEngine(String name, String target, String id) {
-    return new Mutant(Broken.ENGINE, name, List.of(), target, id, null);
+    return new Mutant(MutantModule.ENGINE, name, List.of(), target, id, null);
   }
 
-  /** The same with one more change. */
+  /** Returns a copy with one more edit. */
   public Mutant edit(String file, String before, String after) {
     List<Edit> more = new ArrayList<>(edits);
     more.add(new Edit(file, before, after));
-    return new Mutant(backend, name, List.copyOf(more), target, id, equivalent);
+    return new Mutant(module, name, List.copyOf(more), target, id, equivalent);
   }
 
-  /** The same, which nothing can notice. */
+  /** Returns a copy marked as equivalent: its target test must pass. */
   public Mutant survivesBecause(String reason) {
-    return new Mutant(backend, name, edits, target, id, reason);
+    return new Mutant(module, name, edits, target, id, reason);
+  }
+
+  /** Returns whether {@code -Dstillpoint.mutants} is unset or occurs in the module, name or target. */
+  boolean matchesFilter() {
+    return FILTER == null || Pattern.compile(FILTER).matcher(this + " " + target).find();
+  }
+
+  @Override
+  public String toString() {
+    return module + " mutant '" + name + "'";
   }
 }

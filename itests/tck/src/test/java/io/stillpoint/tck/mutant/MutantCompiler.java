@@ -29,26 +29,8 @@ public final class MutantCompiler {
    * @throws AssertionError if it no longer applies, or does not compile
    */
   public static void compile(Mutant mutant, Path folder) throws IOException {
-    Map<String, String> texts = new LinkedHashMap<>();
-    for (Mutant.Edit edit : mutant.edits()) {
-      String text = texts.get(edit.file());
-      if (text == null) {
-        text = mutant.backend().text(edit.file());
-      }
-      int at = text.indexOf(edit.before());
-      if (at < 0 || text.indexOf(edit.before(), at + 1) >= 0) {
-        throw new AssertionError(
-            "mutant '"
-                + mutant.name()
-                + "' no longer applies: "
-                + edit.file()
-                + (at < 0 ? " has no " : " has more than one ")
-                + edit.before());
-      }
-      texts.put(edit.file(), text.replace(edit.before(), edit.after()));
-    }
     List<Path> files = new ArrayList<>();
-    for (Map.Entry<String, String> text : texts.entrySet()) {
+    for (Map.Entry<String, String> text : MutantSource.mutate(mutant).entrySet()) {
       Path file = folder.resolve("src").resolve(text.getKey());
       Files.createDirectories(file.getParent());
       Files.writeString(file, text.getValue());
@@ -72,7 +54,7 @@ public final class MutantCompiler {
                 manager.getJavaFileObjectsFromPaths(files))
             .call();
     if (!compiled) {
-      throw new AssertionError("mutant '" + mutant.name() + "' does not compile: " + said);
+      throw new AssertionError(mutant + " does not compile: " + said);
     }
   }
 

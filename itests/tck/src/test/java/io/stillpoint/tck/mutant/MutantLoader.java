@@ -10,12 +10,12 @@ import java.nio.file.Path;
  * folder; API, kit, JUnit and the driver, with its native library, are the test's own.
  */
 public final class MutantLoader extends ClassLoader {
-  private final Broken backend;
+  private final MutantModule module;
   private final Path classes;
 
-  MutantLoader(Broken backend, Path classes) {
+  MutantLoader(MutantModule module, Path classes) {
     super(MutantLoader.class.getClassLoader());
-    this.backend = backend;
+    this.module = module;
     this.classes = classes;
   }
 
@@ -29,12 +29,18 @@ public final class MutantLoader extends ClassLoader {
         : null;
   }
 
-  @Override
+  /** The support library is reloaded only if it is mutated, so that its classes see the change. */
+private boolean isReloaded(String name) {
+ return !MutantModule.SHARED.contains(name) && (module.contains(name)
+   || (name.startsWith("io.stillpoint.support.") && Files.exists(classes.resolve("io/stillpoint/support"))));
+}
+
+@Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
     String file = name.replace('.', '/') + ".class";
     Path changed = classes.resolve(file);
     boolean isChanged = Files.exists(changed);
-    if (!isChanged && !backend.isOwn(name)) {
+    if (!isChanged && !isReloaded(name)) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {

@@ -1,5 +1,7 @@
 package io.stillpoint.tck.mutant;
 
+import org.junit.platform.engine.discovery.MethodSelector;
+import java.lang.reflect.Method;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
 import java.nio.file.Path;
@@ -62,12 +64,12 @@ final class MutantRun {
   private MutantRun() {}
 
   static Verdict run(Mutant mutant, Path classes) throws Exception {
-    String[] target = mutant.target().split("#", -1);
-    ClassLoader loader = new MutantLoader(mutant.backend(), classes);
-    Class<?> test = loader.loadClass(mutant.backend().test(target[0]));
+    
+    ClassLoader loader = new MutantLoader(mutant.module(), classes);
+    
     LauncherDiscoveryRequest request =
         LauncherDiscoveryRequestBuilder.request()
-            .selectors(selectMethod(test, method(test, target[1])))
+            .selectors(target(mutant, loader))
             // A broken backend's results are nobody's.
             .configurationParameter("stillpoint.tck.results", "")
             .build();
@@ -92,15 +94,14 @@ final class MutantRun {
     return new Verdict(listener.tests.get() == 1, false, listener.failure);
   }
 
-  private static java.lang.reflect.Method method(Class<?> test, String name) {
-    for (Class<?> in = test; in != null; in = in.getSuperclass()) {
-      for (java.lang.reflect.Method method : in.getDeclaredMethods()) {
-        if (method.getName().equals(name)) {
-          return method;
-        }
-      }
-    }
-    throw new AssertionError("no test " + name + " in " + test.getName());
+  /** Finds the mutant's target test, which may be inherited. */
+static MethodSelector target(Mutant mutant, ClassLoader loader) throws ClassNotFoundException {
+ String[] target = mutant.target().split("#", -1);
+ Class<?> test = loader.loadClass(mutant.module().qualify(target[0]));
+ for (Class<?> type = test; type != null; type = type.getSuperclass()) {
+  for (Method method : type.getDeclaredMethods()) {
+   if (method.getName().equals(target[1])) { return selectMethod(test, method); } } }
+ throw new AssertionError(mutant + " targets a missing test: " + mutant.target());
   }
 
   private static Launcher launcher() {

@@ -42,7 +42,7 @@ public final class MutantTable {
       return String.format(
           Locale.ROOT,
           "%s | %s | %s | %s | %.1f s",
-          mutant.backend(),
+          mutant.module(),
           mutant.name(),
           mutant.id(),
           caughtBy,
@@ -57,8 +57,13 @@ public final class MutantTable {
     this.folder = folder;
   }
 
-  /** A test for each. All are run, whichever tests are. */
-  public Stream<DynamicTest> tests(List<Mutant> mutants) {
+  /**
+ * Starts running mutants in the background and returns one test for each. Runs those that {@code
+ * -Dstillpoint.mutants} selects or, without that property, the first of each list as a sample.
+ */
+public Stream<DynamicTest> tests(List<List<Mutant>> lists) {
+ List<Mutant> mutants = Mutant.FILTER == null ? lists.stream().map(list -> list.get(0)).toList()
+   : lists.stream().flatMap(List::stream).filter(Mutant::matchesFilter).toList();
     ExecutorService runners = Executors.newFixedThreadPool(AT_ONCE);
     List<DynamicTest> tests = new ArrayList<>();
     for (Mutant mutant : mutants) {
@@ -67,7 +72,7 @@ public final class MutantTable {
       rows.add(row);
       tests.add(
           DynamicTest.dynamicTest(
-              mutant.backend() + ": " + mutant.name(), () -> requireCaught(row)));
+              mutant.module() + ": " + mutant.name(), () -> requireCaught(row)));
     }
     runners.shutdown();
     return tests.stream();

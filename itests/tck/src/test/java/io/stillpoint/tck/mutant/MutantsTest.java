@@ -1,5 +1,8 @@
 package io.stillpoint.tck.mutant;
 
+import io.stillpoint.tck.matrix.MatrixMutants;
+import org.junit.jupiter.api.Test;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -13,10 +16,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every broken backend of the list is noticed, by the kit or by the backend's own tests. */
 @Tag("CONF-5")
+@Tag("mutants")
 class MutantsTest {
-  /** Those whose target it finds; all, unless one says otherwise. */
-  private static final Pattern CHOSEN =
-      Pattern.compile(System.getProperty("stillpoint.mutants", ""));
+  private static final List<List<Mutant>> LISTS = List.of(SnapshotMutants.all(),
+                EndMutants.all(),
+                BatchMutants.all(),
+                LockTimeMutants.all(),
+                OwnerMutants.all(),
+                CoordinationMutants.all(),
+                PostgresBatchMutants.all(),
+                PostgresCoordinationMutants.all(),
+                PostgresSnapshotMutants.all(),
+                PostgresDropMutants.all(),
+                PostgresSeparateMutants.all());
 
   @TempDir private static Path folder;
 
@@ -40,22 +52,15 @@ class MutantsTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> mutants() {
-    return table.tests(
-        Stream.of(
-                SnapshotMutants.all(),
-                EndMutants.all(),
-                BatchMutants.all(),
-                LockTimeMutants.all(),
-                OwnerMutants.all(),
-                CoordinationMutants.all(),
-                PostgresBatchMutants.all(),
-                PostgresCoordinationMutants.all(),
-                PostgresSnapshotMutants.all(),
-                PostgresDropMutants.all(),
-                PostgresSeparateMutants.all())
-            .flatMap(List::stream)
-            .filter(mutant -> CHOSEN.matcher(mutant.target()).find())
-            .toList());
-  }
+Stream<DynamicTest> areCaught() { return table.tests(LISTS); }
+
+@Test
+void areUpToDate() throws IOException {
+ MutantCheck.assertUpToDate(Stream.concat(LISTS.stream().flatMap(List::stream), MatrixMutants.all().stream()).toList(), folder);
+}
+
+@Test
+void sharedClassesExist() throws ClassNotFoundException {
+ for (String name : MutantModule.SHARED) { Class.forName(name, false, getClass().getClassLoader()); }
+}
 }

@@ -118,8 +118,7 @@ final class PostgresDropMutants {
                 "DROP-7/active")
             .edit(
                 "storage/Reclaimer.java",
-                "    wakes.release();\n  }\n\n  /** What it does",
-                "  }\n\n  /** What it does"),
+                "log.woken(why); wakes.release();", "log.woken(why);"),
         Mutant.ofPostgres(
                 "a poller that does not look again at what is held",
                 POLLER + "aPlainReaderIsLookedForEverySecondForAsLongAsItReads",
@@ -242,8 +241,7 @@ final class PostgresDropMutants {
                 "57014 unclassified", WAITS + "aStatementsTimeDefers", "DROP-2/statement-timeout")
             .edit(
                 "database/Failures.java",
-                "|| QUERY_CANCELED.equals(state(e));\n  }\n\n  /** A lock",
-                ";\n  }\n\n  /** A lock")
+                "DEADLOCK.equals(state(e)) || QUERY_CANCELED.equals(state(e));", "DEADLOCK.equals(state(e));")
             .edit("storage/Drops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
                 "55P03 unclassified",

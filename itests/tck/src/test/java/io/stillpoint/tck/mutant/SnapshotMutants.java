@@ -136,8 +136,7 @@ final class SnapshotMutants {
                 "CONF-2/second-write")
             .edit(
                 "snapshot/FileInstant.java",
-                "// The transaction sees them already.",
-                "reader.run(\"x\", c -> { c.rollback(); c.execute(\"BEGIN\"); return null; });"),
+                "settle(TableRow row) {", "settle(TableRow row) {" + "reader.run(\"x\", c -> { c.rollback(); c.execute(\"BEGIN\"); return null; });"),
         Mutant.of(
                 "definition read anew after the items' instant",
                 ALTERED,

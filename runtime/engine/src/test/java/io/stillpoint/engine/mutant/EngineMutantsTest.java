@@ -1,5 +1,8 @@
 package io.stillpoint.engine.mutant;
 
+import io.stillpoint.tck.mutant.MutantCheck;
+import org.junit.jupiter.api.Test;
+import java.io.IOException;
 import io.stillpoint.tck.mutant.Mutant;
 import io.stillpoint.tck.mutant.MutantTable;
 import java.nio.file.Path;
@@ -12,122 +15,31 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Engines that take an unknown outcome for something else, job machines that go on without their
- * token, and servers that meddle with what another one does, each noticed by its test.
- */
-// A text block would hide the indentation that an edit has to match.
-@SuppressWarnings("StringConcatToTextBlock")
+/** Checks that the engine's tests detect each of its mutants. */
+@Tag("mutants") @Tag("COORD-4") @Tag("COORD-5") @Tag("DDB-12") @Tag("RT-5") @Tag("RT-11")
 class EngineMutantsTest {
-  private static final String WRITER = "write/BatchWriter.java";
-  private static final String BLOCKING = "io.stillpoint.engine.service.OutcomesTest#";
-  private static final String LATER = "io.stillpoint.engine.service.LaterOutcomesTest#";
-  private static final String PROVED = "anUnknownOutcomeThatIsProvedAppliedIsASuccess";
-  private static final String WITHOUT_PROOF = "anUnknownOutcomeWithoutProofIsA500AndNeverReplayed";
-  private static final String SETTLED = "return settle(engine, plan, writes, unknown);";
-  private static final String LOOKS = "if (!puts.isEmpty() && !oldIsLost) {";
-  private static final String UNPROVED =
-      "    throw new OutcomeUnknownException(unknown.reason());\n";
+private static final List<List<Mutant>> LISTS = List.of(WriteMutants.all(), JobMutants.all(), SharedHomeMutants.all(), SwapMutants.all());
 
-  @TempDir private static Path folder;
+@TempDir private static Path folder;
 
   private static MutantTable table;
 
   @BeforeAll
-  static void begin() {
+  static void createTable() {
     table = new MutantTable(folder);
   }
 
   @AfterAll
-  static void print() throws InterruptedException {
+  static void printTable() throws InterruptedException {
     table.print();
   }
 
   @TestFactory
-  @Tag("COORD-4")
-  @Tag("COORD-5")
-  Stream<DynamicTest> jobMutants() {
-    return table.tests(JobMutants.all());
-  }
+Stream<DynamicTest> areCaught() { return table.tests(LISTS); }
 
-  @TestFactory
-  @Tag("RT-11")
-  Stream<DynamicTest> sharedHomeMutants() {
-    return table.tests(SharedHomeMutants.all());
-  }
+@Test
+void areUpToDate() throws IOException {
+ MutantCheck.assertUpToDate(LISTS.stream().flatMap(List::stream).toList(), folder);
+}
 
-  @TestFactory
-  @Tag("DDB-12")
-  Stream<DynamicTest> mutants() {
-    return table.tests(
-        List.of(
-            Mutant.ofEngine("no look for the write id", BLOCKING + PROVED, "DDB-12/proved")
-                .edit(WRITER, LOOKS, "if (puts.isEmpty() && !oldIsLost) {"),
-            Mutant.ofEngine(
-                    "no look for the write id by whom no thread waits for",
-                    LATER + PROVED,
-                    "DDB-12/proved")
-                .edit(
-                    WRITER,
-                    "List<ItemWrite> writes = List.of(plan.written().get(0).write());",
-                    "List<ItemWrite> writes = List.of(plan.written().get(0).write());\n"
-                        + "      if (!writes.isEmpty()) {\n"
-                        + "        throw new OutcomeUnknownException(unknown.reason());\n"
-                        + "      }"),
-            Mutant.ofEngine(
-                    "an unknown outcome is sent again",
-                    BLOCKING + WITHOUT_PROOF,
-                    "DDB-12/sent-once")
-                .edit(WRITER, SETTLED, "if (deadline.hasPassed()) {\n" + SETTLED + "\n}"),
-            Mutant.ofEngine(
-                    "an unknown outcome that is applied is sent again",
-                    BLOCKING + PROVED,
-                    "DDB-12/proved")
-                .edit(
-                    WRITER,
-                    SETTLED,
-                    "Commits.commit(engine, Plan.of(writes, currents, companion, maxBytes).batch(),"
-                        + " deadline);\n"
-                        + SETTLED),
-            Mutant.ofEngine(
-                    "any entry is taken for proof",
-                    BLOCKING + "whatAnotherAttemptWroteIsNoProof",
-                    "DDB-12/own-id")
-                .edit(WRITER, " && entry.writeId().equals(batch.writeId())", ""),
-            Mutant.ofEngine(
-                    "any entry is taken for proof by whom no thread waits for",
-                    LATER + "whatAnotherAttemptWroteIsNoProof",
-                    "DDB-12/own-id")
-                .edit(WRITER, " && entry.writeId().equals(batch.writeId())", ""),
-            Mutant.ofEngine(
-                    "all attempts have one write id",
-                    BLOCKING + "whatAnotherAttemptWroteIsNoProof",
-                    "DDB-12/own-id")
-                .edit(
-                    "write/Plan.java",
-                    "private final WriteId writeId = WriteId.fresh();",
-                    "private static final WriteId ONE = WriteId.fresh();\n"
-                        + "  private final WriteId writeId = ONE;"),
-            Mutant.ofEngine(
-                    "no proof is taken for 'not applied'",
-                    BLOCKING + WITHOUT_PROOF,
-                    "DDB-12/no-proof")
-                .edit(WRITER, UNPROVED, UNPROVED.replace("OutcomeUnknown", "Transient")),
-            Mutant.ofEngine(
-                    "a missing entry is taken for proof of a delete",
-                    BLOCKING + "anUnknownDeleteIsNotProvedByAbsence",
-                    "DDB-12/absence-is-no-proof")
-                .edit(WRITER, LOOKS, "if (puts.isEmpty()) {\n return plan.written();\n}\n" + LOOKS),
-            Mutant.ofEngine(
-                    "an old item that nobody knows is answered",
-                    BLOCKING + "anUnknownPutWhoseOldItemIsWantedCannotBeAnswered",
-                    "DDB-12/old-item")
-                .edit(WRITER, LOOKS, "if (!puts.isEmpty()) {"),
-            Mutant.ofEngine(
-                    "a writer that never locks its item",
-                    "io.stillpoint.engine.service.TwoServersTest#"
-                        + "aWriterThatIsAlwaysOvertakenLocksTheItemFirst",
-                    "DDB-4/lock-first")
-                .edit(WRITER, "overtaken < LockedKeys.AFTER ? null", "true ? null")));
-  }
 }

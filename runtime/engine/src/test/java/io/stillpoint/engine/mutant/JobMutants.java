@@ -19,12 +19,12 @@ final class JobMutants {
             .edit(HELD, "if (standing == ClaimStatus.FENCED) {", "if (standing == null) {"),
         Mutant.ofEngine(
                 "the next step without a look at the token", NO_STEP, "COORD-4/no-further-step")
-            .edit(HELD, "      saved = false;\n", ""),
+            .edit(HELD, "saved = false; }", "}"),
         Mutant.ofEngine(
                 "a step after the job could not be given back",
                 TEST + "aMachineThatCouldNotGiveItsJobBackDoesNoFurtherStep",
                 "COORD-4/not-given-back")
-            .edit(HELD, "\n    saved = false;\n", "\n"),
+            .edit(HELD, "} saved = false;", "}"),
         newestToken("progress", NO_STEP, "COORD-4/no-further-step")
             .edit(HELD, ".progress(claim.token(),", ".progress(TOKENS.get(id()),"),
         newestToken(

@@ -1,12 +1,14 @@
 package io.stillpoint.tck.matrix;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.stillpoint.tck.mutant.Mutant;
 
 /** Builds of the backends without one mechanism, or that stand still at a place. */
-// A text block would hide the indentation that an edit has to match.
+// Edits are fragments of lines, which text blocks would not make clearer.
 @SuppressWarnings("StringConcatToTextBlock")
-final class Mechanisms {
-  private static final String NONE = "io.stillpoint.tck.matrix.MatrixTest#";
+public final class MatrixMutants {
+  
 
   private static final String STAND =
       "      System.out.println(\"stands\");\n"
@@ -14,14 +16,21 @@ final class Mechanisms {
           + "        java.util.concurrent.locks.LockSupport.park();\n"
           + "      }\n";
 
-  private Mechanisms() {}
+  private MatrixMutants() {}
+
+/** Returns every mutant of this class, so that the build can check that they still apply. */
+public static List<Mutant> all() {
+ List<Mutant> all = new ArrayList<>(List.of(heldSources(), heldOwner(), eligibility(), skipLocked(), databasesClock(), migrationsLock(), standsAtPart5(), standsBeforeCommit(), standsInMigration2(), isolation(null)));
+ for (Store store : Store.values()) { all.addAll(List.of(revision(store), tableRevision(store), comparedSources(store), oneActive(store), comparedToken(store), replacedToken(store), completionsFence(store), epoch(store), failsInMigration(store))); }
+ return all;
+}
 
   private static Mutant sqlite(String name) {
-    return Mutant.of(name, NONE, "COORD-10");
+    return Mutant.of(name, null, null);
   }
 
   private static Mutant postgres(String name) {
-    return Mutant.ofPostgres(name, NONE, "COORD-10");
+    return Mutant.ofPostgres(name, null, null);
   }
 
   /** What the plain SQL of a row does without; nothing of the backend is changed. */

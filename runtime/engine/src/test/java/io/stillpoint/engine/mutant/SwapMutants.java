@@ -12,32 +12,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Engines that lose, part or mix up what a swap moves, each noticed by its test. */
-@Tag("RT-5")
-class SwapMutantsTest {
+/** Mutants that make a swap lose data, separate joined tables or serve the wrong copy. */
+final class SwapMutants {
   private static final String TEST = "io.stillpoint.engine.swap.SwapTest#";
 
   private static final String GROUP = "io.stillpoint.engine.swap.GroupSwapTest#";
 
   private static final String WOKEN = "io.stillpoint.engine.swap.WokenServerTest#";
 
-  @TempDir private static Path folder;
+  private SwapMutants() {}
 
-  private static MutantTable table;
-
-  @BeforeAll
-  static void begin() {
-    table = new MutantTable(folder);
-  }
-
-  @AfterAll
-  static void print() throws InterruptedException {
-    table.print();
-  }
-
-  @TestFactory
-  Stream<DynamicTest> mutants() {
-    return table.tests(
+static List<Mutant> all() { return 
         List.of(
             Mutant.ofEngine(
                     "the pause admits writes",
@@ -178,6 +163,4 @@ class SwapMutantsTest {
                 .edit(
                     "transaction/TransactWriteItemsOperation.java",
                     "if (tables.size() > 1) {",
-                    "if (tables.size() > 100) {")));
-  }
-}
+                    "if (tables.size() > 100) {"));}}
