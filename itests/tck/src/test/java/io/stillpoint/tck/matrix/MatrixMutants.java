@@ -1,14 +1,13 @@
 package io.stillpoint.tck.matrix;
 
+import io.stillpoint.tck.mutant.Mutant;
 import java.util.ArrayList;
 import java.util.List;
-import io.stillpoint.tck.mutant.Mutant;
 
 /** Builds of the backends without one mechanism, or that stand still at a place. */
 // Edits are fragments of lines, which text blocks would not make clearer.
 @SuppressWarnings("StringConcatToTextBlock")
 public final class MatrixMutants {
-  
 
   private static final String STAND =
       "      System.out.println(\"stands\");\n"
@@ -18,12 +17,36 @@ public final class MatrixMutants {
 
   private MatrixMutants() {}
 
-/** Returns every mutant of this class, so that the build can check that they still apply. */
-public static List<Mutant> all() {
- List<Mutant> all = new ArrayList<>(List.of(heldSources(), heldOwner(), eligibility(), skipLocked(), databasesClock(), migrationsLock(), standsAtPart5(), standsBeforeCommit(), standsInMigration2(), isolation(null)));
- for (Store store : Store.values()) { all.addAll(List.of(revision(store), tableRevision(store), comparedSources(store), oneActive(store), comparedToken(store), replacedToken(store), completionsFence(store), epoch(store), failsInMigration(store))); }
- return all;
-}
+  /** Returns every mutant of this class, so that the build can check that they still apply. */
+  public static List<Mutant> all() {
+    List<Mutant> all =
+        new ArrayList<>(
+            List.of(
+                heldSources(),
+                heldOwner(),
+                eligibility(),
+                skipLocked(),
+                databasesClock(),
+                migrationsLock(),
+                standsAtPart5(),
+                standsBeforeCommit(),
+                standsInMigration2(),
+                isolation(null)));
+    for (Store store : Store.values()) {
+      all.addAll(
+          List.of(
+              revision(store),
+              tableRevision(store),
+              comparedSources(store),
+              oneActive(store),
+              comparedToken(store),
+              replacedToken(store),
+              completionsFence(store),
+              epoch(store),
+              failsInMigration(store)));
+    }
+    return all;
+  }
 
   private static Mutant sqlite(String name) {
     return Mutant.of(name, null, null);
@@ -224,7 +247,7 @@ public static List<Mutant> all() {
 
   static Mutant migrationsLock() {
     return postgres("the advisory lock of migrations")
-        .edit("database/Migrations.java", "        lock(connection, address);\n", "");
+        .edit("database/Migrations.java", ") { lock(connection, address);", ") {");
   }
 
   /** Says so, and stands still, in the publication's transaction after four parts. */

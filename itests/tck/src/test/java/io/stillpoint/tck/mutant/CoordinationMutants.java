@@ -196,9 +196,7 @@ final class CoordinationMutants {
                 "    if (token == null) {\n      return ClaimStatus.FENCED;"),
         Mutant.of("a release without the fence", LEASE, "COORD-5/late-release")
             .edit(
-                JOBS,
-                "              if (!Tokens.holds(connection, token)) {",
-                "              if (token == null) {"),
+                JOBS, "-> { if (!Tokens.holds(connection, token)) {", "-> { if (token == null) {"),
         Mutant.of(
                 "progress that leaves the lease as it is",
                 TEST + "Jobs#progressBeginsTheLeaseAnew",

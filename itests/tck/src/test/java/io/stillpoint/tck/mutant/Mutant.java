@@ -1,8 +1,8 @@
 package io.stillpoint.tck.mutant;
 
-import java.util.regex.Pattern;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * A deliberate defect in a backend or the engine, together with the assertion that must detect it.
@@ -16,15 +16,21 @@ import java.util.List;
  * @param equivalent null, or the reason why the edits do not change behavior and the test must pass
  */
 public record Mutant(
-    MutantModule module, String name, List<Edit> edits, String target, String id, String equivalent) {
+    MutantModule module,
+    String name,
+    List<Edit> edits,
+    String target,
+    String id,
+    String equivalent) {
   /** The regular expression that selects mutants, or null if none was given. */
   static final String FILTER = System.getProperty("stillpoint.mutants");
 
   /**
    * Replaces a fragment of source code.
    *
-   * @param file a path relative to the module's root package. The prefix {@code api/} selects the SPI instead,
-   *     {@code support/} the backend support library, and {@code hooks/} the module's TCK package
+   * @param file a path relative to the module's root package. The prefix {@code api/} selects the
+   *     SPI instead, {@code support/} the backend support library, and {@code hooks/} the module's
+   *     TCK package
    * @param before whole tokens that occur exactly once, ignoring the file's whitespace and comments
    * @param after the replacement
    */
@@ -38,7 +44,6 @@ public record Mutant(
     return new Mutant(MutantModule.POSTGRES, name, List.of(), target, id, null);
   }
 
-  
   public static Mutant ofEngine(String name, String target, String id) {
     return new Mutant(MutantModule.ENGINE, name, List.of(), target, id, null);
   }
@@ -55,7 +60,9 @@ public record Mutant(
     return new Mutant(module, name, edits, target, id, reason);
   }
 
-  /** Returns whether {@code -Dstillpoint.mutants} is unset or occurs in the module, name or target. */
+  /**
+   * Returns whether {@code -Dstillpoint.mutants} is unset or occurs in the module, name or target.
+   */
   boolean matchesFilter() {
     return FILTER == null || Pattern.compile(FILTER).matcher(this + " " + target).find();
   }

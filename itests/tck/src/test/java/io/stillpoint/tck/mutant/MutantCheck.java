@@ -19,7 +19,7 @@ import org.junit.jupiter.api.function.Executable;
  */
 public final class MutantCheck {
   private static final boolean COMPILE = Boolean.getBoolean("stillpoint.compileMutants");
-  private static final Pattern ASSERTION_ID = Pattern.compile("[\"\\[]([A-Z]+-\\d+/[\\w-]+)");
+  private static final Pattern ASSERTION_ID = Pattern.compile("[\"\\[]((?:[A-Z]+-\\d+)?/[\\w-]+)");
   private static final List<String> TEST_SOURCES =
       List.of(
           "itests/tck/src",
@@ -41,7 +41,8 @@ public final class MutantCheck {
       collect(problems, mutant, () -> checkEdits(mutant, folder));
       if (mutant.target() != null) {
         collect(problems, mutant, () -> MutantRun.target(mutant, Mutant.class.getClassLoader()));
-        if (!ids.contains(mutant.id())) {
+        // Shared assertions append their name to a requirement ID that the caller passes.
+        if (!ids.contains(mutant.id()) && !ids.contains(mutant.id().replaceFirst(".*/", "/"))) {
           problems.add(mutant + " targets assertion " + mutant.id() + ", which no test contains");
         }
       }

@@ -30,12 +30,14 @@ public final class MutantLoader extends ClassLoader {
   }
 
   /** The support library is reloaded only if it is mutated, so that its classes see the change. */
-private boolean isReloaded(String name) {
- return !MutantModule.SHARED.contains(name) && (module.contains(name)
-   || (name.startsWith("io.stillpoint.support.") && Files.exists(classes.resolve("io/stillpoint/support"))));
-}
+  private boolean isReloaded(String name) {
+    return !MutantModule.SHARED.contains(name)
+        && (module.contains(name)
+            || (name.startsWith("io.stillpoint.support.")
+                && Files.exists(classes.resolve("io/stillpoint/support"))));
+  }
 
-@Override
+  @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
     String file = name.replace('.', '/') + ".class";
     Path changed = classes.resolve(file);

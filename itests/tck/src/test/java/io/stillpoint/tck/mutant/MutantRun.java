@@ -1,9 +1,8 @@
 package io.stillpoint.tck.mutant;
 
-import org.junit.platform.engine.discovery.MethodSelector;
-import java.lang.reflect.Method;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -11,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.discovery.MethodSelector;
 import org.junit.platform.launcher.Launcher;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -64,9 +64,9 @@ final class MutantRun {
   private MutantRun() {}
 
   static Verdict run(Mutant mutant, Path classes) throws Exception {
-    
+
     ClassLoader loader = new MutantLoader(mutant.module(), classes);
-    
+
     LauncherDiscoveryRequest request =
         LauncherDiscoveryRequestBuilder.request()
             .selectors(target(mutant, loader))
@@ -95,13 +95,17 @@ final class MutantRun {
   }
 
   /** Finds the mutant's target test, which may be inherited. */
-static MethodSelector target(Mutant mutant, ClassLoader loader) throws ClassNotFoundException {
- String[] target = mutant.target().split("#", -1);
- Class<?> test = loader.loadClass(mutant.module().qualify(target[0]));
- for (Class<?> type = test; type != null; type = type.getSuperclass()) {
-  for (Method method : type.getDeclaredMethods()) {
-   if (method.getName().equals(target[1])) { return selectMethod(test, method); } } }
- throw new AssertionError(mutant + " targets a missing test: " + mutant.target());
+  static MethodSelector target(Mutant mutant, ClassLoader loader) throws ClassNotFoundException {
+    String[] target = mutant.target().split("#", -1);
+    Class<?> test = loader.loadClass(mutant.module().qualify(target[0]));
+    for (Class<?> type = test; type != null; type = type.getSuperclass()) {
+      for (Method method : type.getDeclaredMethods()) {
+        if (method.getName().equals(target[1])) {
+          return selectMethod(test, method);
+        }
+      }
+    }
+    throw new AssertionError(mutant + " targets a missing test: " + mutant.target());
   }
 
   private static Launcher launcher() {

@@ -58,12 +58,14 @@ public final class MutantTable {
   }
 
   /**
- * Starts running mutants in the background and returns one test for each. Runs those that {@code
- * -Dstillpoint.mutants} selects or, without that property, the first of each list as a sample.
- */
-public Stream<DynamicTest> tests(List<List<Mutant>> lists) {
- List<Mutant> mutants = Mutant.FILTER == null ? lists.stream().map(list -> list.get(0)).toList()
-   : lists.stream().flatMap(List::stream).filter(Mutant::matchesFilter).toList();
+   * Starts running mutants in the background and returns one test for each. Runs those that {@code
+   * -Dstillpoint.mutants} selects or, without that property, the first of each list as a sample.
+   */
+  public Stream<DynamicTest> tests(List<List<Mutant>> lists) {
+    List<Mutant> mutants =
+        Mutant.FILTER == null
+            ? lists.stream().map(list -> list.get(0)).toList()
+            : lists.stream().flatMap(List::stream).filter(Mutant::matchesFilter).toList();
     ExecutorService runners = Executors.newFixedThreadPool(AT_ONCE);
     List<DynamicTest> tests = new ArrayList<>();
     for (Mutant mutant : mutants) {

@@ -1,16 +1,15 @@
 package io.stillpoint.tck.mutant;
 
 import io.stillpoint.tck.matrix.MatrixMutants;
-import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,17 +17,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("CONF-5")
 @Tag("mutants")
 class MutantsTest {
-  private static final List<List<Mutant>> LISTS = List.of(SnapshotMutants.all(),
-                EndMutants.all(),
-                BatchMutants.all(),
-                LockTimeMutants.all(),
-                OwnerMutants.all(),
-                CoordinationMutants.all(),
-                PostgresBatchMutants.all(),
-                PostgresCoordinationMutants.all(),
-                PostgresSnapshotMutants.all(),
-                PostgresDropMutants.all(),
-                PostgresSeparateMutants.all());
+  private static final List<List<Mutant>> LISTS =
+      List.of(
+          SnapshotMutants.all(),
+          EndMutants.all(),
+          BatchMutants.all(),
+          LockTimeMutants.all(),
+          OwnerMutants.all(),
+          CoordinationMutants.all(),
+          PostgresBatchMutants.all(),
+          PostgresCoordinationMutants.all(),
+          PostgresSnapshotMutants.all(),
+          PostgresDropMutants.all(),
+          PostgresSeparateMutants.all());
 
   @TempDir private static Path folder;
 
@@ -52,15 +53,21 @@ class MutantsTest {
   }
 
   @TestFactory
-Stream<DynamicTest> areCaught() { return table.tests(LISTS); }
+  Stream<DynamicTest> areCaught() {
+    return table.tests(LISTS);
+  }
 
-@Test
-void areUpToDate() throws IOException {
- MutantCheck.assertUpToDate(Stream.concat(LISTS.stream().flatMap(List::stream), MatrixMutants.all().stream()).toList(), folder);
-}
+  @Test
+  void areUpToDate() throws IOException {
+    MutantCheck.assertUpToDate(
+        Stream.concat(LISTS.stream().flatMap(List::stream), MatrixMutants.all().stream()).toList(),
+        folder);
+  }
 
-@Test
-void sharedClassesExist() throws ClassNotFoundException {
- for (String name : MutantModule.SHARED) { Class.forName(name, false, getClass().getClassLoader()); }
-}
+  @Test
+  void sharedClassesExist() throws ClassNotFoundException {
+    for (String name : MutantModule.SHARED) {
+      Class.forName(name, false, getClass().getClassLoader());
+    }
+  }
 }

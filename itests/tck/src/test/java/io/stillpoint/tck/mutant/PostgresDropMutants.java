@@ -116,9 +116,7 @@ final class PostgresDropMutants {
                 "a poller that sleeps on its timer alone",
                 POLLER + "theLastPageWakesIt",
                 "DROP-7/active")
-            .edit(
-                "storage/Reclaimer.java",
-                "log.woken(why); wakes.release();", "log.woken(why);"),
+            .edit("storage/Reclaimer.java", "log.woken(why); wakes.release();", "log.woken(why);"),
         Mutant.ofPostgres(
                 "a poller that does not look again at what is held",
                 POLLER + "aPlainReaderIsLookedForEverySecondForAsLongAsItReads",
@@ -241,7 +239,8 @@ final class PostgresDropMutants {
                 "57014 unclassified", WAITS + "aStatementsTimeDefers", "DROP-2/statement-timeout")
             .edit(
                 "database/Failures.java",
-                "DEADLOCK.equals(state(e)) || QUERY_CANCELED.equals(state(e));", "DEADLOCK.equals(state(e));")
+                "DEADLOCK.equals(state(e)) || QUERY_CANCELED.equals(state(e));",
+                "DEADLOCK.equals(state(e));")
             .edit("storage/Drops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
                 "55P03 unclassified",

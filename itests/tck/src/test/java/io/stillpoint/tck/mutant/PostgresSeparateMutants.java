@@ -144,7 +144,7 @@ final class PostgresSeparateMutants {
                 "a deletion that has not seen the relations that came late",
                 LAYOUT + "relationsThatComeWhileTheirTableIsDeletedGoWithIt",
                 "DROP-3/no-orphan")
-            .edit("storage/DataRows.java", "      fence = locked(session, deleting.id());\n", ""),
+            .edit("storage/DataRows.java", "{ fence = locked(session, deleting.id());", "{"),
         Mutant.ofPostgres(
                 "a creation that is called undone though the data has it",
                 LAYOUT + "aCreationWhoseCatalogGoesAwayMidwayIsUnknownAndCanBeRepeated",

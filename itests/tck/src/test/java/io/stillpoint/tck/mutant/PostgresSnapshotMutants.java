@@ -209,8 +209,8 @@ final class PostgresSnapshotMutants {
                 "PG-7/freed")
             .edit(
                 "snapshot/SessionPages.java",
-                "      snapshot.end(Wake.SNAPSHOT_FAILED, why);\n      throw new Internal",
-                "      throw new Internal")
+                "      snapshot.end(Wake.SNAPSHOT_FAILED, why);\n      throw new",
+                "throw new")
             .edit("api/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
         Mutant.ofPostgres(
                 "a close that waits for the fetch",

@@ -136,7 +136,9 @@ final class SnapshotMutants {
                 "CONF-2/second-write")
             .edit(
                 "snapshot/FileInstant.java",
-                "settle(TableRow row) {", "settle(TableRow row) {" + "reader.run(\"x\", c -> { c.rollback(); c.execute(\"BEGIN\"); return null; });"),
+                "settle(TableRow row) {",
+                "settle(TableRow row) {"
+                    + "reader.run(\"x\", c -> { c.rollback(); c.execute(\"BEGIN\"); return null; });"),
         Mutant.of(
                 "definition read anew after the items' instant",
                 ALTERED,

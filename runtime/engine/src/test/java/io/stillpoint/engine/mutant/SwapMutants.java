@@ -1,16 +1,7 @@
 package io.stillpoint.engine.mutant;
 
 import io.stillpoint.tck.mutant.Mutant;
-import io.stillpoint.tck.mutant.MutantTable;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Mutants that make a swap lose data, separate joined tables or serve the wrong copy. */
 final class SwapMutants {
@@ -22,145 +13,139 @@ final class SwapMutants {
 
   private SwapMutants() {}
 
-static List<Mutant> all() { return 
-        List.of(
-            Mutant.ofEngine(
-                    "the pause admits writes",
-                    TEST + "aPauseThatLastsTooLongIsEndedByWhoWaits",
-                    "RT-5/pause-admits")
-                .edit(
-                    "write/BatchWriter.java",
-                    "if (write.table().definition().isPaused()) {",
-                    "if (write.table().definition().isPaused() && writes.isEmpty()) {"),
-            Mutant.ofEngine(
-                    "the last dirty keys are not carried over",
-                    TEST + "aWriteRightBeforeThePauseIsThere",
-                    "RT-5/lost")
-                .edit(
-                    "swap/Switch.java",
-                    "if (!round.finish(paused, copy, Deadline.after(CARRYING))) {",
-                    "if (paused == null) {"),
-            Mutant.ofEngine(
-                    "a switch after its pause was ended",
-                    TEST + "aPauseThatLastsTooLongIsEndedByWhoWaits",
-                    "RT-5/lost")
-                .edit(
-                    "swap/Switch.java",
-                    "left = alter(paused, moved);",
-                    "left = alter(swapping.sides().describe(row.from(), row.table(),"
-                        + " Swapping.soon()).get(), moved);"),
-            Mutant.ofEngine(
-                    "sums are not compared",
-                    TEST + "aDifferenceIsFoundBeforeTheSwitch",
-                    "RT-5/checksum")
-                .edit(
-                    "swap/Verification.java",
-                    "if (!sum.getValue().isEqual(other)) {",
-                    "if (other == null) {"),
-            Mutant.ofEngine(
-                    "tokens stay behind",
-                    TEST + "aTableMovesWithIndexesAndTokensAndBackAgain",
-                    "RT-5/alike")
-                .edit("swap/Loading.java", "spaces.add(Spaces.TOKENS);", ""),
-            Mutant.ofEngine(
-                    "tables that transactions join are parted",
-                    GROUP + "tablesThatTransactionsJoinGoTogether",
-                    "RT-5/parted")
-                .edit(
-                    "swap/Parting.java",
-                    "&& !after.get(table.table()).equals(row.end())",
-                    "&& after.get(table.table()) == null"),
-            Mutant.ofEngine(
-                    "a table changes sides before those that go with it are ready",
-                    GROUP + "aTableWaitsForThoseThatGoWithIt",
-                    "RT-5/alone")
-                .edit(
-                    "swap/Parting.java",
-                    "&& swap.ready() < row.ready()",
-                    "&& swap.table() == null"),
-            Mutant.ofEngine(
-                    "an abort that comes too late for one table parts it from the other",
-                    GROUP + "anAbortBetweenTwoSwitchesPartsNothing",
-                    "RT-5/parted")
-                .edit("swap/Moved.java", "row.wish() == Wish.ABORT &&", "row.wish() == null &&"),
-            Mutant.ofEngine(
-                    "a late deletion of the side that was left",
-                    WOKEN + "itDeletesNoTableThatCameBack",
-                    "RT-5/woken")
-                .edit(
-                    "swap/CopySide.java",
-                    "delete(side.stored().at(), Swapping",
-                    "delete(side.stored().id(), Swapping"),
-            Mutant.ofEngine(
-                    "a late word that the table has changed sides",
-                    WOKEN + "itDoesNotNameTheSideThatTheTableLeft",
-                    "RT-5/woken")
-                .edit(
-                    "swap/Moved.java",
-                    "if (!new CopySide(swapping).isThere(left)) {",
-                    "if (left.swap() == null) {"),
-            Mutant.ofEngine(
-                    "a late step for a swap that has ended",
-                    WOKEN + "itBeginsNoSwapThatHasEnded",
-                    "RT-5/woken")
-                .edit(
-                    "swap/SwapWork.java",
-                    "    swapping.rows().requireUnchanged(row, soon());\n",
-                    ""),
-            Mutant.ofEngine(
-                    "a deletion is taken for a loss",
-                    TEST + "theOtherSideOfADeletedTableGoesWhenItsInstanceIsBack",
-                    "RT-5/deleted")
-                .edit(
-                    "swap/SwapEnd.java",
-                    "if (registered.isPresent()) {",
-                    "if (row.revision() > 0) {"),
-            Mutant.ofEngine(
-                    "a source that is lost after the switch is taken for the table",
-                    TEST + "aSourceThatIsLostRightAfterTheSwitchIsNotMissed",
-                    "RT-5/lost-source")
-                .edit("swap/SwapEnd.java", "filter(this::serves)", "filter(side -> false)"),
-            Mutant.ofEngine(
-                    "a copy that was just made is taken for the side that was left",
-                    TEST + "aWayBackToALostSideBeginsAgainAfterItsServerDied",
-                    "RT-5/part")
-                .edit(
-                    "swap/CopySide.java",
-                    "Role.COPY, UNFILLED, from",
-                    "Role.COPY, from.swap().generation(), from"),
-            Mutant.ofEngine(
-                    "an export from where the registry says that the table is",
-                    TEST + "anExportReadsTheSideThatServes",
-                    "RT-5/export")
-                .edit(
-                    "snapshot/OpenSnapshots.java",
-                    "return swap == null || swap.serves();",
-                    "return swap == null || swap.id() != null;")
-                .edit(
-                    "snapshot/OpenSnapshots.java",
-                    "placed.map(PlacedTable::instance).orElse(row.instance())",
-                    "row.instance()"),
-            Mutant.ofEngine(
-                    "a part of a table is recovered",
-                    TEST + "aPartOfATableIsNotRecovered",
-                    "RT-5/part-recovered")
-                .edit(
-                    "swap/Recovery.java",
-                    "if (!swap.serves() && !CopySide",
-                    "if (swap.serves() && !CopySide"),
-            Mutant.ofEngine(
-                    "a part of a table that a restore brings back is served",
-                    TEST + "aPartThatIsRestoredIsNotServed",
-                    "RT-5/part-served")
-                .edit(
-                    "table/Sides.java",
-                    "there.generation() == here.generation()",
-                    "there.generation() >= here.generation()"),
-            Mutant.ofEngine(
-                    "it is not written down that a transaction joins tables",
-                    GROUP + "tablesThatTransactionsJoinGoTogether",
-                    "RT-5/parted")
-                .edit(
-                    "transaction/TransactWriteItemsOperation.java",
-                    "if (tables.size() > 1) {",
-                    "if (tables.size() > 100) {"));}}
+  static List<Mutant> all() {
+    return List.of(
+        Mutant.ofEngine(
+                "the pause admits writes",
+                TEST + "aPauseThatLastsTooLongIsEndedByWhoWaits",
+                "RT-5/pause-admits")
+            .edit(
+                "write/BatchWriter.java",
+                "if (write.table().definition().isPaused()) {",
+                "if (write.table().definition().isPaused() && writes.isEmpty()) {"),
+        Mutant.ofEngine(
+                "the last dirty keys are not carried over",
+                TEST + "aWriteRightBeforeThePauseIsThere",
+                "RT-5/lost")
+            .edit(
+                "swap/Switch.java",
+                "if (!round.finish(paused, copy, Deadline.after(CARRYING))) {",
+                "if (paused == null) {"),
+        Mutant.ofEngine(
+                "a switch after its pause was ended",
+                TEST + "aPauseThatLastsTooLongIsEndedByWhoWaits",
+                "RT-5/lost")
+            .edit(
+                "swap/Switch.java",
+                "left = alter(paused, moved);",
+                "left = alter(swapping.sides().describe(row.from(), row.table(),"
+                    + " Swapping.soon()).get(), moved);"),
+        Mutant.ofEngine(
+                "sums are not compared",
+                TEST + "aDifferenceIsFoundBeforeTheSwitch",
+                "RT-5/checksum")
+            .edit(
+                "swap/Verification.java",
+                "if (!sum.getValue().isEqual(other)) {",
+                "if (other == null) {"),
+        Mutant.ofEngine(
+                "tokens stay behind",
+                TEST + "aTableMovesWithIndexesAndTokensAndBackAgain",
+                "RT-5/alike")
+            .edit("swap/Loading.java", "spaces.add(Spaces.TOKENS);", ""),
+        Mutant.ofEngine(
+                "tables that transactions join are parted",
+                GROUP + "tablesThatTransactionsJoinGoTogether",
+                "RT-5/parted")
+            .edit(
+                "swap/Parting.java",
+                "&& !after.get(table.table()).equals(row.end())",
+                "&& after.get(table.table()) == null"),
+        Mutant.ofEngine(
+                "a table changes sides before those that go with it are ready",
+                GROUP + "aTableWaitsForThoseThatGoWithIt",
+                "RT-5/alone")
+            .edit("swap/Parting.java", "&& swap.ready() < row.ready()", "&& swap.table() == null"),
+        Mutant.ofEngine(
+                "an abort that comes too late for one table parts it from the other",
+                GROUP + "anAbortBetweenTwoSwitchesPartsNothing",
+                "RT-5/parted")
+            .edit("swap/Moved.java", "row.wish() == Wish.ABORT &&", "row.wish() == null &&"),
+        Mutant.ofEngine(
+                "a late deletion of the side that was left",
+                WOKEN + "itDeletesNoTableThatCameBack",
+                "RT-5/woken")
+            .edit(
+                "swap/CopySide.java",
+                "delete(side.stored().at(), Swapping",
+                "delete(side.stored().id(), Swapping"),
+        Mutant.ofEngine(
+                "a late word that the table has changed sides",
+                WOKEN + "itDoesNotNameTheSideThatTheTableLeft",
+                "RT-5/woken")
+            .edit(
+                "swap/Moved.java",
+                "if (!new CopySide(swapping).isThere(left)) {",
+                "if (left.swap() == null) {"),
+        Mutant.ofEngine(
+                "a late step for a swap that has ended",
+                WOKEN + "itBeginsNoSwapThatHasEnded",
+                "RT-5/woken")
+            .edit("swap/SwapWork.java", "    swapping.rows().requireUnchanged(row, soon());\n", ""),
+        Mutant.ofEngine(
+                "a deletion is taken for a loss",
+                TEST + "theOtherSideOfADeletedTableGoesWhenItsInstanceIsBack",
+                "RT-5/deleted")
+            .edit(
+                "swap/SwapEnd.java", "if (registered.isPresent()) {", "if (row.revision() > 0) {"),
+        Mutant.ofEngine(
+                "a source that is lost after the switch is taken for the table",
+                TEST + "aSourceThatIsLostRightAfterTheSwitchIsNotMissed",
+                "RT-5/lost-source")
+            .edit("swap/SwapEnd.java", "filter(this::serves)", "filter(side -> false)"),
+        Mutant.ofEngine(
+                "a copy that was just made is taken for the side that was left",
+                TEST + "aWayBackToALostSideBeginsAgainAfterItsServerDied",
+                "RT-5/part")
+            .edit(
+                "swap/CopySide.java",
+                "Role.COPY, UNFILLED, from",
+                "Role.COPY, from.swap().generation(), from"),
+        Mutant.ofEngine(
+                "an export from where the registry says that the table is",
+                TEST + "anExportReadsTheSideThatServes",
+                "RT-5/export")
+            .edit(
+                "snapshot/OpenSnapshots.java",
+                "return swap == null || swap.serves();",
+                "return swap == null || swap.id() != null;")
+            .edit(
+                "snapshot/OpenSnapshots.java",
+                "placed.map(PlacedTable::instance).orElse(row.instance())",
+                "row.instance()"),
+        Mutant.ofEngine(
+                "a part of a table is recovered",
+                TEST + "aPartOfATableIsNotRecovered",
+                "RT-5/part-recovered")
+            .edit(
+                "swap/Recovery.java",
+                "if (!swap.serves() && !CopySide",
+                "if (swap.serves() && !CopySide"),
+        Mutant.ofEngine(
+                "a part of a table that a restore brings back is served",
+                TEST + "aPartThatIsRestoredIsNotServed",
+                "RT-5/part-served")
+            .edit(
+                "table/Sides.java",
+                "there.generation() == here.generation()",
+                "there.generation() >= here.generation()"),
+        Mutant.ofEngine(
+                "it is not written down that a transaction joins tables",
+                GROUP + "tablesThatTransactionsJoinGoTogether",
+                "RT-5/parted")
+            .edit(
+                "transaction/TransactWriteItemsOperation.java",
+                "if (tables.size() > 1) {",
+                "if (tables.size() > 100) {"));
+  }
+}
