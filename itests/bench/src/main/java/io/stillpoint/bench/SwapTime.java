@@ -37,7 +37,7 @@ final class SwapTime {
   private static final int WRITES = 500;
   private static final int LATE_PERCENT = 50;
   private static final String HEAP = "-Xmx256m";
-  private static final Pattern COPIED = Pattern.compile("LOADING (\\d+)% ([\\d,]+)/s");
+  private static final Pattern COPIED = Pattern.compile("COPYING (\\d+)% ([\\d,]+)/s");
   private static final Pattern PAUSE = Pattern.compile("\"pauseMillis\":(\\d+)");
 
   private final Report report;
@@ -140,7 +140,7 @@ final class SwapTime {
                     "--wait",
                     "--json"));
     Matcher pause = PAUSE.matcher(held);
-    if (!held.contains("\"state\":\"HOLD\"") || !pause.find()) {
+    if (!held.contains("\"state\":\"CUT_OVER\"") || !pause.find()) {
       throw new IOException("the swap did not end well: " + begun + held);
     }
     if (rate[0] == 0) {

@@ -56,6 +56,6 @@ public record SwapSummary(
 
   /** Whether nothing more happens until an operator wants it. */
   public boolean isSettled() {
-    return state.equals("HOLD") || state.equals("ENDED");
+    return state.equals("CUT_OVER") || state.equals("ENDED");
   }
 }

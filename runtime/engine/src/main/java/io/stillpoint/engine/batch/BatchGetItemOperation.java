@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.capacity.CapacityUnits;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.Projection;
 import io.stillpoint.engine.item.GetItemOperation;
@@ -23,7 +24,6 @@ import io.stillpoint.engine.model.BatchGetItem;
 import io.stillpoint.engine.operation.Call;
 import io.stillpoint.engine.operation.Operation;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.TableDefinition;
@@ -189,7 +189,7 @@ public final class BatchGetItemOperation implements Operation {
   private static List<Entry> read(
       Bound bound,
       List<Map<String, AttributeValue>> some,
-      OpenTable table,
+      TableHandle table,
       StorageEngine storage,
       Deadline deadline) {
     check(bound, table.definition());

@@ -6,6 +6,7 @@ import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.item.Check;
 import io.stillpoint.engine.item.CollectionSizes;
@@ -18,7 +19,6 @@ import io.stillpoint.engine.item.TableResults;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.model.BatchWriteItem;
 import io.stillpoint.engine.model.TableRef;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.validation.KeyValidation;
 import io.stillpoint.engine.write.Companion;
 import io.stillpoint.engine.write.ContendedException;
@@ -148,7 +148,7 @@ record TableWrites(TableRef table, List<One> writes) {
       ItemEngine engine,
       List<One> some,
       boolean wantsOld,
-      OpenTable open,
+      TableHandle open,
       StorageEngine storage,
       Deadline deadline) {
     check(open.definition());

@@ -14,8 +14,8 @@ import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeyAttribute;
@@ -69,7 +69,7 @@ public final class CollectionSizes {
    * @param key the item's
    */
   public void write(
-      JsonWriter out, OpenTable table, EntryKey key, StorageEngine storage, Deadline deadline) {
+      JsonWriter out, TableHandle table, EntryKey key, StorageEngine storage, Deadline deadline) {
     KeyAttribute hash = table.definition().key().hash();
     long bytes = bytes(table, key.partition(), storage, deadline);
     out.object().name("ItemCollectionKey").object();
@@ -83,7 +83,7 @@ public final class CollectionSizes {
     out.endObject();
   }
 
-  private long bytes(OpenTable table, Bytes partition, StorageEngine storage, Deadline deadline) {
+  private long bytes(TableHandle table, Bytes partition, StorageEngine storage, Deadline deadline) {
     Collection collection = new Collection(table.id(), partition);
     long now = System.nanoTime();
     Known before;
@@ -114,7 +114,7 @@ public final class CollectionSizes {
   }
 
   private static long sum(
-      OpenTable table, Bytes partition, StorageEngine storage, Deadline deadline) {
+      TableHandle table, Bytes partition, StorageEngine storage, Deadline deadline) {
     long bytes = sum(table, Spaces.ITEMS, partition, storage, deadline);
     for (IndexDefinition index : table.definition().maintainedIndexes()) {
       if (index.kind() == IndexDefinition.Kind.LOCAL) {
@@ -125,7 +125,7 @@ public final class CollectionSizes {
   }
 
   private static long sum(
-      OpenTable table, int space, Bytes partition, StorageEngine storage, Deadline deadline) {
+      TableHandle table, int space, Bytes partition, StorageEngine storage, Deadline deadline) {
     long bytes = 0;
     SortRange left = SortRange.ALL;
     while (true) {

@@ -1,13 +1,13 @@
 package io.stillpoint.engine.item;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.DeleteItem;
 import io.stillpoint.engine.model.ReturnValues;
 import io.stillpoint.engine.operation.Call;
 import io.stillpoint.engine.operation.Operation;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.write.ItemWrite;
 import io.stillpoint.engine.write.Written;
 import io.stillpoint.format.entry.ItemEntry;
@@ -37,7 +37,7 @@ public final class DeleteItemOperation implements Operation {
         request.returnItemCollectionMetrics(),
         returnsOld || check.isPresent()) {
       @Override
-      ItemWrite plan(OpenTable open) {
+      ItemWrite plan(TableHandle open) {
         ItemChecks.key(open.definition(), request.key());
         ItemChecks.condition(open.definition(), check);
         return new ItemWrite(

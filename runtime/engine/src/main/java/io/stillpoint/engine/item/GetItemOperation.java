@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.capacity.CapacityUnits;
 import io.stillpoint.engine.capacity.ConsumedCapacity;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.expression.Projection;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.json.JsonWriter;
@@ -17,7 +18,6 @@ import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.operation.Call;
 import io.stillpoint.engine.operation.Operation;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.validation.KeyValidation;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.table.KeySchema;
@@ -92,7 +92,7 @@ public final class GetItemOperation implements Operation {
                       .orElse(null));
     }
 
-    private List<ReadKey> keys(OpenTable table) {
+    private List<ReadKey> keys(TableHandle table) {
       KeySchema key = table.definition().key();
       KeyValidation.checkKey(key, request.key());
       RequestExpressions.requireScalarKeys(

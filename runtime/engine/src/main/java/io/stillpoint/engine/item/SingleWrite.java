@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.capacity.CapacityUnits;
 import io.stillpoint.engine.capacity.ConsumedCapacity;
 import io.stillpoint.engine.capacity.WriteCapacity;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.JsonWriter;
@@ -14,7 +15,6 @@ import io.stillpoint.engine.model.ReturnConsumedCapacity;
 import io.stillpoint.engine.model.ReturnItemCollectionMetrics;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.operation.Call;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.write.Commits;
 import io.stillpoint.engine.write.Companion;
 import io.stillpoint.engine.write.ContendedException;
@@ -60,7 +60,7 @@ abstract class SingleWrite implements Call {
    *
    * @throws ServiceException if the table does not take such a request
    */
-  abstract ItemWrite plan(OpenTable open);
+  abstract ItemWrite plan(TableHandle open);
 
   /** What the response's Attributes are, as JSON; null for none. */
   abstract Bytes attributes(Written written);
@@ -116,7 +116,7 @@ abstract class SingleWrite implements Call {
   }
 
   /** Asked before the write is planned, for one that has to be run is planned there. */
-  private static boolean beginsAtOnce(OpenTable open, StorageEngine storage) {
+  private static boolean beginsAtOnce(TableHandle open, StorageEngine storage) {
     return !storage.commitMayBlock()
         && !open.definition().isPaused()
         && open.definition().maintainedIndexes().isEmpty();

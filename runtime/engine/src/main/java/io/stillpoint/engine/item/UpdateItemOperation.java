@@ -1,6 +1,7 @@
 package io.stillpoint.engine.item;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.UpdateProgram;
 import io.stillpoint.engine.expression.UpdateResult;
@@ -10,7 +11,6 @@ import io.stillpoint.engine.model.UpdateItem;
 import io.stillpoint.engine.operation.Call;
 import io.stillpoint.engine.operation.Operation;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.write.ItemWrite;
 import io.stillpoint.engine.write.Written;
 import io.stillpoint.format.entry.ItemEntry;
@@ -48,7 +48,7 @@ public final class UpdateItemOperation implements Operation {
         request.returnItemCollectionMetrics(),
         true) {
       @Override
-      ItemWrite plan(OpenTable open) {
+      ItemWrite plan(TableHandle open) {
         ItemChecks.key(open.definition(), request.key());
         UpdateAction action = new UpdateAction(open.definition(), request.key(), program, check);
         if (program != null) {

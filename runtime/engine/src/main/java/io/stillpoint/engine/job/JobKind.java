@@ -3,18 +3,19 @@ package io.stillpoint.engine.job;
 import io.stillpoint.api.coordination.Job;
 
 /**
- * What the jobs of one queue are.
+ * Associates a job queue with the handlers that execute its jobs.
  *
- * @param <W> how they are done
+ * @param <H> the handler type
  */
-public interface JobKind<W extends Work> {
-  /** The queue, the same on every server of the catalog. */
+public interface JobKind<H extends JobHandler> {
+  /** Returns the queue name, which must be the same on every server of the cluster. */
   String queue();
 
   /**
-   * The job's work, from {@link Job#progress} on. Blocks for nothing. Any thread.
+   * Creates a handler that continues from {@link Job#progress}. Must be thread-safe and must not
+   * block.
    *
-   * @throws IllegalArgumentException if the payload cannot be read
+   * @throws IllegalArgumentException if the payload cannot be decoded
    */
-  W resume(Job job);
+  H resume(Job job);
 }

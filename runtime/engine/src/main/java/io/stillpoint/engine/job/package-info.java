@@ -1,6 +1,5 @@
 /**
- * Long work that the engine does by itself, as jobs of the home instance's coordination store
- * (DESIGN "Jobs"): who does a job holds its token, says how far it has come, and is taken over when
- * its lease ends.
+ * Runs long background tasks as jobs queued in the metadata store. A server claims a job, receives
+ * a fencing token and saves progress regularly. Another server takes over if the lease expires.
  */
 package io.stillpoint.engine.job;

@@ -4,13 +4,13 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.TableRef;
-import io.stillpoint.engine.table.OpenTable;
-import io.stillpoint.engine.table.TableDirectory;
 import io.stillpoint.format.table.TableDefinition;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ public final class TableAccess {
   @FunctionalInterface
   public interface OnTable<T> {
     /** May be called several times; whatever it throws but a stale revision ends the call. */
-    T apply(OpenTable table, StorageEngine storage);
+    T apply(TableHandle table, StorageEngine storage);
   }
 
   /**
@@ -58,7 +58,7 @@ public final class TableAccess {
   @FunctionalInterface
   public interface BeginOnTable<T> {
     /** Null if it would have to block; then nothing was begun. */
-    CompletionStage<T> apply(OpenTable table, StorageEngine storage);
+    CompletionStage<T> apply(TableHandle table, StorageEngine storage);
   }
 
   /**
@@ -69,7 +69,7 @@ public final class TableAccess {
   @FunctionalInterface
   public interface OnTables<T> {
     /** As {@link OnTable#apply}; the tables are by {@link TableRef#name}. */
-    T apply(Map<String, OpenTable> tables, StorageEngine storage);
+    T apply(Map<String, TableHandle> tables, StorageEngine storage);
   }
 
   /**
@@ -79,7 +79,7 @@ public final class TableAccess {
    *     SERVICE_UNAVAILABLE if its instance is away
    */
   public <T> T on(String account, TableRef ref, Deadline deadline, OnTable<T> call) {
-    OpenTable table = open(account, ref, deadline);
+    TableHandle table = open(account, ref, deadline);
     while (true) {
       try (Lease<StorageEngine> lease = lease(table, deadline)) {
         if (lease != null) {
@@ -103,7 +103,7 @@ public final class TableAccess {
    */
   public void check(
       String account, TableRef ref, Deadline deadline, Consumer<TableDefinition> check) {
-    OpenTable table = open(account, ref, deadline);
+    TableHandle table = open(account, ref, deadline);
     while (true) {
       try {
         check.accept(table.definition());
@@ -120,9 +120,9 @@ public final class TableAccess {
    *
    * @throws ServiceException the refusal, if it is not by the definition, or by the latest
    */
-  private OpenTable changed(OpenTable table, ServiceException refusal, Deadline deadline) {
+  private TableHandle changed(TableHandle table, ServiceException refusal, Deadline deadline) {
     if (refusal.isByDefinition()) {
-      OpenTable now = tables.reopen(table, deadline);
+      TableHandle now = tables.reopen(table, deadline);
       if (!now.equals(table)) {
         return now;
       }
@@ -131,7 +131,7 @@ public final class TableAccess {
   }
 
   /** Null if the instance is away: whoever may block asks where the table is. */
-  private Lease<StorageEngine> leaseOrNull(OpenTable table) {
+  private Lease<StorageEngine> leaseOrNull(TableHandle table) {
     try {
       return backends.lease(table.instance());
     } catch (ServiceException e) {
@@ -140,7 +140,7 @@ public final class TableAccess {
   }
 
   /** Null if the instance is away. */
-  private Lease<StorageEngine> lease(OpenTable table, Deadline deadline) {
+  private Lease<StorageEngine> lease(TableHandle table, Deadline deadline) {
     try {
       return backends.lease(table.instance(), deadline);
     } catch (ServiceException e) {
@@ -151,9 +151,9 @@ public final class TableAccess {
   /**
    * Where a table is whose instance is away; the refusal that names the instance if it is there.
    */
-  private OpenTable moved(OpenTable table, Deadline deadline) {
+  private TableHandle moved(TableHandle table, Deadline deadline) {
     return tables
-        .moved(table, deadline)
+        .findRelocated(table, deadline)
         .orElseGet(
             () -> {
               backends.lease(table.instance()).close();
@@ -169,7 +169,7 @@ public final class TableAccess {
    * @throws ServiceException SERVICE_UNAVAILABLE if the table's instance is away
    */
   public <T> CompletionStage<T> begin(String account, TableRef ref, BeginOnTable<T> call) {
-    OpenTable table = isOf(account, ref) ? tables.cached(account, ref.name()) : null;
+    TableHandle table = isOf(account, ref) ? tables.cached(account, ref.name()) : null;
     if (table == null || backends.holds().of(table.instance()) != null) {
       return null;
     }
@@ -201,7 +201,7 @@ public final class TableAccess {
    *     not; SERVICE_UNAVAILABLE instead while all of them are being swapped
    */
   public <T> T onAll(String account, List<TableRef> refs, Deadline deadline, OnTables<T> call) {
-    Map<String, OpenTable> opened = new LinkedHashMap<>();
+    Map<String, TableHandle> opened = new LinkedHashMap<>();
     for (TableRef ref : refs) {
       if (!opened.containsKey(ref.name())) {
         opened.put(ref.name(), open(account, ref, deadline));
@@ -214,7 +214,7 @@ public final class TableAccess {
         opened.replaceAll((name, table) -> tables.reopen(table, deadline));
         latest = true;
       }
-      OpenTable any = onOneInstance(opened);
+      TableHandle any = onOneInstance(opened);
       try (Lease<StorageEngine> lease = lease(any, deadline)) {
         if (lease != null) {
           return call.apply(opened, lease.service());
@@ -224,7 +224,7 @@ public final class TableAccess {
         latest = false;
         continue;
       } catch (ServiceException e) {
-        Map<String, OpenTable> refused = Map.copyOf(opened);
+        Map<String, TableHandle> refused = Map.copyOf(opened);
         if (e.isByDefinition()) {
           opened.replaceAll((name, table) -> tables.reopen(table, deadline));
         }
@@ -243,7 +243,7 @@ public final class TableAccess {
    *
    * @throws ServiceException as {@link #on}
    */
-  public OpenTable open(String account, TableRef ref, Deadline deadline) {
+  public TableHandle open(String account, TableRef ref, Deadline deadline) {
     if (!isOf(account, ref)) {
       throw TableDirectory.notFound();
     }
@@ -260,15 +260,15 @@ public final class TableAccess {
    * @return null if it is not
    */
   public String knownInstance(String account, TableRef ref) {
-    OpenTable table = tables.cached(account, ref.name());
+    TableHandle table = tables.cached(account, ref.name());
     return table == null ? null : table.instance();
   }
 
-  private OpenTable reopen(OpenTable table, Deadline deadline) {
+  private TableHandle reopen(TableHandle table, Deadline deadline) {
     if (table.definition().isPaused()) {
       return tables.awaitWritable(table, deadline);
     }
-    OpenTable now = tables.reopen(table, deadline);
+    TableHandle now = tables.reopen(table, deadline);
     if (now.equals(table)) {
       // The fence was raised but the definition is not readable yet.
       if (deadline.hasPassed()) {
@@ -282,12 +282,12 @@ public final class TableAccess {
     return now;
   }
 
-  private static Set<String> instances(Map<String, OpenTable> opened) {
-    return opened.values().stream().map(OpenTable::instance).collect(Collectors.toSet());
+  private static Set<String> instances(Map<String, TableHandle> opened) {
+    return opened.values().stream().map(TableHandle::instance).collect(Collectors.toSet());
   }
 
   /** One of the tables, if all are on one instance. */
-  private static OpenTable onOneInstance(Map<String, OpenTable> opened) {
+  private static TableHandle onOneInstance(Map<String, TableHandle> opened) {
     if (instances(opened).size() == 1) {
       return opened.values().iterator().next();
     }

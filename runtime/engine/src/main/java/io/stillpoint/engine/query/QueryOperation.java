@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.Condition;
 import io.stillpoint.engine.expression.ExpressionKind;
@@ -22,7 +23,6 @@ import io.stillpoint.engine.model.Query;
 import io.stillpoint.engine.operation.Call;
 import io.stillpoint.engine.operation.Operation;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.key.SortKeyLayout;
@@ -65,7 +65,7 @@ public final class QueryOperation implements Operation {
 
   private Bytes query(
       Bound bound,
-      OpenTable table,
+      TableHandle table,
       StorageEngine storage,
       SharedMemory.Grant memory,
       Deadline deadline) {

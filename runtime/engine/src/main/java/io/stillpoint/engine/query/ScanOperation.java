@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.Condition;
 import io.stillpoint.engine.expression.ExpressionKind;
@@ -18,7 +19,6 @@ import io.stillpoint.engine.model.Scan;
 import io.stillpoint.engine.operation.Call;
 import io.stillpoint.engine.operation.Operation;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.table.OpenTable;
 import java.util.List;
 
 /** Scan: all entries of a table or index, or those of one segment, in the instance's scan order. */
@@ -54,7 +54,7 @@ public final class ScanOperation implements Operation {
       Scan request,
       Condition filter,
       Projection projection,
-      OpenTable table,
+      TableHandle table,
       StorageEngine storage,
       SharedMemory.Grant memory,
       Deadline deadline) {

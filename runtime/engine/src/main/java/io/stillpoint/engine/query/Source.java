@@ -1,8 +1,8 @@
 package io.stillpoint.engine.query;
 
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.KeyAttribute;
@@ -18,7 +18,7 @@ import java.util.Set;
  *
  * @param index null for the table
  */
-record Source(OpenTable table, IndexDefinition index) {
+record Source(TableHandle table, IndexDefinition index) {
 
   /**
    * Finds the source that a request names.
@@ -27,7 +27,7 @@ record Source(OpenTable table, IndexDefinition index) {
    * @throws ServiceException VALIDATION if the table has no such index, or it cannot be read yet,
    *     or not consistently
    */
-  static Source of(OpenTable table, String indexName, boolean consistent) {
+  static Source of(TableHandle table, String indexName, boolean consistent) {
     if (indexName == null) {
       return new Source(table, null);
     }
@@ -51,7 +51,7 @@ record Source(OpenTable table, IndexDefinition index) {
     return index.backfilling() || index.status() == IndexStatus.CREATING;
   }
 
-  private static IndexDefinition find(OpenTable table, String name) {
+  private static IndexDefinition find(TableHandle table, String name) {
     return table.definition().index(name).filter(IndexDefinition::isMaintained).orElse(null);
   }
 

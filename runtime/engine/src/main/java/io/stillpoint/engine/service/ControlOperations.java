@@ -2,6 +2,8 @@ package io.stillpoint.engine.service;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.dynamodb.table.AccountOperations;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.CreateTable;
 import io.stillpoint.engine.model.DeleteTable;
@@ -14,8 +16,6 @@ import io.stillpoint.engine.model.ListTagsOfResource;
 import io.stillpoint.engine.model.UpdateTable;
 import io.stillpoint.engine.operation.Call;
 import io.stillpoint.engine.operation.Operation;
-import io.stillpoint.engine.table.AccountOperations;
-import io.stillpoint.engine.table.TableOperations;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

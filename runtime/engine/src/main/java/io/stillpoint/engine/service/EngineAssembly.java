@@ -2,6 +2,9 @@ package io.stillpoint.engine.service;
 
 import io.stillpoint.engine.batch.BatchGetItemOperation;
 import io.stillpoint.engine.batch.BatchWriteItemOperation;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TransactionAffinity;
 import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.expression.ExpressionCache;
 import io.stillpoint.engine.item.CollectionSizes;
@@ -15,10 +18,7 @@ import io.stillpoint.engine.operation.Operation;
 import io.stillpoint.engine.operation.TableAccess;
 import io.stillpoint.engine.query.QueryOperation;
 import io.stillpoint.engine.query.ScanOperation;
-import io.stillpoint.engine.registry.JoinedTables;
-import io.stillpoint.engine.registry.NameRegistry;
 import io.stillpoint.engine.request.RequestHandler;
-import io.stillpoint.engine.table.TableDirectory;
 import io.stillpoint.engine.transaction.TokenSweep;
 import io.stillpoint.engine.transaction.TransactGetItemsOperation;
 import io.stillpoint.engine.transaction.TransactWriteItemsOperation;
@@ -70,7 +70,10 @@ final class EngineAssembly implements AutoCloseable {
     operations.put(
         "TransactWriteItems",
         new TransactWriteItemsOperation(
-            engine, tokens, new JoinedTables(NameRegistry.on(backends, home), clock), clock));
+            engine,
+            tokens,
+            new TransactionAffinity(NameRegistry.on(backends, home), clock),
+            clock));
     dispatcher =
         new Dispatcher(
             new Operations(operations), backends, access, home, timeout, requests, answers);

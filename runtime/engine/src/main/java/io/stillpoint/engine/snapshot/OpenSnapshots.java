@@ -14,13 +14,13 @@ import io.stillpoint.engine.admin.ExportSummary;
 import io.stillpoint.engine.admin.SnapshotCapacity;
 import io.stillpoint.engine.admin.SnapshotSummary;
 import io.stillpoint.engine.admin.Snapshots;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.registry.NameRegistry;
-import io.stillpoint.engine.registry.TableRegistration;
-import io.stillpoint.engine.table.PlacedTable;
-import io.stillpoint.engine.table.Sides;
 import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableSwap;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public final class OpenSnapshots implements Snapshots {
   private final BackendDirectory backends;
   private final NameRegistry registry;
   private final SnapshotDirectory directory;
-  private final Sides sides;
+  private final TableLocator sides;
   private final Map<Long, OpenSnapshot> open = new ConcurrentSkipListMap<>();
   private final AtomicLong ids = new AtomicLong();
 
@@ -72,7 +72,7 @@ public final class OpenSnapshots implements Snapshots {
     this.backends = backends;
     this.registry = registry;
     this.directory = directory;
-    sides = new Sides(backends);
+    sides = new TableLocator(backends);
     directory.onGone(this::endAllOf);
   }
 
@@ -146,7 +146,7 @@ public final class OpenSnapshots implements Snapshots {
 
   /** Where clients find the table: the registry learns last that it has changed sides. */
   private String serving(TableRegistration row) {
-    Optional<PlacedTable> placed =
+    Optional<LocatedTable> placed =
         sides.find(row.instance(), row.table(), Deadline.after(PATIENCE));
     if (placed.isPresent() && !isServing(placed.get().swap())) {
       throw new AdminException(
@@ -156,7 +156,7 @@ public final class OpenSnapshots implements Snapshots {
               + placed.get().instance()
               + "', and is not where it went; see swap:status.");
     }
-    return placed.map(PlacedTable::instance).orElse(row.instance());
+    return placed.map(LocatedTable::instance).orElse(row.instance());
   }
 
   private static boolean isServing(TableSwap swap) {

@@ -1,158 +1,166 @@
 package io.stillpoint.engine.swap;
 
+import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
+
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.table.PlacedTable;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.format.table.TableSwap;
 import java.time.Duration;
 
 /**
- * The way from a copy that has all of a snapshot to the change of sides: dirty keys are carried
- * over, both sides are compared, and writes are paused for what is left. If writers are faster than
- * that, pauses take turns with them, until few keys are left: so it ends however much is written.
- * One thread at a time.
+ * Takes a swap from the end of the initial load through cutover.
+ *
+ * <p>It replicates dirty keys until few remain, verifies the target, and then attempts the cutover.
+ * If clients write faster than keys can be replicated, it throttles them by alternating write
+ * pauses with shrinking write windows until the backlog is small. Not thread-safe.
  */
 final class CatchUp implements AutoCloseable {
-  /** How long a step may take until it says how far it is. */
-  private static final Duration PIECE = Duration.ofSeconds(1);
+  /** How long a step works before it reports progress. */
+  private static final Duration STEP_DURATION = Duration.ofSeconds(1);
 
-  /** What writers have after a pause that was too short for the databases; more each time. */
-  private static final Duration REST = Duration.ofMillis(100);
+  /** Base delay after a write pause times out. Grows linearly with each such failure. */
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-  private static final int LONGEST_REST = 20;
+  private static final int MAX_DELAY_FACTOR = 20;
 
-  /** What writers have between two pauses that take turns with them; half of it each time. */
-  private static final Duration TURN = Duration.ofMillis(200);
+  /** Base time between throttling pauses. Halves with each consecutive pause. */
+  private static final Duration WRITE_WINDOW = Duration.ofMillis(200);
 
-  private static final int SHORTEST_TURN = 4;
+  private static final int MAX_WINDOW_HALVINGS = 4;
 
-  private final Swapping swapping;
+  private final SwapContext context;
   private final SwapProgress progress;
-  private final Runnable show;
-  private final Parting parting;
-  private final Round round;
-  private PlacedTable copy;
+  private final Runnable publishProgress;
+  private final ColocationPolicy colocation;
+  private final CatchUpPass pass;
+  private LocatedTable target;
   private Verification verification;
   private boolean verified;
-  private String difference = "";
-  private int vain;
-  private boolean waits;
+  private String mismatch = "";
+  private int failedPauses;
+  private boolean blocked;
 
-  /**
-   * @param show has operators see the progress
-   */
   CatchUp(
-      Swapping swapping, Carrier carrier, PlacedTable copy, SwapProgress progress, Runnable show) {
-    this.swapping = swapping;
-    this.copy = copy;
+      SwapContext context,
+      ChangeApplier applier,
+      LocatedTable target,
+      SwapProgress progress,
+      Runnable publishProgress) {
+    this.context = context;
+    this.target = target;
     this.progress = progress;
-    this.show = show;
-    this.parting = new Parting(swapping);
-    this.round = new Round(carrier, progress);
-    progress.turns = 0;
-    progress.waits = "";
+    this.publishProgress = publishProgress;
+    this.colocation = new ColocationPolicy(context);
+    this.pass = new CatchUpPass(applier, progress);
+    progress.throttlePauses = 0;
+    progress.waitReason = "";
   }
 
-  /** What both sides do not have alike, in a sentence; empty if nothing was found. */
-  String difference() {
-    return difference;
+  /** Returns the description of a checksum mismatch, or empty if none was found. */
+  String mismatch() {
+    return mismatch;
   }
 
-  /** Whether the last step found nothing to do until tables that go with this one are ready. */
-  boolean waits() {
-    return waits;
+  /** Returns whether the last step had to wait for related tables to become ready. */
+  boolean blocked() {
+    return blocked;
   }
 
-  /** Goes on for a second or so; says how long to wait before the next step. */
-  Duration step(SwapRow row, PlacedTable from) {
-    waits = false;
+  /** Works for about a second and returns the delay before the next step. */
+  Duration step(SwapRecord record, LocatedTable source) {
+    blocked = false;
     if (verification != null) {
-      return verify(row);
+      return verify(record);
     }
-    doing(verified ? "CATCHING_UP" : "CARRYING");
-    Round.Result carried =
-        progress.turns > 0 ? Round.Result.OUTRUN : round.run(from, copy, Deadline.after(PIECE));
-    if (carried == Round.Result.MORE) {
+    enterPhase(verified ? SwapPhase.FINAL_CATCH_UP : SwapPhase.CATCHING_UP);
+    CatchUpPass.Result passResult =
+        progress.throttlePauses > 0
+            ? CatchUpPass.Result.FALLING_BEHIND
+            : pass.run(source, target, Deadline.after(STEP_DURATION));
+    if (passResult == CatchUpPass.Result.MORE) {
       return Duration.ZERO;
     }
-    boolean few = carried == Round.Result.FEW;
-    if (!few) {
-      progress.turns++;
-      show.run();
+    boolean converged = passResult == CatchUpPass.Result.FEW;
+    if (!converged) {
+      progress.throttlePauses++;
+      publishProgress.run();
     }
-    Switch pause = new Switch(swapping, row, round, progress, show);
+    Cutover cutover = new Cutover(context, record, pass, progress, publishProgress);
     if (!verified) {
-      Switch.Result result = few ? Switch.Result.DONE : pause.hold(from, copy);
-      if (result == Switch.Result.DONE) {
-        reached(row, SwapStep.CAUGHT_UP);
-        progress.turns = 0;
-        progress.waits = "";
-        verification = Verification.begin(swapping, from, copy, round::isChanged);
+      Cutover.Result result = converged ? Cutover.Result.DONE : cutover.throttle(source, target);
+      if (result == Cutover.Result.DONE) {
+        onStep(record, SwapStep.CAUGHT_UP);
+        progress.throttlePauses = 0;
+        progress.waitReason = "";
+        verification = Verification.begin(context, source, target, pass::needsReplication);
       }
-      return after(result);
+      return delayAfter(result);
     }
-    reached(row, SwapStep.CAUGHT_UP);
-    if (!new CopySide(swapping).isThere(copy)) {
-      // Without a dirty key nothing else tells.
-      throw new StaleRevisionException("the copy on '" + copy.instance() + "' is gone", 0);
+    onStep(record, SwapStep.CAUGHT_UP);
+    if (!new TargetProvisioner(context).isUnchanged(target)) {
+      // With no dirty keys to replicate, only this check detects a lost target.
+      throw new StaleRevisionException(
+          "The swap target on '" + target.instance() + "' was changed or deleted", 0);
     }
-    progress.waits = parting.waits(row);
-    waits = !progress.waits.isEmpty();
-    if (waits) {
-      // Nobody is held up for what may take long.
-      progress.turns = 0;
-      return REST;
+    progress.waitReason = colocation.checkCutoverBarrier(record);
+    blocked = !progress.waitReason.isEmpty();
+    if (blocked) {
+      // Stop throttling writers, because the wait may be long.
+      progress.throttlePauses = 0;
+      return RETRY_DELAY;
     }
-    copy = whole(from);
-    reached(row, SwapStep.WHOLE);
-    return after(pause.run(from, copy));
+    target = markReadyForCutover(source);
+    onStep(record, SwapStep.READY);
+    return delayAfter(cutover.run(source, target));
   }
 
   /**
-   * Has the copy say for which change of sides it is whole: it is served after that one alone. An
-   * attempt that was in vain had a number of its own, as more is written until the next.
+   * Stamps the target with the generation of the coming cutover attempt. Only that attempt can
+   * promote it. Each attempt needs a new generation, because writes continue between attempts.
    */
-  private PlacedTable whole(PlacedTable from) {
-    TableSwap swap = copy.swap();
-    long next = Math.max(swap.generation(), from.swap().generation()) + 1;
-    return swapping.sides().alter(copy, swap.with(TableSwap.Role.COPY, next), Swapping.soon());
+  private LocatedTable markReadyForCutover(LocatedTable source) {
+    TableSwap swap = target.swap();
+    long next = Math.max(swap.generation(), source.swap().generation()) + 1;
+    return context.locator().alter(target, swap.with(TableSwap.Role.COPY, next), defaultDeadline());
   }
 
-  private Duration after(Switch.Result pause) {
-    if (pause == Switch.Result.SLOW) {
-      progress.waits =
-          "Writes were paused in vain: the databases took longer than a pause may last. It is tried"
-              + " again; less load helps.";
-      return REST.multipliedBy(Math.min(LONGEST_REST, ++vain));
+  private Duration delayAfter(Cutover.Result result) {
+    if (result == Cutover.Result.TIMED_OUT) {
+      progress.waitReason =
+          "The databases did not respond within the write pause limit. The swap will "
+              + "retry; reducing the load helps.";
+      return RETRY_DELAY.multipliedBy(Math.min(MAX_DELAY_FACTOR, ++failedPauses));
     }
-    return pause == Switch.Result.DONE
+    return result == Cutover.Result.DONE
         ? Duration.ZERO
-        : TURN.dividedBy(1L << Math.min(SHORTEST_TURN, progress.turns));
+        : WRITE_WINDOW.dividedBy(1L << Math.min(MAX_WINDOW_HALVINGS, progress.throttlePauses));
   }
 
-  private Duration verify(SwapRow row) {
-    doing("VERIFYING");
-    Verification.Result result = verification.read(Deadline.after(PIECE));
-    progress.reached(verification.read(), 2 * progress.total);
+  private Duration verify(SwapRecord record) {
+    enterPhase(SwapPhase.VERIFYING);
+    Verification.Result result = verification.read(Deadline.after(STEP_DURATION));
+    progress.updatePhase(verification.entriesRead(), 2 * progress.total);
     if (result != Verification.Result.More.INSTANCE) {
       close();
     }
-    if (result instanceof Verification.Result.Differs differs) {
-      difference = differs.sentence();
-    } else if (result == Verification.Result.Same.INSTANCE) {
+    if (result instanceof Verification.Result.Mismatch differs) {
+      mismatch = differs.message();
+    } else if (result == Verification.Result.Match.INSTANCE) {
       verified = true;
-      reached(row, SwapStep.VERIFIED);
+      onStep(record, SwapStep.VERIFIED);
     }
     return Duration.ZERO;
   }
 
-  private void doing(String what) {
-    progress.begin(what);
-    show.run();
+  private void enterPhase(SwapPhase phase) {
+    progress.enter(phase);
+    publishProgress.run();
   }
 
-  private void reached(SwapRow row, SwapStep step) {
-    swapping.reached().accept(row.name(), step);
+  private void onStep(SwapRecord record, SwapStep step) {
+    context.onStep().accept(record.name(), step);
   }
 
   @Override

@@ -1,90 +1,114 @@
 package io.stillpoint.engine.swap;
 
+import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.job.JobKind;
-import io.stillpoint.engine.job.JobMachine;
-import io.stillpoint.engine.swap.SwapRow.Wish;
+import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The swaps' jobs, of the queue {@code swap}. Looks now and then for rows that want something and
- * have no job: the server that wrote the wish may have died before it added one, or the job may
- * just have been ending. Thread safe.
+ * Runs swaps as jobs in the {@code swap} queue.
+ *
+ * <p>It also polls for swap records that need a job but have none. That happens if a server crashes
+ * between storing a record and submitting its job, or if the previous job was just completing.
+ * Thread-safe.
  */
-final class SwapJobs implements JobKind<SwapWork>, AutoCloseable {
-  /** Longer than a step takes whose every call waits for the database. */
-  static final Duration LEASE = Duration.ofSeconds(20);
+public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
+  /** The job lease, sized to outlast one step on a slow database. */
+  public static final Duration LEASE = Duration.ofSeconds(20);
 
   private static final Logger LOG = LoggerFactory.getLogger(SwapJobs.class);
-  private static final Duration LOOK = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
   private static final int THREADS = 2;
 
-  private final Swapping swapping;
-  private final JobMachine<SwapWork> machine;
-  private final Future<?> looks;
+  private final SwapContext context;
+  private final JobRunner<SwapJobHandler> runner;
+  private final Future<?> polling;
 
-  SwapJobs(Swapping swapping, Duration lease) {
-    this.swapping = swapping;
-    AtomicInteger number = new AtomicInteger();
-    ScheduledThreadPoolExecutor executor =
-        new ScheduledThreadPoolExecutor(
-            THREADS,
-            task -> {
-              Thread thread = new Thread(task, "stillpoint-swap-" + number.incrementAndGet());
-              thread.setDaemon(true);
-              return thread;
-            });
-    executor.setRemoveOnCancelPolicy(true);
-    executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    machine = new JobMachine<>(swapping.registry(), this, executor, lease);
-    looks =
+  public SwapJobs(SwapContext context, Duration lease) {
+    this.context = context;
+    ScheduledThreadPoolExecutor executor = Threads.scheduler("stillpoint-swap", THREADS);
+    runner = new JobRunner<>(context.registry(), this, executor, lease);
+    polling =
         executor.scheduleWithFixedDelay(
-            this::look, LOOK.toMillis(), LOOK.toMillis(), TimeUnit.MILLISECONDS);
+            this::poll, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Sees to it that somebody does what a row wants. Returns at once. */
-  void want(SwapRow row) {
-    SwapSubject subject = SwapSubject.of(row);
-    machine.want(SwapSubject.job(row, row.switches()), subject.encode());
+  /** Submits a job for the swap unless one is already queued or running. Does not block. */
+  public void submit(SwapRecord record) {
+    SwapJobPayload payload = SwapJobPayload.of(record);
+    runner.submit(SwapJobPayload.jobName(record, record.cutovers()), payload.encode());
   }
 
-  private void look() {
+  private void poll() {
     try {
-      for (SwapRow row : swapping.rows().all(Swapping.soon())) {
-        if (row.wish() != Wish.HOLD && row.wish() != Wish.ENDED) {
-          want(row);
+      for (SwapRecord record : context.records().listAll(defaultDeadline())) {
+        if (!record.state().isSettled()) {
+          submit(record);
         }
       }
     } catch (StorageException | ServiceException e) {
-      LOG.debug("Swaps are looked for later: {}", e.getMessage());
+      LOG.debug("Cannot poll the swap records; will retry: {}", e.getMessage());
     } catch (RuntimeException e) {
-      // An exception would end the schedule without a word.
-      LOG.error("Swaps cannot be looked for", e);
+      // An uncaught exception would silently cancel the periodic task.
+      LOG.error("Unexpected failure while polling the swap records", e);
     }
   }
 
-  /** How far a swap is that this server has. */
-  Optional<SwapProgress> here(SwapSubject subject) {
-    return shown(subject).map(shown -> shown.work().shown());
+  /** Returns live progress if this server runs the swap, and otherwise reads the saved progress. */
+  public SwapProgress.View progress(SwapRecord record) {
+    return status(SwapJobPayload.of(record))
+        .map(job -> job.handler().published())
+        .orElseGet(() -> savedProgress(record).view());
   }
 
-  /** Why a swap waits that this server has; empty if it does not. */
-  String problem(SwapSubject subject) {
-    return shown(subject).map(JobMachine.Shown::problem).orElse("");
+  private SwapProgress savedProgress(SwapRecord record) {
+    Optional<Job> job =
+        latestJob(SwapJobPayload.jobName(record, record.cutovers()))
+            .or(() -> latestJob(SwapJobPayload.jobName(record, record.cutovers() - 1)));
+    SwapProgress progress = SwapProgress.decode(job.map(Job::progress).orElse(Bytes.EMPTY));
+    if (job.isPresent() && job.get().state() == Job.State.DONE) {
+      // The job for the record's current state has not been added yet.
+      progress.enter(SwapPhase.PENDING);
+    }
+    return progress;
   }
 
-  private Optional<JobMachine.Shown<SwapWork>> shown(SwapSubject subject) {
-    return machine.shown().stream()
-        .filter(shown -> shown.work().subject().equals(subject))
+  private Optional<Job> latestJob(String name) {
+    Optional<Job> last = Optional.empty();
+    try (Lease<CoordinationStore> store = context.registry().lease()) {
+      for (int attempt = 1; ; attempt++) {
+        Optional<Job> job = store.service().jobs().find(name + "/" + attempt, defaultDeadline());
+        if (job.isEmpty()) {
+          return last;
+        }
+        last = job;
+      }
+    }
+  }
+
+  /** Returns the last failure of the swap's job on this server, or empty. */
+  public String problem(SwapRecord record) {
+    return status(SwapJobPayload.of(record)).map(JobRunner.Status::problem).orElse("");
+  }
+
+  private Optional<JobRunner.Status<SwapJobHandler>> status(SwapJobPayload payload) {
+    return runner.status().stream()
+        .filter(job -> job.handler().payload().equals(payload))
         .findFirst();
   }
 
@@ -94,17 +118,17 @@ final class SwapJobs implements JobKind<SwapWork>, AutoCloseable {
   }
 
   @Override
-  public SwapWork resume(Job job) {
-    return new SwapWork(
-        swapping,
-        SwapSubject.decode(job.payload()),
-        SwapSubject.switches(job.id()),
+  public SwapJobHandler resume(Job job) {
+    return new SwapJobHandler(
+        context,
+        SwapJobPayload.decode(job.payload()),
+        SwapJobPayload.cutovers(job.id()),
         job.progress());
   }
 
   @Override
   public void close() {
-    looks.cancel(false);
-    machine.close();
+    polling.cancel(false);
+    runner.close();
   }
 }

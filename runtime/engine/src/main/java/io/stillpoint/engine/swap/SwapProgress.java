@@ -1,7 +1,6 @@
 package io.stillpoint.engine.swap;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.admin.Pace;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
 import java.time.Duration;
@@ -9,137 +8,153 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * How far a swap has come: what the next owner goes on from, and what operators see. Not
- * thread-safe; {@link #copy} gives others one of their own.
+ * The checkpoint and statistics of a swap job, stored as the job's progress. Not thread-safe; other
+ * threads read an immutable {@link View}.
  */
-final class SwapProgress {
-  /** What is being done, in a word. */
-  String doing = "BEGINNING";
+public final class SwapProgress {
+  SwapPhase phase = SwapPhase.PENDING;
 
-  /** Whether all of a snapshot is in the copy. */
+  /** Whether the initial load has completed. */
   boolean loaded;
 
-  /** Entries that were loaded. */
+  /** Number of entries that the initial load has copied. */
   long entries;
 
-  /** Their bytes. */
+  /** Total size of the copied values. */
   long bytes;
 
-  /** Entries that a snapshot of the source has, about; 0 while nobody knows. */
+  /** Approximate number of entries in the source, or 0 if unknown. */
   long total;
 
-  /** Entries that are done of what is being done, of how many, and for how long. */
-  private long done;
+  /** Number of entries processed in the current phase. */
+  private long phaseDone;
 
-  private long of;
-  private long millis;
+  private long phaseTotal;
+  private long phaseMillis;
 
-  /** When this owner began it. */
-  private long since = System.nanoTime();
+  /** When this job owner entered the current phase. Not stored. */
+  private long phaseStartNanos = System.nanoTime();
 
-  /** Dirty keys that were carried over. */
-  long carried;
+  /** Number of dirty keys replicated. */
+  long replicated;
 
-  /** Passes over the dirty keys. */
-  long rounds;
+  /** Number of completed catch-up passes. */
+  long passes;
 
-  /** Dirty keys that were left at the last look. */
+  /** Number of dirty keys that the latest pass found. */
   long dirty;
 
-  /** Pauses in a row that take turns with writers, since those are too fast. */
-  int turns;
+  /** Number of consecutive write pauses made to throttle writers. */
+  int throttlePauses;
 
-  /** Pauses that were begun. */
+  /** Total number of write pauses. */
   long pauses;
 
-  /** How long the last one took. */
+  /** Duration of the last write pause. */
   long pauseMillis;
 
-  /** What it waits for, in a sentence; empty if it does not. */
-  String waits = "";
+  /** Why the swap is waiting, or empty. */
+  String waitReason = "";
 
-  /** Another thing is being done, unless it is the same one. */
-  void begin(String what) {
-    if (!doing.equals(what)) {
-      doing = what;
-      since = System.nanoTime();
-      done = 0;
-      of = 0;
-      millis = 0;
+  /** Enters a phase, resetting the phase counters if it differs from the current one. */
+  void enter(SwapPhase next) {
+    if (phase != next) {
+      phase = next;
+      phaseStartNanos = System.nanoTime();
+      phaseDone = 0;
+      phaseTotal = 0;
+      phaseMillis = 0;
     }
   }
 
-  /**
-   * How far it is.
-   *
-   * @param all about how many entries there are; 0 if nobody knows
-   */
-  void reached(long entries, long all) {
-    done = entries;
-    of = all;
-    millis = Duration.ofNanos(System.nanoTime() - since).toMillis();
+  /** Records the entries processed in this phase. An estimated total of 0 means unknown. */
+  void updatePhase(long entries, long estimatedTotal) {
+    phaseDone = entries;
+    phaseTotal = estimatedTotal;
+    phaseMillis = Duration.ofNanos(System.nanoTime() - phaseStartNanos).toMillis();
   }
 
-  Pace pace() {
-    return new Pace(done, of, Duration.ofMillis(millis));
-  }
-
-  /** What keeps it, in a sentence; empty if nothing does. */
+  /** Returns what is delaying the swap, or empty. */
   String problem() {
-    return waits.isEmpty() && turns > 0
-        ? "The table is written to faster than changes can be carried over, so its writes wait for"
-            + " moments of up to 250 ms until few are left."
-        : waits;
+    return waitReason.isEmpty() && throttlePauses > 0
+        ? "The table is written to faster than changes can be replicated. Writes are "
+            + "paused for up to 250 ms at a time until the target catches up."
+        : waitReason;
   }
 
-  SwapProgress copy() {
-    return decode(encode());
+  /** An immutable copy of the values that operators see. The fields above define them. */
+  public record View(
+      SwapPhase phase,
+      long phaseDone,
+      long phaseTotal,
+      long phaseMillis,
+      long entries,
+      long bytes,
+      long replicated,
+      long dirty,
+      long pauses,
+      long pauseMillis,
+      String problem) {}
+
+  View view() {
+    return new View(
+        phase,
+        phaseDone,
+        phaseTotal,
+        phaseMillis,
+        entries,
+        bytes,
+        replicated,
+        dirty,
+        pauses,
+        pauseMillis,
+        problem());
   }
 
   Bytes encode() {
     Map<String, AttributeValue> item = new LinkedHashMap<>();
-    item.put("doing", AttributeValue.s(doing));
+    item.put("doing", AttributeValue.s(phase.storedName));
     item.put("loaded", AttributeValue.bool(loaded));
     item.put("entries", AttributeValue.n(entries));
     item.put("bytes", AttributeValue.n(bytes));
     item.put("total", AttributeValue.n(total));
-    item.put("done", AttributeValue.n(done));
-    item.put("of", AttributeValue.n(of));
-    item.put("millis", AttributeValue.n(millis));
-    item.put("carried", AttributeValue.n(carried));
-    item.put("rounds", AttributeValue.n(rounds));
+    item.put("done", AttributeValue.n(phaseDone));
+    item.put("of", AttributeValue.n(phaseTotal));
+    item.put("millis", AttributeValue.n(phaseMillis));
+    item.put("carried", AttributeValue.n(replicated));
+    item.put("rounds", AttributeValue.n(passes));
     item.put("dirty", AttributeValue.n(dirty));
-    item.put("turns", AttributeValue.n(turns));
+    item.put("turns", AttributeValue.n(throttlePauses));
     item.put("pauses", AttributeValue.n(pauses));
     item.put("pauseMillis", AttributeValue.n(pauseMillis));
-    item.put("waits", AttributeValue.s(waits));
+    item.put("waits", AttributeValue.s(waitReason));
     return CanonicalJson.encode(item);
   }
 
-  /** Of nothing at the beginning. */
+  /** Decodes stored progress. An empty value stands for a new job. */
   static SwapProgress decode(Bytes progress) {
-    SwapProgress read = new SwapProgress();
+    SwapProgress decoded = new SwapProgress();
     if (progress.isEmpty()) {
-      return read;
+      return decoded;
     }
     Map<String, AttributeValue> item = CanonicalJson.decodeItem(progress);
-    read.doing = ((AttributeValue.S) item.get("doing")).value();
-    read.loaded = ((AttributeValue.Bool) item.get("loaded")).value();
-    read.entries = number(item, "entries");
-    read.bytes = number(item, "bytes");
-    read.total = number(item, "total");
-    read.done = number(item, "done");
-    read.of = number(item, "of");
-    read.millis = number(item, "millis");
-    read.carried = number(item, "carried");
-    read.rounds = number(item, "rounds");
-    read.dirty = number(item, "dirty");
-    read.pauses = number(item, "pauses");
-    read.pauseMillis = number(item, "pauseMillis");
-    // Earlier versions took no turns, and did not wait.
-    read.turns = item.containsKey("turns") ? (int) number(item, "turns") : 0;
-    read.waits = item.get("waits") instanceof AttributeValue.S s ? s.value() : "";
-    return read;
+    decoded.phase = SwapPhase.decode(((AttributeValue.S) item.get("doing")).value());
+    decoded.loaded = ((AttributeValue.Bool) item.get("loaded")).value();
+    decoded.entries = number(item, "entries");
+    decoded.bytes = number(item, "bytes");
+    decoded.total = number(item, "total");
+    decoded.phaseDone = number(item, "done");
+    decoded.phaseTotal = number(item, "of");
+    decoded.phaseMillis = number(item, "millis");
+    decoded.replicated = number(item, "carried");
+    decoded.passes = number(item, "rounds");
+    decoded.dirty = number(item, "dirty");
+    decoded.pauses = number(item, "pauses");
+    decoded.pauseMillis = number(item, "pauseMillis");
+    // Earlier versions did not store these two attributes.
+    decoded.throttlePauses = item.containsKey("turns") ? (int) number(item, "turns") : 0;
+    decoded.waitReason = item.get("waits") instanceof AttributeValue.S s ? s.value() : "";
+    return decoded;
   }
 
   private static long number(Map<String, AttributeValue> item, String name) {

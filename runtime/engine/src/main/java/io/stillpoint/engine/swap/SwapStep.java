@@ -1,39 +1,42 @@
 package io.stillpoint.engine.swap;
 
-/** The steps of a swap, each named when it is done (docs/operating/swap.md). */
-enum SwapStep {
-  /** Every write of the source adds dirty keys. */
+/**
+ * The milestones of a swap, in order. Tests inject writes and crashes after each one. See
+ * docs/operating/swap.md.
+ */
+public enum SwapStep {
+  /** Every write to the source now records dirty keys. */
   CAPTURING,
-  /** The target has an empty copy, or its old table is one again. */
+  /** The target table has been created, or an existing copy has been reused. */
   CREATED,
-  /** A piece of the snapshot is in the copy. */
+  /** One page of the snapshot has been copied. */
   LOADING,
-  /** All of the snapshot is. */
+  /** The whole snapshot has been copied. */
   LOADED,
-  /** Few dirty keys are left; before the sums are compared, and again before each pause. */
+  /** Few dirty keys remain. Reported before verification and before each cutover attempt. */
   CAUGHT_UP,
-  /** Both sides were the same but for dirty keys. */
+  /** The checksums of source and target match, excluding dirty keys. */
   VERIFIED,
-  /** The copy says that it is whole but for dirty keys; before each pause that may change sides. */
-  WHOLE,
-  /** Writes wait. */
+  /** The target is stamped with the generation of the next cutover attempt. */
+  READY,
+  /** Writes are paused. */
   PAUSED,
-  /** The last dirty keys are in the copy. */
-  CARRIED,
-  /** The source has given the table up: the commit point. */
+  /** The last dirty keys have been replicated. */
+  DRAINED,
+  /** The source has the role MOVED. This is the commit point. */
   MOVED,
-  /** The target has it. */
+  /** The target serves the table. */
   SERVING,
-  /** The registry says so. */
+  /** The name registry points to the target. */
   REGISTERED,
-  /** The swap's row says so. */
-  HELD,
-  /** Nobody captures any more. */
+  /** The swap record has the state CUT_OVER. */
+  RECORDED,
+  /** Dirty-key capture has stopped. */
   RELEASED,
-  /** The other side's table is gone. */
+  /** The inactive copy has been deleted. */
   DROPPED,
-  /** No dirty key is left. */
+  /** The dirty keys have been deleted. */
   CLEARED,
-  /** The swap's row says that it has ended. */
+  /** The swap record has the state ENDED. */
   ENDED
 }

@@ -6,72 +6,70 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Spaces;
-import io.stillpoint.engine.table.PlacedTable;
-import io.stillpoint.format.entry.IndexEntry;
-import io.stillpoint.format.table.TableDefinition;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.transfer.Checksum;
+import io.stillpoint.engine.transfer.SnapshotChecksums;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Compares the two sides of a swap, space by space, but for the keys that are dirty at the source's
- * instant: everything else was carried over. The copy must not be written to meanwhile. Piece by
- * piece; one thread at a time.
+ * Compares checksums of the source and the target, space by space, in time slices.
+ *
+ * <p>Keys that still need replication in the source's snapshot are excluded from both checksums;
+ * all other entries must match. The caller must not write to the target meanwhile. Not thread-safe.
  */
 final class Verification implements AutoCloseable {
-  /** More dirty keys than these are not kept in memory: carry them over first. */
-  static final int MOST_DIRTY = 20_000;
+  /** Bounds memory use. With more dirty keys than this, catch-up must run again first. */
+  static final int MAX_DIRTY_KEYS = 20_000;
 
-  private static final int ENTRIES_PER_LOOK = 500;
-
-  private final Side source;
-  private final Side copy;
-  private final Predicate<Entry> isChanged;
+  private final Copy source;
+  private final Copy target;
+  private final Predicate<Entry> needsReplication;
   private final Set<EntryKey> dirty = new HashSet<>();
+  private boolean started;
 
-  /** How the pieces went so far. */
+  /** The outcome of one time slice. */
   sealed interface Result {
-    /** There is more to read. */
+    /** More entries remain to be read. */
     enum More implements Result {
       INSTANCE
     }
 
-    /** Too many keys are dirty to begin with. */
+    /** The source has too many dirty keys for verification to start. */
     enum TooManyDirty implements Result {
       INSTANCE
     }
 
-    /** Both sides are the same. */
-    enum Same implements Result {
+    /** All checksums match. */
+    enum Match implements Result {
       INSTANCE
     }
 
-    /** They are not. */
-    record Differs(String sentence) implements Result {}
+    /** The checksums of a space differ. */
+    record Mismatch(String message) implements Result {}
   }
 
-  private Verification(Side source, Side copy, Predicate<Entry> isChanged) {
+  private Verification(Copy source, Copy target, Predicate<Entry> needsReplication) {
     this.source = source;
-    this.copy = copy;
-    this.isChanged = isChanged;
+    this.target = target;
+    this.needsReplication = needsReplication;
   }
 
   /**
-   * Opens a snapshot of each side.
+   * Opens snapshots of the source and the target.
    *
-   * @param isChanged whether a dirty key's entries may have changed since they were carried over
+   * @param needsReplication tests whether the target may be out of date for a dirty key
    */
   static Verification begin(
-      Swapping swapping, PlacedTable from, PlacedTable to, Predicate<Entry> isChanged) {
-    Side source = new Side(swapping.open(from), from);
+      SwapContext context, LocatedTable from, LocatedTable to, Predicate<Entry> needsReplication) {
+    List<Integer> spaces = SwapContext.spaces(from.definition());
+    Copy source = Copy.open(context, from, spaces);
     try {
       Verification verification =
-          new Verification(source, new Side(swapping.open(to), from, to.instance()), isChanged);
+          new Verification(source, Copy.open(context, to, spaces), needsReplication);
       source = null;
       return verification;
     } finally {
@@ -81,58 +79,58 @@ final class Verification implements AutoCloseable {
     }
   }
 
-  /** Entries that were compared, of both sides. */
-  long read() {
-    return source.count() + copy.count();
+  /** Returns the number of entries checksummed so far in both copies together. */
+  long entriesRead() {
+    return source.checksums.count() + target.checksums.count();
   }
 
-  /** Reads for a while. */
+  /** Continues the comparison until it is complete or the time slice ends. */
   Result read(Deadline until) {
-    if (!source.begun && !readDirty()) {
+    if (!started && !readDirtyKeys()) {
       return Result.TooManyDirty.INSTANCE;
     }
-    if (!source.read(dirty, until) || !copy.read(dirty, until)) {
+    if (!source.checksums.read(dirty, until) || !target.checksums.read(dirty, until)) {
       return Result.More.INSTANCE;
     }
-    for (Map.Entry<Integer, Sum> sum : source.sums.entrySet()) {
-      Sum other = copy.sums.get(sum.getKey());
-      if (!sum.getValue().isEqual(other)) {
-        return new Result.Differs(
+    for (Map.Entry<Integer, Checksum> sum : source.checksums.bySpace().entrySet()) {
+      Checksum other = target.checksums.bySpace().get(sum.getKey());
+      if (!sum.getValue().matches(other)) {
+        return new Result.Mismatch(
             "The checksums differ in "
-                + name(sum.getKey())
+                + describeSpace(sum.getKey())
                 + ": '"
                 + source.instance
                 + "' has "
                 + sum.getValue().count()
-                + " entries that nobody is changing, of the sum "
+                + " unchanged entries with checksum "
                 + sum.getValue().value().toString(16)
                 + "; '"
-                + copy.instance
+                + target.instance
                 + "' has "
                 + other.count()
-                + ", of the sum "
+                + " with checksum "
                 + other.value().toString(16)
                 + ".");
       }
     }
-    return Result.Same.INSTANCE;
+    return Result.Match.INSTANCE;
   }
 
-  private static String name(int space) {
+  private static String describeSpace(int space) {
     return switch (space) {
       case Spaces.ITEMS -> "the items";
       case Spaces.TOKENS -> "the client request tokens";
-      default -> "the index of space " + space;
+      default -> "the index in space " + space;
     };
   }
 
-  /** False if there are too many. */
-  private boolean readDirty() {
-    source.begun = true;
+  /** Loads the keys to exclude. Returns false if there are too many. */
+  private boolean readDirtyKeys() {
+    started = true;
     try (EntryCursor cursor = source.snapshot.entries(Spaces.DIRTY)) {
       for (Entry entry = cursor.next(); entry != null; entry = cursor.next()) {
-        if (isChanged.test(entry)) {
-          if (dirty.size() == MOST_DIRTY) {
+        if (needsReplication.test(entry)) {
+          if (dirty.size() == MAX_DIRTY_KEYS) {
             return false;
           }
           dirty.add(entry.key());
@@ -145,62 +143,14 @@ final class Verification implements AutoCloseable {
   @Override
   public void close() {
     source.snapshot.close();
-    copy.snapshot.close();
+    target.snapshot.close();
   }
 
-  /** One side's snapshot and sums. */
-  private static final class Side {
-    private final TableSnapshot snapshot;
-    private final String instance;
-    private final Deque<Integer> left;
-    private final Map<Integer, Sum> sums = new LinkedHashMap<>();
-    private boolean begun;
-    private EntryCursor cursor;
-    private int space;
-
-    Side(TableSnapshot snapshot, PlacedTable table) {
-      this(snapshot, table, table.instance());
-    }
-
-    Side(TableSnapshot snapshot, PlacedTable table, String instance) {
-      TableDefinition definition = table.definition();
-      this.snapshot = snapshot;
-      this.instance = instance;
-      this.left = new ArrayDeque<>(Loading.spaces(definition));
-    }
-
-    long count() {
-      return sums.values().stream().mapToLong(Sum::count).sum();
-    }
-
-    /** Whether all is read. */
-    boolean read(Set<EntryKey> dirty, Deadline until) {
-      while (!until.hasPassed()) {
-        if (cursor == null) {
-          if (left.isEmpty()) {
-            return true;
-          }
-          space = left.remove();
-          cursor = Loading.open(snapshot, space);
-          sums.put(space, new Sum());
-        }
-        Sum sum = sums.get(space);
-        for (int i = 0; i < ENTRIES_PER_LOOK && cursor != null; i++) {
-          Optional<Entry> entry = Optional.ofNullable(cursor.next());
-          if (entry.isEmpty()) {
-            cursor.close();
-            cursor = null;
-          } else if (!dirty.contains(itemKey(entry.get()))) {
-            sum.add(entry.get());
-          }
-        }
-      }
-      return cursor == null && left.isEmpty();
-    }
-
-    /** The key that is dirty if the entry may be another by now. */
-    private EntryKey itemKey(Entry entry) {
-      return Spaces.isIndex(space) ? IndexEntry.read(entry.value()).baseKey() : entry.key();
+  /** The source or the target, with its snapshot and running checksums. */
+  private record Copy(String instance, TableSnapshot snapshot, SnapshotChecksums checksums) {
+    static Copy open(SwapContext context, LocatedTable table, List<Integer> spaces) {
+      TableSnapshot snapshot = context.openSnapshot(table);
+      return new Copy(table.instance(), snapshot, new SnapshotChecksums(snapshot, spaces));
     }
   }
 }

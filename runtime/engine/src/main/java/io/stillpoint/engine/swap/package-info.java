@@ -1,5 +1,5 @@
 /**
- * Swaps: a table moves from one backend instance to another while it serves (RT-5). docs/operating/swap.md
- * has the states, and what a crash at each of them leaves.
+ * Moves a table between backend instances while it serves requests (RT-5). Start reading at {@code
+ * SwapJobHandler}. docs/operating/swap.md describes the steps and the effect of a crash at each.
  */
 package io.stillpoint.engine.swap;

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.transaction;
 
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.expression.ExpressionCache;
 import io.stillpoint.engine.expression.UpdateProgram;
 import io.stillpoint.engine.item.Check;
@@ -11,7 +12,6 @@ import io.stillpoint.engine.item.RequestExpressions;
 import io.stillpoint.engine.item.StoredItem;
 import io.stillpoint.engine.item.UpdateAction;
 import io.stillpoint.engine.model.TransactWriteItems;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.write.ItemAction;
 import io.stillpoint.engine.write.ItemWrite;
 import io.stillpoint.format.entry.ItemEntry;
@@ -62,7 +62,7 @@ record PlannedAction(
    *
    * @throws io.stillpoint.engine.error.ServiceException if it does not fit the table
    */
-  ItemWrite on(OpenTable table, boolean wantsOld) {
+  ItemWrite on(TableHandle table, boolean wantsOld) {
     TableDefinition definition = table.definition();
     Map<String, AttributeValue> key = key();
     if (item != null) {

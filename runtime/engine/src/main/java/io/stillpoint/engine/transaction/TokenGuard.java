@@ -12,9 +12,9 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.write.Commits;
 import io.stillpoint.engine.write.Companion;
 import java.time.Instant;
@@ -39,7 +39,7 @@ final class TokenGuard implements Companion {
 
   private final EntryKey key;
   private final TokenEntry entry;
-  private final List<OpenTable> tables;
+  private final List<TableHandle> tables;
   private final Map<TableId, Expectation> expectations = new LinkedHashMap<>();
 
   /** Where the token of the same request was found, and what; null until then. */
@@ -50,7 +50,7 @@ final class TokenGuard implements Companion {
   /**
    * @param tables that the transaction writes
    */
-  TokenGuard(String account, String token, Bytes digest, List<OpenTable> tables, Instant now) {
+  TokenGuard(String account, String token, Bytes digest, List<TableHandle> tables, Instant now) {
     this.key = TokenEntry.key(account, token);
     this.entry = new TokenEntry(digest, now);
     this.tables = tables;
@@ -73,7 +73,7 @@ final class TokenGuard implements Companion {
   }
 
   private List<TableRevision> revisions() {
-    return tables.stream().map(OpenTable::at).toList();
+    return tables.stream().map(TableHandle::at).toList();
   }
 
   /**

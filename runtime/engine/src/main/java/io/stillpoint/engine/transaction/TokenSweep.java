@@ -15,10 +15,10 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.operation.TableAccess;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.write.Capture;
 import io.stillpoint.engine.write.Commits;
 import java.time.Duration;
@@ -58,8 +58,8 @@ public final class TokenSweep {
     tables.add(new Table(account, name));
   }
 
-  void written(List<OpenTable> written) {
-    for (OpenTable table : written) {
+  void written(List<TableHandle> written) {
+    for (TableHandle table : written) {
       remember(table.definition().account(), table.definition().name());
     }
   }
@@ -96,7 +96,7 @@ public final class TokenSweep {
   }
 
   /** Whether tokens are left that are not old enough. */
-  private boolean sweep(OpenTable table, StorageEngine storage, Deadline deadline) {
+  private boolean sweep(TableHandle table, StorageEngine storage, Deadline deadline) {
     if (table.definition().isPaused()) {
       return true;
     }
@@ -130,7 +130,7 @@ public final class TokenSweep {
   }
 
   private static boolean remove(
-      OpenTable table, StorageEngine storage, Entry entry, Deadline deadline) {
+      TableHandle table, StorageEngine storage, Entry entry, Deadline deadline) {
     List<Change> changes = new ArrayList<>();
     changes.add(
         Change.delete(

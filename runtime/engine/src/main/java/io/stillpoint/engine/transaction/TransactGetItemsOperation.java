@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.engine.capacity.CapacityUnits;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.Projection;
 import io.stillpoint.engine.item.ItemChecks;
@@ -23,7 +24,6 @@ import io.stillpoint.engine.model.TransactGetItems;
 import io.stillpoint.engine.operation.Call;
 import io.stillpoint.engine.operation.Operation;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.validation.KeyValidation;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
@@ -77,12 +77,12 @@ public final class TransactGetItemsOperation implements Operation {
   private static Bytes get(
       TransactGetItems request,
       List<Bound> gets,
-      Map<String, OpenTable> tables,
+      Map<String, TableHandle> tables,
       StorageEngine storage,
       SharedMemory.Grant memory,
       Deadline deadline) {
     List<ReadKey> keys = keys(gets, tables);
-    List<TableRevision> at = tables.values().stream().map(OpenTable::at).toList();
+    List<TableRevision> at = tables.values().stream().map(TableHandle::at).toList();
     if (!memory.spare(keys.size() * SharedMemory.LARGEST_ITEM)) {
       memory.all(look(at, keys, storage, memory, deadline), deadline);
     }
@@ -160,10 +160,10 @@ public final class TransactGetItemsOperation implements Operation {
     }
   }
 
-  private static List<ReadKey> keys(List<Bound> gets, Map<String, OpenTable> tables) {
+  private static List<ReadKey> keys(List<Bound> gets, Map<String, TableHandle> tables) {
     List<ReadKey> keys = new ArrayList<>();
     for (Bound bound : gets) {
-      OpenTable table = tables.get(bound.get().table().name());
+      TableHandle table = tables.get(bound.get().table().name());
       try {
         ItemChecks.key(table.definition(), bound.get().key());
         if (bound.projection() != null) {

@@ -8,6 +8,8 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.capacity.CapacityUnits;
 import io.stillpoint.engine.capacity.ConsumedCapacity;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.catalog.TransactionAffinity;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.item.ItemEngine;
 import io.stillpoint.engine.item.StoredItem;
@@ -20,9 +22,7 @@ import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.model.TransactWriteItems;
 import io.stillpoint.engine.operation.Call;
 import io.stillpoint.engine.operation.Operation;
-import io.stillpoint.engine.registry.JoinedTables;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.table.OpenTable;
 import io.stillpoint.engine.validation.EmptyKeyException;
 import io.stillpoint.engine.validation.KeyValidation;
 import io.stillpoint.engine.write.Companion;
@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
 public final class TransactWriteItemsOperation implements Operation {
   private final ItemEngine engine;
   private final TokenSweep tokens;
-  private final JoinedTables joined;
+  private final TransactionAffinity joined;
   private final InstantSource clock;
 
   /**
@@ -50,7 +50,7 @@ public final class TransactWriteItemsOperation implements Operation {
    * @param clock tells how old a token is
    */
   public TransactWriteItemsOperation(
-      ItemEngine engine, TokenSweep tokens, JoinedTables joined, InstantSource clock) {
+      ItemEngine engine, TokenSweep tokens, TransactionAffinity joined, InstantSource clock) {
     this.engine = engine;
     this.tokens = tokens;
     this.joined = joined;
@@ -90,10 +90,10 @@ public final class TransactWriteItemsOperation implements Operation {
   }
 
   private Bytes write(
-      Bound bound, Map<String, OpenTable> tables, StorageEngine storage, Deadline deadline) {
+      Bound bound, Map<String, TableHandle> tables, StorageEngine storage, Deadline deadline) {
     List<ItemWrite> writes = writes(bound, tables);
     if (tables.size() > 1) {
-      joined.written(tables.values().stream().map(OpenTable::id).collect(Collectors.toSet()));
+      joined.recordWrite(tables.values().stream().map(TableHandle::id).collect(Collectors.toSet()));
     }
     TokenGuard guard = guard(bound, tables);
     try {
@@ -132,12 +132,12 @@ public final class TransactWriteItemsOperation implements Operation {
     }
   }
 
-  private static List<ItemWrite> writes(Bound bound, Map<String, OpenTable> tables) {
+  private static List<ItemWrite> writes(Bound bound, Map<String, TableHandle> tables) {
     List<ItemWrite> writes = new ArrayList<>();
     SizeLimit limit = new SizeLimit(bound.actions().size());
     for (PlannedAction action : bound.actions()) {
       try {
-        OpenTable table = tables.get(action.action().table().name());
+        TableHandle table = tables.get(action.action().table().name());
         ItemWrite write = action.on(table, bound.countsCapacity());
         int place = writes.size();
         writes.add(write.with(limit.count(place, write.action())));
@@ -163,8 +163,8 @@ public final class TransactWriteItemsOperation implements Operation {
                     refusals.stream().map(TransactionCanceledException.Reason::of).toList()));
   }
 
-  private TokenGuard guard(Bound bound, Map<String, OpenTable> tables) {
-    List<OpenTable> written = writtenTables(bound, tables);
+  private TokenGuard guard(Bound bound, Map<String, TableHandle> tables) {
+    List<TableHandle> written = writtenTables(bound, tables);
     return bound.digest() == null || written.isEmpty()
         ? null
         : new TokenGuard(
@@ -175,7 +175,7 @@ public final class TransactWriteItemsOperation implements Operation {
             Instant.ofEpochMilli(clock.millis()));
   }
 
-  private static List<OpenTable> writtenTables(Bound bound, Map<String, OpenTable> tables) {
+  private static List<TableHandle> writtenTables(Bound bound, Map<String, TableHandle> tables) {
     return bound.actions().stream()
         .filter(PlannedAction::writes)
         .map(action -> tables.get(action.action().table().name()))

@@ -3,7 +3,7 @@ package io.stillpoint.engine.write;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
-import io.stillpoint.engine.table.OpenTable;
+import io.stillpoint.engine.catalog.TableHandle;
 import java.util.Objects;
 
 /**
@@ -12,7 +12,7 @@ import java.util.Objects;
  * @param key of the item
  * @param wantsOld whether {@link Written#old} is wanted even if the action does not look at it
  */
-public record ItemWrite(OpenTable table, EntryKey key, ItemAction action, boolean wantsOld) {
+public record ItemWrite(TableHandle table, EntryKey key, ItemAction action, boolean wantsOld) {
   public ItemWrite {
     Objects.requireNonNull(table, "table");
     Objects.requireNonNull(key, "key");

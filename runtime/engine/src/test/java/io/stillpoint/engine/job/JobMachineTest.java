@@ -9,8 +9,8 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.directory.BackendDirectory;
-import io.stillpoint.engine.registry.NameRegistry;
 import io.stillpoint.engine.testing.TestBackend;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ class JobMachineTest {
   }
 
   /** Work of five steps, whose progress is the number of the next. */
-  private record Counting(AtomicInteger next, IntConsumer before) implements Work {
+  private record Counting(AtomicInteger next, IntConsumer before) implements JobHandler {
     @Override
     public Step step() {
       before.accept(next.get());
@@ -80,11 +80,11 @@ class JobMachineTest {
     }
   }
 
-  private JobMachine<Counting> machine(Duration lease, IntConsumer step) {
+  private JobRunner<Counting> machine(Duration lease, IntConsumer step) {
     return machine(backends, lease, step);
   }
 
-  private JobMachine<Counting> machine(
+  private JobRunner<Counting> machine(
       BackendDirectory directory, Duration lease, IntConsumer step) {
     ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(2);
     executors.add(executor);
@@ -102,7 +102,7 @@ class JobMachineTest {
                 new AtomicInteger(from.isEmpty() ? 0 : Integer.parseInt(from)), step);
           }
         };
-    return new JobMachine<>(NameRegistry.on(directory, () -> "local"), kind, executor, lease);
+    return new JobRunner<>(NameRegistry.on(directory, () -> "local"), kind, executor, lease);
   }
 
   private Job job(String id) {
@@ -133,13 +133,13 @@ class JobMachineTest {
   @Test
   void doesAJobStepByStepAndTheNextOfItsNameAfterIt() {
     List<Integer> steps = new CopyOnWriteArrayList<>();
-    JobMachine<Counting> machine = machine(LEASE, steps::add);
-    machine.want("a", Bytes.EMPTY);
+    JobRunner<Counting> machine = machine(LEASE, steps::add);
+    machine.submit("a", Bytes.EMPTY);
     await("a/1 is done", () -> isDone("a/1"));
     assertEquals(List.of(0, 1, 2, 3, 4), steps);
     assertEquals("done", job("a/1").result().utf8());
-    await("nothing is held", () -> machine.shown().isEmpty());
-    machine.want("a", Bytes.EMPTY);
+    await("nothing is held", () -> machine.status().isEmpty());
+    machine.submit("a", Bytes.EMPTY);
     await("a/2 is done", () -> isDone("a/2"));
   }
 
@@ -147,7 +147,7 @@ class JobMachineTest {
   @Test
   void goesOnAfterAnError() {
     AtomicInteger errors = new AtomicInteger();
-    JobMachine<Counting> machine =
+    JobRunner<Counting> machine =
         machine(
             Duration.ofHours(1),
             step -> {
@@ -155,38 +155,38 @@ class JobMachineTest {
                 throw new OutOfMemoryError("of this test");
               }
             });
-    machine.want("a", Bytes.EMPTY);
+    machine.submit("a", Bytes.EMPTY);
     await("a/1 is done", () -> isDone("a/1"));
     assertEquals(2, errors.get());
   }
 
   @Test
   void forgetsWhatIsDoneForLongAndMayThenDoItAgain() {
-    JobMachine<Counting> machine = machine(LEASE, step -> {});
+    JobRunner<Counting> machine = machine(LEASE, step -> {});
     for (int i = 0; i < 120; i++) {
-      machine.want("job" + i, Bytes.EMPTY);
+      machine.submit("job" + i, Bytes.EMPTY);
     }
     for (int i = 0; i < 120; i++) {
       String id = "job" + i + "/1";
       await(id + " is done", () -> isDone(id));
     }
-    machine.forget(Duration.ofHours(1));
+    machine.purge(Duration.ofHours(1));
     assertTrue(isDone("job0/1"));
-    machine.forget(Duration.ZERO);
+    machine.purge(Duration.ZERO);
     for (int i = 0; i < 120; i++) {
       assertEquals(null, job("job" + i + "/1"));
     }
-    machine.want("job0", Bytes.EMPTY);
+    machine.submit("job0", Bytes.EMPTY);
     await("it is done again", () -> isDone("job0/1"));
   }
 
   /** As the control plane does every 10 s. */
   @Test
   void triesOnceAtATimeToAddWhatIsWantedOften() {
-    JobMachine<Counting> machine = machine(LEASE, step -> {});
+    JobRunner<Counting> machine = machine(LEASE, step -> {});
     homeIs("CONNECTING");
     for (int i = 0; i < 100; i++) {
-      machine.want("a", Bytes.EMPTY);
+      machine.submit("a", Bytes.EMPTY);
     }
     await("few tasks are left", () -> executors.get(0).getQueue().size() < 10);
     homeIs("SERVING");
@@ -198,7 +198,7 @@ class JobMachineTest {
   void addsNoSecondJobWhenAnEarlierOneWasForgotten() {
     CountDownLatch go = new CountDownLatch(1);
     AtomicInteger begun = new AtomicInteger();
-    JobMachine<Counting> machine =
+    JobRunner<Counting> machine =
         machine(
             LEASE,
             step -> {
@@ -206,13 +206,13 @@ class JobMachineTest {
                 hold(go);
               }
             });
-    machine.want("a", Bytes.EMPTY);
+    machine.submit("a", Bytes.EMPTY);
     await("a/1 is done", () -> isDone("a/1"));
-    machine.want("a", Bytes.EMPTY);
+    machine.submit("a", Bytes.EMPTY);
     await("a/2 is under way", () -> begun.get() == 2);
-    machine.forget(Duration.ZERO);
-    machine.want("a", Bytes.EMPTY);
-    machine.want("b", Bytes.EMPTY);
+    machine.purge(Duration.ZERO);
+    machine.submit("a", Bytes.EMPTY);
+    machine.submit("b", Bytes.EMPTY);
     await("the wish after it is done", () -> isDone("b/1"));
     assertEquals(null, job("a/1"), "a second job of the name");
     machine.cancel("a");
@@ -223,9 +223,9 @@ class JobMachineTest {
 
   @Test
   void doesMoreJobsThanItHoldsAtOnce() {
-    JobMachine<Counting> machine = machine(LEASE, step -> {});
+    JobRunner<Counting> machine = machine(LEASE, step -> {});
     for (int i = 0; i < 30; i++) {
-      machine.want("job" + i, Bytes.EMPTY);
+      machine.submit("job" + i, Bytes.EMPTY);
     }
     for (int i = 0; i < 30; i++) {
       String id = "job" + i + "/1";
@@ -236,7 +236,7 @@ class JobMachineTest {
   @Test
   void givesAJobBackWhoseStepFailsAndGoesOnFromItsProgress() {
     List<Integer> steps = new CopyOnWriteArrayList<>();
-    JobMachine<Counting> machine =
+    JobRunner<Counting> machine =
         machine(
             LEASE,
             step -> {
@@ -245,10 +245,10 @@ class JobMachineTest {
                 throw new TransientException("away");
               }
             });
-    machine.want("a", Bytes.EMPTY);
+    machine.submit("a", Bytes.EMPTY);
     await(
         "it says why it waits",
-        () -> machine.shown().stream().anyMatch(shown -> shown.problem().equals("away")));
+        () -> machine.status().stream().anyMatch(shown -> shown.problem().equals("away")));
     await("a/1 is done", () -> isDone("a/1"));
     requireEqual(
         "COORD-5/goes-on",
@@ -256,13 +256,13 @@ class JobMachineTest {
         List.of(0, 1, 2, 2, 3, 4),
         steps);
     assertEquals(2, job("a/1").generation());
-    await("nothing is held", () -> machine.shown().isEmpty());
+    await("nothing is held", () -> machine.status().isEmpty());
   }
 
   /** The lease is longer than the test may last: only a job that was given back can be had. */
   private void parked(IntConsumer stepWhenStopped, List<Integer> rest) throws Exception {
     CountDownLatch stepping = new CountDownLatch(1);
-    JobMachine<Counting> stopped =
+    JobRunner<Counting> stopped =
         machine(
             Duration.ofHours(1),
             step -> {
@@ -271,7 +271,7 @@ class JobMachineTest {
                 stepWhenStopped.accept(step);
               }
             });
-    stopped.want("a", Bytes.EMPTY);
+    stopped.submit("a", Bytes.EMPTY);
     hold(stepping);
     stopped.close();
     assertEquals(Job.State.READY, job("a/1").state());
@@ -306,7 +306,7 @@ class JobMachineTest {
     CountDownLatch stepping = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     List<Integer> steps = new CopyOnWriteArrayList<>();
-    JobMachine<Counting> machine =
+    JobRunner<Counting> machine =
         machine(
             LEASE,
             step -> {
@@ -314,7 +314,7 @@ class JobMachineTest {
               stepping.countDown();
               hold(go);
             });
-    machine.want("a", Bytes.EMPTY);
+    machine.submit("a", Bytes.EMPTY);
     hold(stepping);
     machine.cancel("a");
     await("the cancellation is there", () -> job("a/1").cancelled());
@@ -349,10 +349,10 @@ class JobMachineTest {
    * then it goes on, and has dropped the job when this returns.
    */
   private void takenOver(Stand first, Stand second) {
-    JobMachine<Counting> frozen = machine(Duration.ofMillis(200), first::step);
-    frozen.want("a", Bytes.EMPTY);
+    JobRunner<Counting> frozen = machine(Duration.ofMillis(200), first::step);
+    frozen.submit("a", Bytes.EMPTY);
     hold(first.there);
-    JobMachine<Counting> next = machine(LEASE, second::step);
+    JobRunner<Counting> next = machine(LEASE, second::step);
     await(
         "the next has it",
         () -> {
@@ -360,7 +360,7 @@ class JobMachineTest {
           return second.there.getCount() == 0;
         });
     first.go.countDown();
-    await("the first has dropped it", () -> frozen.shown().isEmpty());
+    await("the first has dropped it", () -> frozen.status().isEmpty());
   }
 
   @Test
@@ -391,7 +391,7 @@ class JobMachineTest {
   @Tag("COORD-4")
   void aMachineThatCouldNotGiveItsJobBackDoesNoFurtherStep() {
     List<Integer> steps = new CopyOnWriteArrayList<>();
-    JobMachine<Counting> cut =
+    JobRunner<Counting> cut =
         machine(
             Duration.ofMillis(200),
             step -> {
@@ -401,10 +401,10 @@ class JobMachineTest {
                 throw new TransientException("away");
               }
             });
-    cut.want("a", Bytes.EMPTY);
+    cut.submit("a", Bytes.EMPTY);
     await("its step has failed", () -> steps.size() == 3);
     Stand second = new Stand(2);
-    JobMachine<Counting> next = machine(directory(), LEASE, second::step);
+    JobRunner<Counting> next = machine(directory(), LEASE, second::step);
     await(
         "the next has it",
         () -> {
@@ -412,7 +412,7 @@ class JobMachineTest {
           return second.there.getCount() == 0;
         });
     homeIs("SERVING");
-    await("the first has dropped it", () -> cut.shown().isEmpty());
+    await("the first has dropped it", () -> cut.status().isEmpty());
     requireEqual(
         "COORD-4/not-given-back",
         "who could not give its job back learns that it is another's before the next step",
@@ -439,10 +439,10 @@ class JobMachineTest {
   @Test
   void aMachineThatGoesOnKeepsItsJob() {
     Stand first = new Stand(2);
-    machine(LEASE, first::step).want("a", Bytes.EMPTY);
+    machine(LEASE, first::step).submit("a", Bytes.EMPTY);
     hold(first.there);
     // Claims in the order of the queue: were the first job free, it would come first.
-    machine(LEASE, step -> {}).want("b", Bytes.EMPTY);
+    machine(LEASE, step -> {}).submit("b", Bytes.EMPTY);
     await("the second is done", () -> isDone("b/1"));
     requireEqual(
         "COORD-5/kept", "each progress begins the lease anew", 1L, job("a/1").generation());

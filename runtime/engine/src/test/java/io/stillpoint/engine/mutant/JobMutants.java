@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Job machines that do more than their token allows, or lose what they have. */
 final class JobMutants {
-  private static final String HELD = "job/HeldJob.java";
+  private static final String HELD = "job/ClaimedJob.java";
   private static final String TEST = "io.stillpoint.engine.job.JobMachineTest#";
   private static final String NO_STEP = TEST + "aMachineThatWasTakenOverDoesNoFurtherStep";
   private static final String BEGUN =

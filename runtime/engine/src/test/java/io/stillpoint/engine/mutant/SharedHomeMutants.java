@@ -8,8 +8,8 @@ import java.util.List;
  * meanwhile.
  */
 final class SharedHomeMutants {
-  private static final String SHARED = "io.stillpoint.engine.table.SharedHomeTest#";
-  private static final String DELETION = "io.stillpoint.engine.table.TableDeletionTest#";
+  private static final String SHARED = "io.stillpoint.engine.lifecycle.SharedHomeTest#";
+  private static final String DELETION = "io.stillpoint.engine.lifecycle.TableDeletionTest#";
 
   private SharedHomeMutants() {}
 
@@ -19,13 +19,16 @@ final class SharedHomeMutants {
                 "what another server works on is settled at once",
                 SHARED + "whatALivingServerWorksOnIsLeftToIt",
                 "RT-11/left-to-its-server")
-            .edit("table/Begun.java", " || !home.isShared()", " || home.isShared()"),
+            .edit(
+                "lifecycle/IntentTakeoverPolicy.java",
+                " || !home.isShared()",
+                " || home.isShared()"),
         Mutant.ofEngine(
                 "a deleted table is made again by a slow server",
                 SHARED + "aDeletedTableDoesNotComeBack",
                 "RT-11/not-back")
             .edit(
-                "table/TableCreation.java",
+                "lifecycle/TableCreation.java",
                 "if (isBack(intent, deadline)) {",
                 "if (deadline.hasPassed()) {"),
         Mutant.ofEngine(
@@ -33,7 +36,7 @@ final class SharedHomeMutants {
                 SHARED + "aDeletedTableThatWasMadeBeforeDoesNotComeBack",
                 "RT-11/not-back")
             .edit(
-                "table/TableCreation.java",
+                "lifecycle/TableCreation.java",
                 "if (isBack(intent, deadline)) {",
                 "if (stored.revision() == 1 && isBack(intent, deadline)) {"),
         Mutant.ofEngine(
@@ -41,7 +44,7 @@ final class SharedHomeMutants {
                 SHARED + "aTableOfOneServerIsEverybodys",
                 "RT-11/deleting-everywhere")
             .edit(
-                "table/TableDeletion.java",
+                "lifecycle/TableDeletion.java",
                 "return registry.isShared()",
                 "return deadline.hasPassed()"),
         Mutant.ofEngine(
@@ -49,7 +52,7 @@ final class SharedHomeMutants {
                 DELETION + "aTableThatIsProtectedMeanwhileStays",
                 "RT-11/protected")
             .edit(
-                "table/TableDeletion.java",
+                "lifecycle/TableDeletion.java",
                 ".delete(new TableRevision(intent.table(), revision), deadline)",
                 ".delete(intent.table(), deadline)"),
         Mutant.ofEngine(
@@ -57,7 +60,7 @@ final class SharedHomeMutants {
                 DELETION + "aCutOffDeletionLeavesATableThatIsInASwap",
                 "RT-11/kept")
             .edit(
-                "table/TableDeletion.java",
+                "lifecycle/TableDeletion.java",
                 " && isKept(intent, deadline)",
                 " && deadline.hasPassed()"));
   }

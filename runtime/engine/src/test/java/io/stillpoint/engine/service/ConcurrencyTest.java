@@ -44,8 +44,8 @@ class ConcurrencyTest {
     sqlite = Sqlite.inFile(folder.resolve("tables.db"));
     server = new Server(sqlite.storage());
     second = new Server(sqlite.storage());
-    second.tables.changed(server.create("tab", false), Server.INSTANCE);
-    second.tables.changed(
+    second.tables.update(server.create("tab", false), Server.INSTANCE);
+    second.tables.update(
         server.create(
             "idx",
             false,

@@ -102,7 +102,7 @@ class LaterOutcomesTest extends OutcomesTest {
           return CommitOutcome.Applied.WITHOUT_OLD;
         };
     Server hasty = new Server(storage, Duration.ofMillis(100), InstantSource.system());
-    hasty.tables.changed(table, Server.INSTANCE);
+    hasty.tables.update(table, Server.INSTANCE);
     assertEquals(500, status(begin(hasty, "PutItem", PUT)));
     assertEquals(0, hasty.backends.bulkhead(Server.INSTANCE).inside(), "its place is free");
     held.countDown();

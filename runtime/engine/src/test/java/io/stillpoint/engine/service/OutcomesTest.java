@@ -212,7 +212,7 @@ class OutcomesTest {
         (real, batch, deadline) ->
             new CommitOutcome.Mismatch(Map.of(0, new CommitOutcome.Current(null)));
     Server hasty = new Server(storage, Duration.ofMillis(400), InstantSource.system());
-    hasty.tables.changed(table, Server.INSTANCE);
+    hasty.tables.update(table, Server.INSTANCE);
     assertEquals(503, hasty.send("UpdateItem", ADD).status());
     assertTrue(storage.commits.get() > 1, "planned only once");
     assertEquals(
@@ -437,7 +437,7 @@ class OutcomesTest {
   void aFullInstanceRefusesAtOnceAndServesAgain() throws Exception {
     Server small = new Server(storage, Duration.ofSeconds(5), InstantSource.system(), 2);
     try {
-      small.tables.changed(table, Server.INSTANCE);
+      small.tables.update(table, Server.INSTANCE);
       CountDownLatch inside = new CountDownLatch(2);
       CountDownLatch leave = new CountDownLatch(1);
       storage.beforeRead =

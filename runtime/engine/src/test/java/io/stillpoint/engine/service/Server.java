@@ -6,12 +6,12 @@ import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.memory.SharedMemory;
-import io.stillpoint.engine.registry.NameRegistry;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.table.TableDirectory;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
@@ -128,7 +128,7 @@ final class Server implements AutoCloseable {
                 definition.spaces(),
                 TableDocument.encode(definition)),
             Deadline.after(Duration.ofSeconds(5)));
-    tables.changed(stored, instance);
+    tables.update(stored, instance);
     return stored;
   }
 

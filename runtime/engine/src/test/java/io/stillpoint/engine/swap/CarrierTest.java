@@ -8,8 +8,8 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.directory.BackendDirectory;
-import io.stillpoint.engine.table.PlacedTable;
 import io.stillpoint.engine.testing.TestBackend;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -93,19 +93,20 @@ class CarrierTest {
   /** Has the table served by 'right', while 'left' is a copy that only the test writes to. */
   private void hold() {
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     for (String side : List.of("left", "right")) {
       backends.addStorage(watched(instances.get(side).storage()), SwapServer.properties(side));
     }
   }
 
   private void carry(int keys) {
-    Carrier carrier = new Carrier(new Swapping(backends, null, null, null, null, null, null, null));
-    PlacedTable source = PlacedTable.of("right", server.stored("right", "Music"));
-    PlacedTable copy = PlacedTable.of("left", server.stored("left", "Music"));
-    List<Entry> dirty = carrier.dirty(source, null, 2 * keys).entries();
+    ChangeApplier carrier =
+        new ChangeApplier(new SwapContext(backends, null, null, null, null, null, null, null));
+    LocatedTable source = LocatedTable.of("right", server.stored("right", "Music"));
+    LocatedTable copy = LocatedTable.of("left", server.stored("left", "Music"));
+    List<Entry> dirty = carrier.readDirtyKeys(source, null, 2 * keys).entries();
     assertEquals(keys, dirty.size());
-    carrier.carry(source, copy, dirty);
+    carrier.replicate(source, copy, dirty);
   }
 
   @Test

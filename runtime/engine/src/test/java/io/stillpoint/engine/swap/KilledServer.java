@@ -62,8 +62,8 @@ final class KilledServer {
     }
     begun.await();
     server.swaps.begin(SwapServer.ACCOUNT, List.of(TABLE), "right", false);
-    if (last.compareTo(SwapStep.HELD) > 0) {
-      server.awaitState(TABLE, "HOLD");
+    if (last.compareTo(SwapStep.RECORDED) > 0) {
+      server.awaitState(TABLE, "CUT_OVER");
       server.swaps.finish(SwapServer.ACCOUNT, List.of(TABLE));
     }
     // The end comes from the step, or from who waits for it in vain.

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.SwapSummary;
-import io.stillpoint.engine.table.PlacedTable;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.testing.TestBackend;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -32,7 +32,7 @@ class OutrunSwapTest {
   private static final int KEYS = 1_000;
 
   /** More than may be left for the last pause. */
-  private static final int WRITES_PER_LOAD = Round.FEW + 50;
+  private static final int WRITES_PER_LOAD = CatchUpPass.FEW + 50;
 
   private final AtomicInteger next = new AtomicInteger();
   private final AtomicInteger written = new AtomicInteger();
@@ -61,7 +61,7 @@ class OutrunSwapTest {
   }
 
   private boolean isPaused() {
-    return PlacedTable.of("left", server.stored("left", "Music")).definition().isPaused();
+    return LocatedTable.of("left", server.stored("left", "Music")).definition().isPaused();
   }
 
   private void write() {
@@ -95,7 +95,7 @@ class OutrunSwapTest {
         writers.add(clients.submit(this::write));
       }
       server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
-      SwapSummary held = server.awaitState("Music", "HOLD");
+      SwapSummary held = server.awaitState("Music", "CUT_OVER");
       assertEquals("right", server.servedBy("Music"), held::toString);
       over = true;
       for (Future<?> writer : writers) {

@@ -10,7 +10,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.SwapSummary;
-import io.stillpoint.engine.table.PlacedTable;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
@@ -86,7 +86,7 @@ class PostgresSwapTest {
       server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), to, false);
       SwapServer.await("the table has changed sides", () -> server.status("Music").isSettled());
       SwapSummary held = server.status("Music");
-      assertEquals("HOLD", held.state(), held::toString);
+      assertEquals("CUT_OVER", held.state(), held::toString);
       assertEquals(STEPS.size(), met.size(), met::toString);
       assertEquals(to, server.servedBy("Music"));
       written.forEach(place -> server.assertWritten("Music", place));
@@ -107,7 +107,7 @@ class PostgresSwapTest {
       for (int time = 1; time <= 2; time++) {
         server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), to, false);
         SwapServer.await("the table has changed sides", () -> server.status("Music").isSettled());
-        assertEquals("HOLD", server.status("Music").state(), server.status("Music")::toString);
+        assertEquals("CUT_OVER", server.status("Music").state(), server.status("Music")::toString);
         assertEquals(to, server.servedBy("Music"));
         server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
         SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
@@ -130,7 +130,7 @@ class PostgresSwapTest {
     SwapServer.await("the copy is gone", () -> storage.describe(id, soon()).isEmpty());
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "shared", false);
     SwapServer.await("the table has changed sides", () -> server.status("Music").isSettled());
-    assertEquals("HOLD", server.status("Music").state(), server.status("Music")::toString);
+    assertEquals("CUT_OVER", server.status("Music").state(), server.status("Music")::toString);
     assertEquals("shared", server.servedBy("Music"));
   }
 
@@ -159,7 +159,7 @@ class PostgresSwapTest {
           assertTrue(other.storage().tables(soon()).isEmpty());
         }
         one.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "own", false);
-        one.awaitState("Music", "HOLD");
+        one.awaitState("Music", "CUT_OVER");
       }
     } finally {
       TestServer.dropDatabase(database);
@@ -168,7 +168,7 @@ class PostgresSwapTest {
 
   /** What an earlier swap would have made of a table. */
   private NewTable copyOf(String table, long revision) {
-    PlacedTable source = PlacedTable.of("left", server.stored("left", table));
+    LocatedTable source = LocatedTable.of("left", server.stored("left", table));
     TableDefinition copy =
         source.definition().withSwap(new TableSwap("earlier", TableSwap.Role.COPY, 0, "left"));
     return new NewTable(
@@ -192,7 +192,7 @@ class PostgresSwapTest {
     TestServer.execute(databases.get(2), "UPDATE stillpoint.tables SET state = 'CREATING'");
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "separate", false);
     SwapServer.await("the table has changed sides", () -> server.status("Music").isSettled());
-    assertEquals("HOLD", server.status("Music").state(), server.status("Music")::toString);
+    assertEquals("CUT_OVER", server.status("Music").state(), server.status("Music")::toString);
     assertEquals("separate", server.servedBy("Music"));
     written.forEach(place -> server.assertWritten("Music", place));
   }
@@ -201,7 +201,7 @@ class PostgresSwapTest {
   void aTableGoesBackToSqliteByWhatWasWrittenSince() {
     server.fill("Music");
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "shared", false);
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     server.writeAll("Music", 300);
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
     SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);

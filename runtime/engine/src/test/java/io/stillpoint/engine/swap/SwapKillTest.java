@@ -151,8 +151,8 @@ class SwapKillTest {
   private static void judge(SwapServer server, SwapStep step, Map<Integer, Integer> acknowledged) {
     assertTrue(acknowledged.size() >= KilledServer.KEYS, acknowledged::toString);
     requireWrites(server, step, acknowledged);
-    boolean ends = step.compareTo(SwapStep.HELD) > 0;
-    SwapSummary settled = server.awaitState(KilledServer.TABLE, ends ? "ENDED" : "HOLD");
+    boolean ends = step.compareTo(SwapStep.RECORDED) > 0;
+    SwapSummary settled = server.awaitState(KilledServer.TABLE, ends ? "ENDED" : "CUT_OVER");
     assertEquals("", settled.problem());
     assertEquals("right", server.servedBy(KilledServer.TABLE), "[RT-5/one-side] " + step);
     requireWrites(server, step, acknowledged);

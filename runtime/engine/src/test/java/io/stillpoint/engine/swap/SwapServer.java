@@ -16,21 +16,22 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.engine.admin.impl.SwapAdminService;
+import io.stillpoint.engine.admin.impl.TableAdminService;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.directory.BackendDirectory;
-import io.stillpoint.engine.registry.NameRegistry;
+import io.stillpoint.engine.dynamodb.table.AccountOperations;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.lifecycle.ControlPlane;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.service.Client;
 import io.stillpoint.engine.service.EngineService;
 import io.stillpoint.engine.settings.EngineSettings;
 import io.stillpoint.engine.settings.SettingsSource;
 import io.stillpoint.engine.snapshot.SnapshotDirectory;
-import io.stillpoint.engine.table.AccountOperations;
-import io.stillpoint.engine.table.ControlPlane;
-import io.stillpoint.engine.table.PlacedTable;
-import io.stillpoint.engine.table.RegistryTables;
-import io.stillpoint.engine.table.Sides;
-import io.stillpoint.engine.table.TableDirectory;
-import io.stillpoint.engine.table.TableOperations;
 import io.stillpoint.engine.testing.TestBackend;
 import java.time.Duration;
 import java.util.HashMap;
@@ -53,13 +54,13 @@ final class SwapServer implements AutoCloseable {
   private static final int BATCH = 25;
 
   final BackendDirectory backends = new BackendDirectory();
-  final TableSwaps swaps;
+  final SwapAdminService swaps;
   final Client client;
-  final Sides sides = new Sides(backends);
+  final TableLocator sides = new TableLocator(backends);
   final Tables tables;
 
   /** What the steps of its swaps use. */
-  final Swapping swapping;
+  final SwapContext swapping;
 
   private final ControlPlane control;
   private final EngineService engine;
@@ -86,7 +87,7 @@ final class SwapServer implements AutoCloseable {
             EngineSettings.of(Map.of("default", "left", "group.shop", "Order*,Customers")));
     TableOperations operations =
         new TableOperations(backends, registry, directory, control, settings);
-    tables = new RegistryTables(registry, directory, operations, control, backends);
+    tables = new TableAdminService(registry, directory, operations, control, backends);
     engine =
         new EngineService(
             backends,
@@ -106,8 +107,8 @@ final class SwapServer implements AutoCloseable {
           }
           snapshots.addSnapshots(backend.snapshots(), properties(name));
         });
-    swapping = Swapping.of(backends, registry, directory, snapshots, reached);
-    swaps = new TableSwaps(backends, registry, directory, snapshots, settings, reached, lease);
+    swapping = SwapContext.of(backends, registry, directory, snapshots, reached);
+    swaps = SwapAdminService.of(swapping, settings, lease);
     await(
         "every instance serves",
         () -> backends.instances().stream().allMatch(state -> state.isServing()));
@@ -299,7 +300,7 @@ final class SwapServer implements AutoCloseable {
             .filter(
                 instance ->
                     stored(instance, table) != null
-                        && PlacedTable.of(instance, stored(instance, table)).serves())
+                        && LocatedTable.of(instance, stored(instance, table)).serves())
             .toList();
     if (serving.size() != 1) {
       throw new AssertionError("[RT-5/one-side] the table is served by " + serving);

@@ -26,8 +26,9 @@ import io.stillpoint.engine.admin.ExportSummary;
 import io.stillpoint.engine.admin.OrphanSummary;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.snapshot.OpenSnapshots;
-import io.stillpoint.engine.table.PlacedTable;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableSwap;
@@ -109,7 +110,7 @@ class SwapTest {
   private SwapSummary awaitOver() {
     SwapServer.await(
         "the swap is over",
-        () -> List.of("HOLD", "ENDED").contains(server.status("Music").state()));
+        () -> List.of("CUT_OVER", "ENDED").contains(server.status("Music").state()));
     return server.status("Music");
   }
 
@@ -131,8 +132,8 @@ class SwapTest {
     writeAt(SwapStep.LOADED, "Music", () -> server.writeAll("Music", 10));
     SwapSummary begun =
         server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false).get(0);
-    assertEquals("SWITCH", begun.state());
-    SwapSummary held = server.awaitState("Music", "HOLD");
+    assertEquals("MOVING", begun.state());
+    SwapSummary held = server.awaitState("Music", "CUT_OVER");
     assertEquals("right", held.from());
     assertEquals("left", held.to());
     assertTrue(held.pauseMillis() <= 250 * busyness(), "[RT-5/pause] " + held);
@@ -180,12 +181,12 @@ class SwapTest {
     many.forEach(server::create);
     server.create("Music");
     server.swaps.begin(SwapServer.ACCOUNT, many, "right", false);
-    many.forEach(table -> server.awaitState(table, "HOLD"));
+    many.forEach(table -> server.awaitState(table, "CUT_OVER"));
     many.forEach(table -> inUse.add(server.stored("left", table).id()));
     server.swaps.finish(SwapServer.ACCOUNT, many);
     SwapServer.await("all wait for their other sides", () -> asked.equals(inUse));
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     inUse.clear();
     many.forEach(table -> server.awaitState(table, "ENDED"));
   }
@@ -234,7 +235,7 @@ class SwapTest {
           }
         };
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     assertEquals(steps.size(), written.size(), written::toString);
     written.forEach(place -> server.assertWritten("Music", place));
     assertEquals("right", server.servedBy("Music"));
@@ -257,7 +258,7 @@ class SwapTest {
           }
         };
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     assertNotEquals(List.of(), written);
     written.forEach(place -> server.assertWritten("Music", place));
   }
@@ -271,14 +272,14 @@ class SwapTest {
       AtomicReference<Future<?>> write = new AtomicReference<>();
       AtomicBoolean admitted = new AtomicBoolean();
       writeAt(
-          SwapStep.CARRIED,
+          SwapStep.DRAINED,
           "Music",
           () -> {
             write.set(clients.submit(() -> server.put("Music", 5, "in the pause")));
             admitted.set(isDoneSoon(write.get()) && isPaused("left"));
           });
       swap("Music");
-      server.awaitState("Music", "HOLD");
+      server.awaitState("Music", "CUT_OVER");
       assertFalse(admitted.get(), "[RT-5/pause-admits] the write waits");
       write.get().get(20, TimeUnit.SECONDS);
       assertTrue(server.get("Music", 5).contains("in the pause"), "[RT-5/pause-lost]");
@@ -300,7 +301,7 @@ class SwapTest {
   }
 
   private boolean isPaused(String instance) {
-    return PlacedTable.of(instance, server.stored(instance, "Music")).definition().isPaused();
+    return LocatedTable.of(instance, server.stored(instance, "Music")).definition().isPaused();
   }
 
   /** The owner stands still in the pause: a writer ends it, and the owner's switch is refused. */
@@ -310,7 +311,7 @@ class SwapTest {
     CountDownLatch frozen = new CountDownLatch(1);
     CountDownLatch thawed = new CountDownLatch(1);
     writeAt(
-        SwapStep.CARRIED,
+        SwapStep.DRAINED,
         "Music",
         () -> {
           frozen.countDown();
@@ -326,16 +327,16 @@ class SwapTest {
       assertFalse(isPaused("left"), "[RT-5/pause-admits] it was written in the pause");
       assertTrue(waited.compareTo(Duration.ofSeconds(2)) < 0, "the write waited " + waited);
       assertEquals("left", server.servedBy("Music"));
-      copied = PlacedTable.of("right", server.stored("right", "Music")).swap();
+      copied = LocatedTable.of("right", server.stored("right", "Music")).swap();
     } finally {
       thawed.countDown();
     }
-    SwapSummary held = server.awaitState("Music", "HOLD");
+    SwapSummary held = server.awaitState("Music", "CUT_OVER");
     assertTrue(server.get("Music", 5).contains("while frozen"), "[RT-5/lost] after the thaw");
     assertTrue(held.pauses() >= 2, held::toString);
     assertNotEquals(
         copied.generation(),
-        PlacedTable.of("left", server.stored("left", "Music")).swap().generation(),
+        LocatedTable.of("left", server.stored("left", "Music")).swap().generation(),
         "[RT-5/part-served] a copy lacks what was written after a pause in vain");
   }
 
@@ -352,7 +353,7 @@ class SwapTest {
   void theSideThatWasLeftStaysWhenTheOtherIsLost() {
     server.fill("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     Map<String, String> items = server.dump("left", "Music", Spaces.ITEMS);
     server.lose("right", "Music");
     for (Consumer<List<String>> wish :
@@ -360,7 +361,7 @@ class SwapTest {
             tables -> server.swaps.back(SwapServer.ACCOUNT, tables),
             tables -> server.swaps.finish(SwapServer.ACCOUNT, tables))) {
       wish.accept(List.of("Music"));
-      SwapSummary held = server.awaitState("Music", "HOLD");
+      SwapSummary held = server.awaitState("Music", "CUT_OVER");
       assertTrue(held.problem().contains("'right' has lost the table"), held::toString);
       assertEquals(items, server.dump("left", "Music", Spaces.ITEMS), "[RT-5/last-copy]");
     }
@@ -376,7 +377,7 @@ class SwapTest {
   void aLostTableKeepsItsNameWhileTheOtherSideIsUninstalled() {
     server.fill("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     Map<String, String> items = server.dump("left", "Music", Spaces.ITEMS);
     server.lose("right", "Music");
     uninstall("left");
@@ -407,7 +408,7 @@ class SwapTest {
   void aTableThatBothSidesHaveLostIsDeletedOnceItsSwapIsFinished() {
     server.fill("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     server.lose("right", "Music");
     server.lose("left", "Music");
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
@@ -418,7 +419,7 @@ class SwapTest {
   }
 
   private SwapSummary awaitFinished() {
-    SwapServer.await("the wish is done", () -> !server.status("Music").state().equals("FINISH"));
+    SwapServer.await("the wish is done", () -> !server.status("Music").state().equals("FINISHING"));
     return server.status("Music");
   }
 
@@ -429,7 +430,7 @@ class SwapTest {
     Map<String, String> items = server.dump("left", "Music", Spaces.ITEMS);
     writeAt(SwapStep.PAUSED, "Music", () -> server.lose("right", "Music"));
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     assertEquals("right", server.servedBy("Music"));
     assertEquals(items, server.dump("right", "Music", Spaces.ITEMS), "[RT-5/lost-copy]");
   }
@@ -438,7 +439,7 @@ class SwapTest {
   void aTableThatIsNotLostIsNotRecovered() {
     server.fill("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     AdminException refusal =
         assertThrows(
             AdminException.class, () -> server.swaps.recover(SwapServer.ACCOUNT, List.of("Music")));
@@ -454,7 +455,7 @@ class SwapTest {
         SwapStep.CAUGHT_UP,
         "Music",
         () -> {
-          PlacedTable copy = PlacedTable.of("right", server.stored("right", "Music"));
+          LocatedTable copy = LocatedTable.of("right", server.stored("right", "Music"));
           Entry one =
               instances
                   .get("right")
@@ -517,22 +518,29 @@ class SwapTest {
   void aJobOfAnEarlierSwitchLeavesTheWayBackAlone() {
     server.fill("Music");
     swap("Music");
-    String late = "swap/" + server.awaitState("Music", "HOLD").id() + "/0/2";
+    String late = "swap/" + server.awaitState("Music", "CUT_OVER").id() + "/0/2";
     JobQueue jobs = instances.get("local").coordination().jobs();
     AtomicInteger created = new AtomicInteger();
     reached =
         (table, step) -> {
           if (step == SwapStep.CREATED && created.incrementAndGet() == 1) {
-            SwapRow row =
+            SwapRecord row =
                 server
                     .swapping
-                    .rows()
-                    .find(SwapServer.ACCOUNT, "Music", Swapping.soon())
+                    .records()
+                    .find(SwapServer.ACCOUNT, "Music", SwapContext.defaultDeadline())
                     .orElseThrow();
-            jobs.add(late, "swap", SwapSubject.of(row).encode(), Duration.ZERO, Swapping.soon());
+            jobs.add(
+                late,
+                "swap",
+                SwapJobPayload.of(row).encode(),
+                Duration.ZERO,
+                SwapContext.defaultDeadline());
             SwapServer.await(
                 "the late job is done",
-                () -> jobs.find(late, Swapping.soon()).orElseThrow().state() == Job.State.DONE);
+                () ->
+                    jobs.find(late, SwapContext.defaultDeadline()).orElseThrow().state()
+                        == Job.State.DONE);
           }
         };
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
@@ -547,18 +555,18 @@ class SwapTest {
     nameSwapOfLongAgo("Music", TableSwap.Role.SERVES);
     swap("Music");
     SwapSummary held = awaitOver();
-    assertEquals("HOLD", held.state(), "[RT-5/gone] " + held);
+    assertEquals("CUT_OVER", held.state(), "[RT-5/gone] " + held);
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
     server.client.ok("DeleteTable", "{'TableName':'Music'}");
   }
 
   private void nameSwapOfLongAgo(String table, TableSwap.Role role) {
-    PlacedTable unused =
+    LocatedTable unused =
         server.sides.alter(
-            PlacedTable.of("left", server.stored("left", table)),
+            LocatedTable.of("left", server.stored("left", table)),
             new TableSwap("gone", role, 1, "right"),
-            Swapping.soon());
+            SwapContext.defaultDeadline());
   }
 
   @Test
@@ -571,7 +579,7 @@ class SwapTest {
       server.client.ok(
           "UpdateTable", "{'TableName':'Music" + role + "','DeletionProtectionEnabled':true}");
       assertNull(
-          PlacedTable.of("left", server.stored("left", "Music" + role)).swap(),
+          LocatedTable.of("left", server.stored("left", "Music" + role)).swap(),
           "[RT-5/gone] nobody captures for it any more");
       server.put("Music" + role, 5, "after");
       server.client.ok("DeleteTable", "{'TableName':'Songs" + role + "'}");
@@ -597,16 +605,18 @@ class SwapTest {
   void aSideThatIsRestoredToATimeWhenTheTableWasElsewhereIsRecovered() {
     server.fill("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     server.writeAll("Music", 10);
-    TableSwap old = PlacedTable.of("left", server.stored("left", "Music")).swap();
+    TableSwap old = LocatedTable.of("left", server.stored("left", "Music")).swap();
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
     SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
-    PlacedTable unused =
+    LocatedTable unused =
         server.sides.alter(
-            PlacedTable.of("left", server.stored("left", "Music")), old, Swapping.soon());
+            LocatedTable.of("left", server.stored("left", "Music")),
+            old,
+            SwapContext.defaultDeadline());
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
-    SwapSummary held = server.awaitState("Music", "HOLD");
+    SwapSummary held = server.awaitState("Music", "CUT_OVER");
     assertTrue(held.problem().contains("'left' has lost the table"), "[RT-5/restored] " + held);
     server.swaps.recover(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
@@ -619,7 +629,7 @@ class SwapTest {
   void aPartThatIsRestoredIsNotServed() {
     server.fill("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     restoreToFilling("right", 0);
     assertRecovered("right", "left");
   }
@@ -629,7 +639,7 @@ class SwapTest {
   void aPartOfAnEarlierSwapThatIsRestoredIsNotServed() {
     server.fill("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     restoreToFilling("right", new TableSwap("earlier", TableSwap.Role.COPY, 0, "left"));
     assertRecovered("right", "left");
   }
@@ -639,7 +649,7 @@ class SwapTest {
   void aPartThatIsRestoredWhileNothingElseIsLeftCanBeDeleted() {
     server.fill("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     restoreToFilling("right", 0);
     server.lose("left", "Music");
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
@@ -654,7 +664,7 @@ class SwapTest {
   void aMixtureThatIsRestoredIsNotServed() {
     server.fill("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     server.writeAll("Music", 10);
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
     SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
@@ -665,14 +675,14 @@ class SwapTest {
 
   /** Has the side that serves lack an item, and say that it is being filled. */
   private void restoreToFilling(String instance, long generation) {
-    TableSwap swap = PlacedTable.of(instance, server.stored(instance, "Music")).swap();
+    TableSwap swap = LocatedTable.of(instance, server.stored(instance, "Music")).swap();
     restoreToFilling(instance, swap.with(TableSwap.Role.COPY, generation));
   }
 
   private void restoreToFilling(String instance, TableSwap swap) {
     server.delete("Music", 5);
-    PlacedTable whole = PlacedTable.of(instance, server.stored(instance, "Music"));
-    PlacedTable unused = server.sides.alter(whole, swap, Swapping.soon());
+    LocatedTable whole = LocatedTable.of(instance, server.stored(instance, "Music"));
+    LocatedTable unused = server.sides.alter(whole, swap, SwapContext.defaultDeadline());
   }
 
   /** Whatever is asked for before it is recovered, the whole side stays, and nothing is served. */
@@ -686,7 +696,7 @@ class SwapTest {
           server.client.send("Scan", "{'TableName':'Music','Limit':1}").status(),
           "[RT-5/part-served] a read");
       wish.accept(List.of("Music"));
-      SwapSummary held = server.awaitState("Music", "HOLD");
+      SwapSummary held = server.awaitState("Music", "CUT_OVER");
       assertTrue(
           held.problem().contains("'" + restored + "' has lost the table"),
           "[RT-5/part-served] " + held);
@@ -702,14 +712,14 @@ class SwapTest {
   void aFinishRightAfterAnAbortedWayBackEndsTheCapture() {
     server.fill("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     AtomicBoolean aborted = new AtomicBoolean();
     AtomicBoolean finished = new AtomicBoolean();
     reached =
         (table, step) -> {
           if (step == SwapStep.CREATED && aborted.compareAndSet(false, true)) {
             server.swaps.abort(SwapServer.ACCOUNT, List.of(table));
-          } else if (step == SwapStep.HELD
+          } else if (step == SwapStep.RECORDED
               && aborted.get()
               && finished.compareAndSet(false, true)) {
             server.swaps.finish(SwapServer.ACCOUNT, List.of(table));
@@ -718,7 +728,7 @@ class SwapTest {
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
     assertNull(
-        PlacedTable.of("right", server.stored("right", "Music")).swap(),
+        LocatedTable.of("right", server.stored("right", "Music")).swap(),
         "[RT-5/finish] the table is in no swap");
   }
 
@@ -732,7 +742,7 @@ class SwapTest {
   /** Has Music on 'volatile', and what it left on 'left' uninstalled with that. */
   private void followSwapThatCannotEnd() {
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     CountDownLatch released = new CountDownLatch(1);
     writeAt(SwapStep.RELEASED, "Music", released::countDown);
     uninstall("left");
@@ -740,7 +750,7 @@ class SwapTest {
     awaitLatch(released);
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "volatile", true);
     SwapSummary held = awaitOver();
-    assertEquals("HOLD", held.state(), "[RT-5/uninstalled] " + held);
+    assertEquals("CUT_OVER", held.state(), "[RT-5/uninstalled] " + held);
     assertEquals("volatile", server.status("Music").from(), "[RT-5/uninstalled] " + held);
   }
 
@@ -776,7 +786,7 @@ class SwapTest {
     try (SwapServer second = open()) {
       second.put("Music", 7, "second");
       swap("Music");
-      server.awaitState("Music", "HOLD");
+      server.awaitState("Music", "CUT_OVER");
       assertTrue(second.get("Music", 7).contains("'second'"));
       second.put("Music", 8, "second");
       assertTrue(server.get("Music", 8).contains("'second'"), "[RT-5/second] a write");
@@ -826,7 +836,7 @@ class SwapTest {
             .fails("UpdateTable", "{'TableName':'Music','DeletionProtectionEnabled':true}")
             .contains("in a swap"));
     looked.countDown();
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
     assertEquals("right", server.servedBy("Music"));
@@ -851,12 +861,12 @@ class SwapTest {
     dieAt(SwapStep.MOVED, () -> swap("Music"));
     assertEquals(
         TableSwap.Role.COPY,
-        PlacedTable.of("right", server.stored("right", "Music")).swap().role());
+        LocatedTable.of("right", server.stored("right", "Music")).swap().role());
     server = open();
     assertTrue(server.get("Music", 5).contains("'first5'"), "[RT-5/follow] a read");
     server.put("Music", 5, "after");
     assertEquals("right", server.servedBy("Music"), "[RT-5/follow]");
-    SwapSummary held = server.awaitState("Music", "HOLD");
+    SwapSummary held = server.awaitState("Music", "CUT_OVER");
     assertEquals("right", held.from());
     assertNotNull(server.stored("left", "Music"));
     assertTrue(server.get("Music", 5).contains("'after'"));
@@ -887,8 +897,8 @@ class SwapTest {
   @Test
   void anotherTableOfTheNameIsNotRead() {
     server.create("Music");
-    PlacedTable there = PlacedTable.of("left", server.stored("left", "Music"));
-    server.swapping.open(there).close();
+    LocatedTable there = LocatedTable.of("left", server.stored("left", "Music"));
+    server.swapping.openSnapshot(there).close();
     TableDefinition table = there.definition();
     TableDefinition expected =
         new TableDefinition(
@@ -907,7 +917,7 @@ class SwapTest {
             table.dueAt());
     assertThrows(
         TransientException.class,
-        () -> server.swapping.open(new PlacedTable("left", there.stored(), expected)));
+        () -> server.swapping.openSnapshot(new LocatedTable("left", there.stored(), expected)));
   }
 
   /** The registry still names the side that was left. */
@@ -926,7 +936,7 @@ class SwapTest {
                   .export(ExportRequest.of(SwapServer.ACCOUNT, "Music", file), sofar -> true);
         });
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     assertTrue(Files.readString(file).contains("since"), "[RT-5/export] what was written since");
   }
 
@@ -938,7 +948,7 @@ class SwapTest {
     server.lose("left", "Music");
     server = open();
     SwapSummary held = awaitOver();
-    assertEquals("HOLD", held.state(), "[RT-5/lost-source] " + held);
+    assertEquals("CUT_OVER", held.state(), "[RT-5/lost-source] " + held);
     assertEquals("right", held.from(), "[RT-5/lost-source] " + held);
     assertEquals("right", server.servedBy("Music"));
     assertTrue(server.get("Music", 5).contains("'first5'"), "[RT-5/lost-source] a read");
@@ -962,7 +972,7 @@ class SwapTest {
     interruptWayBack();
     server.lose("right", "Music");
     server = open();
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     AdminException refusal =
         assertThrows(
             AdminException.class,
@@ -974,7 +984,7 @@ class SwapTest {
   private void interruptWayBack() {
     server.fill("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     server.lose("left", "Music");
     dieAt(SwapStep.CREATED, () -> server.swaps.back(SwapServer.ACCOUNT, List.of("Music")));
   }
@@ -984,7 +994,7 @@ class SwapTest {
   void aTableThatIsDeletedWhileItsSwapEndsTakesItsOtherSideAlong() {
     server.fill("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     writeAt(
         SwapStep.RELEASED, "Music", () -> server.client.ok("DeleteTable", "{'TableName':'Music'}"));
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
@@ -996,7 +1006,7 @@ class SwapTest {
         () -> server.client.ok("ListTables", "{}").equals("{'TableNames':[]}"));
     server.create("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
   }
 
   /** Its instance comes back once the table is gone and no name leads to it. */
@@ -1004,7 +1014,7 @@ class SwapTest {
   void theOtherSideOfADeletedTableGoesWhenItsInstanceIsBack() {
     server.fill("Music");
     swap("Music");
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     CountDownLatch deleted = new CountDownLatch(1);
     writeAt(
         SwapStep.RELEASED,

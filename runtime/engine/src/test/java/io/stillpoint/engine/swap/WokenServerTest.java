@@ -9,8 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.registry.TableRegistration;
-import io.stillpoint.engine.table.PlacedTable;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.testing.TestBackend;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -42,7 +43,7 @@ class WokenServerTest {
   private final SwapServer server = new SwapServer(instances, this::look);
 
   /** What a server has looked at before it tells the registry that the table is on 'right'. */
-  private record Seen(SwapRow row, PlacedTable left) {}
+  private record Seen(SwapRecord row, LocatedTable left) {}
 
   /** Has the server that is awake wait once it has done a step. */
   private record Stand(SwapStep at, CountDownLatch there, CountDownLatch go) {
@@ -94,16 +95,21 @@ class WokenServerTest {
 
   /** Does one step for Music's swap, asleep before the first such call. */
   private void stepAsleep(String before, Runnable others) {
-    SwapRow row = row("Music");
-    SwapWork work = new SwapWork(server.swapping, SwapSubject.of(row), row.switches(), Bytes.EMPTY);
+    SwapRecord row = row("Music");
+    SwapJobHandler work =
+        new SwapJobHandler(server.swapping, SwapJobPayload.of(row), row.cutovers(), Bytes.EMPTY);
     sleep.set(new Sleep(Thread.currentThread(), before, others));
     work.step();
     work.close();
     assertNull(sleep.get(), "it slept");
   }
 
-  private SwapRow row(String table) {
-    return server.swapping.rows().find(SwapServer.ACCOUNT, table, Swapping.soon()).orElseThrow();
+  private SwapRecord row(String table) {
+    return server
+        .swapping
+        .records()
+        .find(SwapServer.ACCOUNT, table, SwapContext.defaultDeadline())
+        .orElseThrow();
   }
 
   private void look(String table, SwapStep step) {
@@ -113,13 +119,16 @@ class WokenServerTest {
       await(now.go());
     }
     if (step == SwapStep.SERVING && seen.get() == null) {
-      SwapRow row = row(table);
+      SwapRecord row = row(table);
       seen.set(new Seen(row, side("left", row)));
     }
   }
 
-  private PlacedTable side(String instance, SwapRow row) {
-    return server.sides.describe(instance, row.table(), Swapping.soon()).orElseThrow();
+  private LocatedTable side(String instance, SwapRecord row) {
+    return server
+        .sides
+        .describe(instance, row.table(), SwapContext.defaultDeadline())
+        .orElseThrow();
   }
 
   @AfterEach
@@ -144,7 +153,7 @@ class WokenServerTest {
   /** The table goes to 'right' and comes back. */
   private void moveThereAndBack() {
     begin();
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     back();
     awaitBack();
   }
@@ -154,7 +163,7 @@ class WokenServerTest {
         "the table is on 'left' again",
         () -> {
           var swap = server.status("Music");
-          return swap.state().equals("HOLD") && swap.from().equals("left");
+          return swap.state().equals("CUT_OVER") && swap.from().equals("left");
         });
   }
 
@@ -168,7 +177,7 @@ class WokenServerTest {
     moveThereAndBack();
     assertThrows(
         StaleRevisionException.class,
-        () -> new CopySide(server.swapping).delete(seen.get().left()),
+        () -> new TargetProvisioner(server.swapping).delete(seen.get().left()),
         "[RT-5/woken] the side that was left serves by now");
     assertServedAsBefore();
   }
@@ -176,13 +185,16 @@ class WokenServerTest {
   @Test
   void itDoesNotNameTheSideThatTheTableLeft() {
     moveThereAndBack();
-    SwapRow row = seen.get().row();
+    SwapRecord row = seen.get().row();
     assertThrows(
         StaleRevisionException.class,
-        () -> new Moved(server.swapping, row).follow(seen.get().left()),
+        () -> new CutoverFinalizer(server.swapping, row).complete(seen.get().left()),
         "[RT-5/woken] the table is not where it went then");
     TableRegistration registered =
-        server.swapping.registry().get(row.account(), row.name(), row.table(), Swapping.soon());
+        server
+            .swapping
+            .registry()
+            .get(row.account(), row.name(), row.table(), SwapContext.defaultDeadline());
     assertEquals("left", registered.instance(), "[RT-5/woken] the registry");
     assertServedAsBefore();
   }
@@ -204,7 +216,7 @@ class WokenServerTest {
   @Test
   void itHasNoSideServeThatIsBeingFilledByNow() {
     begin();
-    server.awaitState("Music", "HOLD");
+    server.awaitState("Music", "CUT_OVER");
     Stand filling = standAt(SwapStep.CREATED, this::back);
     abort();
     AtomicReference<Stand> again = new AtomicReference<>();
@@ -212,7 +224,7 @@ class WokenServerTest {
         "describe",
         () -> {
           filling.go().countDown();
-          server.awaitState("Music", "HOLD");
+          server.awaitState("Music", "CUT_OVER");
           back();
           awaitBack();
           again.set(standAt(SwapStep.CREATED, this::back));
@@ -228,7 +240,7 @@ class WokenServerTest {
         "create",
         () -> {
           awake.go().countDown();
-          server.awaitState("Music", "HOLD");
+          server.awaitState("Music", "CUT_OVER");
           back();
           awaitBack();
         });

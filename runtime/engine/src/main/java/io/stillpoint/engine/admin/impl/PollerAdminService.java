@@ -1,0 +1,91 @@
+package io.stillpoint.engine.admin.impl;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.Poller;
+import io.stillpoint.engine.admin.PollerStatus;
+import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.lifecycle.ControlPlane;
+import io.stillpoint.engine.lifecycle.ReconcilerStats;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Reports the activity of the {@link ControlPlane} and the backends' deferred drops to operators.
+ */
+@Component(service = Poller.class)
+public final class PollerAdminService implements Poller {
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private final ControlPlane control;
+  private final DeferredDropReport drops;
+
+  @Activate
+  public PollerAdminService(@Reference ControlPlane control, @Reference BackendDirectory backends) {
+    this.control = control;
+    drops = new DeferredDropReport(backends);
+  }
+
+  @Override
+  public PollerStatus status() {
+    List<PollerStatus.Operation> operations = List.of();
+    String problem = "";
+    try {
+      operations =
+          control.lifecycle().activeIntents(Deadline.after(TIMEOUT)).stream()
+              .map(PollerAdminService::operation)
+              .toList();
+    } catch (StorageException | ServiceException e) {
+      problem = "Cannot list table creations and deletions in progress: " + e.getMessage();
+    }
+    ReconcilerStats.Summary stats = control.stats();
+    List<PollerStatus.Build> builds =
+        control.backfills().running().stream()
+            .map(
+                job ->
+                    new PollerStatus.Build(
+                        job.instance(),
+                        job.table(),
+                        job.index(),
+                        job.items(),
+                        job.state(),
+                        job.problem()))
+            .toList();
+    List<PollerStatus.Drop> deferred = drops.collect(Deadline.after(TIMEOUT));
+    boolean idle =
+        !stats.working() && operations.isEmpty() && builds.isEmpty() && deferred.isEmpty();
+    return new PollerStatus(
+        idle ? "IDLE" : "WORKING",
+        stats.passes(),
+        stats.lastStart(),
+        stats.lastDuration(),
+        control.nextPass(),
+        stats.wakes(),
+        operations,
+        builds,
+        deferred,
+        problem);
+  }
+
+  private static PollerStatus.Operation operation(TableIntent intent) {
+    return new PollerStatus.Operation(
+        intent.kind().operation(),
+        intent.definition().account(),
+        intent.definition().name(),
+        intent.instance(),
+        // A creation intent has no due time; the table definition holds it.
+        intent.due().equals(Instant.EPOCH) ? Optional.empty() : Optional.of(intent.due()));
+  }
+
+  @Override
+  public void wake() {
+    control.wake("operator");
+  }
+}

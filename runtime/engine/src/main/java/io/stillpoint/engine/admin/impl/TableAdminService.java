@@ -1,0 +1,253 @@
+package io.stillpoint.engine.admin.impl;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.OrphanSummary;
+import io.stillpoint.engine.admin.TableSummary;
+import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.directory.InstanceState;
+import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.lifecycle.ControlPlane;
+import io.stillpoint.engine.lifecycle.TableFinder;
+import io.stillpoint.engine.model.DescribeTable;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.recovery.OrphanedTables;
+import io.stillpoint.engine.recovery.OrphanedTables.OrphanedTable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Lists and describes tables for operators, and finds and reclaims orphans. */
+@Component(service = Tables.class)
+public final class TableAdminService implements Tables {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Total time that one listing waits for table sizes. */
+  private static final Duration SIZES_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final Duration RECLAIM_TIMEOUT = Duration.ofSeconds(30);
+
+  private final NameRegistry registry;
+  private final TableOperations operations;
+  private final TableFinder finder;
+  private final ControlPlane control;
+  private final BackendDirectory backends;
+  private final OrphanedTables orphanedTables;
+
+  @Activate
+  public TableAdminService(
+      @Reference NameRegistry registry,
+      @Reference TableDirectory tables,
+      @Reference TableOperations operations,
+      @Reference ControlPlane control,
+      @Reference BackendDirectory backends) {
+    this.registry = registry;
+    this.operations = operations;
+    this.control = control;
+    this.backends = backends;
+    this.orphanedTables = new OrphanedTables(backends, registry, tables);
+    this.finder = new TableFinder(registry, tables, control.lifecycle());
+  }
+
+  @Override
+  public List<TableSummary> list() {
+    List<TableRegistration> rows = registrations(Deadline.after(TIMEOUT));
+    Deadline sizesDeadline = Deadline.after(SIZES_TIMEOUT);
+    Map<String, String> timedOut = new HashMap<>();
+    return rows.stream().map(row -> summary(row, sizesDeadline, timedOut)).toList();
+  }
+
+  @Override
+  public List<String> names() {
+    return registrations(Deadline.after(TIMEOUT)).stream()
+        .map(TableRegistration::name)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private List<TableRegistration> registrations(Deadline deadline) {
+    try {
+      return registry.listAll(deadline);
+    } catch (StorageException | ServiceException e) {
+      throw new AdminException(
+          "Cannot read the table names from the metadata store: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Summarizes one table, reporting any failure in the summary.
+   *
+   * @param timedOut the errors of instances that timed out in this listing, which are not queried
+   *     again
+   */
+  private TableSummary summary(
+      TableRegistration row, Deadline sizesDeadline, Map<String, String> timedOut) {
+    String problem = timedOut.get(row.instance());
+    if (problem != null) {
+      return unavailable(row, problem);
+    }
+    // Each table gets its own deadline, so that a slow instance does not affect the others.
+    Deadline deadline = Deadline.after(TIMEOUT);
+    try {
+      Optional<TableInfo> found = find(row, deadline, timedOut);
+      if (found.isEmpty()) {
+        return unavailable(row, explainMissing(row, deadline));
+      }
+      Optional<TableSizes.Sizes> sizes = control.sizes().of(found.get(), sizesDeadline);
+      return new TableSummary(
+          row.account(),
+          row.name(),
+          row.instance(),
+          found.get().status().name(),
+          OptionalLong.of(found.get().definition().indexes().size()),
+          sizes.isPresent() ? OptionalLong.of(sizes.get().items().entries()) : OptionalLong.empty(),
+          sizes.isPresent() ? OptionalLong.of(sizes.get().items().bytes()) : OptionalLong.empty(),
+          "");
+    } catch (StorageException | ServiceException e) {
+      return unavailable(row, e.getMessage());
+    } catch (RuntimeException e) {
+      // One corrupt table must not fail the whole listing.
+      return unavailable(row, "Cannot read the table definition: " + e);
+    }
+  }
+
+  private Optional<TableInfo> find(
+      TableRegistration row, Deadline deadline, Map<String, String> timedOut) {
+    try {
+      return finder.find(row, deadline);
+    } catch (StorageException | ServiceException e) {
+      if (deadline.hasPassed()) {
+        timedOut.put(row.instance(), e.getMessage());
+      }
+      throw e;
+    }
+  }
+
+  private String explainMissing(TableRegistration row, Deadline deadline) {
+    return control.lifecycle().isPermanentlyLost(row, deadline)
+        ? "The table was lost when in-memory instance '"
+            + row.instance()
+            + "' restarted. Create it again or delete it."
+        : "'"
+            + row.instance()
+            + "' no longer has this table: its database was replaced or restored from an "
+            + "older backup. Run swap:status to see whether another instance has a copy. If "
+            + "none has, end any swap with swap:finish, then call DeleteTable to free the "
+            + "name.";
+  }
+
+  private static TableSummary unavailable(TableRegistration row, String problem) {
+    return new TableSummary(
+        row.account(),
+        row.name(),
+        row.instance(),
+        "UNAVAILABLE",
+        OptionalLong.empty(),
+        OptionalLong.empty(),
+        OptionalLong.empty(),
+        problem);
+  }
+
+  @Override
+  public String describeJson(String account, String name) {
+    try {
+      return operations
+          .describeTable(account, new DescribeTable(TableRef.of(name)), Deadline.after(TIMEOUT))
+          .utf8();
+    } catch (StorageException | ServiceException e) {
+      throw new AdminException(e.getMessage());
+    }
+  }
+
+  @Override
+  public List<OrphanSummary> orphans() {
+    List<OrphanSummary> rows = new ArrayList<>();
+    for (InstanceState instance : backends.instances()) {
+      if (instance.refused()) {
+        continue;
+      }
+      try (Lease<StorageEngine> lease = backends.lease(instance.name())) {
+        lease.service().diagnostics().orphans(Deadline.after(TIMEOUT)).stream()
+            .map(
+                orphan ->
+                    new OrphanSummary(
+                        instance.name(), orphan.name(), OptionalLong.of(orphan.bytes()), ""))
+            .forEach(rows::add);
+        orphanedTables.list(instance.name(), Deadline.after(TIMEOUT)).stream()
+            .map(this::summarizeOrphan)
+            .forEach(rows::add);
+      } catch (ServiceException | StorageException e) {
+        rows.add(new OrphanSummary(instance.name(), "", OptionalLong.empty(), e.getMessage()));
+      }
+    }
+    return rows;
+  }
+
+  private OrphanSummary summarizeOrphan(OrphanedTable orphan) {
+    LocatedTable table = orphan.table();
+    if (!orphan.servingInstance().isEmpty()) {
+      // Omit the size: sizes are cached by table ID and describe the serving copy.
+      return new OrphanSummary(
+          table.instance(),
+          orphan.label(),
+          OptionalLong.empty(),
+          "Leftover copy from an ended swap; '" + orphan.servingInstance() + "' serves the table.");
+    }
+    TableInfo found =
+        new TableInfo(
+            table.definition(),
+            table.definition().status(),
+            table.stored().revision(),
+            table.instance());
+    Optional<TableSizes.Sizes> sizes = control.sizes().of(found);
+    return new OrphanSummary(
+        table.instance(),
+        orphan.isProtected() ? "" : orphan.label(),
+        sizes.isPresent() ? OptionalLong.of(sizes.get().items().bytes()) : OptionalLong.empty(),
+        orphan.isProtected()
+            ? orphan.label()
+                + " is a table that is not registered in the metadata store. It has deletion "
+                + "protection and cannot be reclaimed."
+            : "This table is not registered in the metadata store. Other servers may still "
+                + "use it until they restart.");
+  }
+
+  @Override
+  public List<String> reclaim(String instance, List<String> data) {
+    Deadline deadline = Deadline.after(RECLAIM_TIMEOUT);
+    Map<Boolean, List<String>> byIsTable =
+        data.stream().collect(Collectors.partitioningBy(OrphanedTables::isLabel));
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      List<String> removed = new ArrayList<>();
+      if (!byIsTable.get(true).isEmpty()) {
+        removed.addAll(orphanedTables.delete(instance, byIsTable.get(true), deadline));
+      }
+      if (!byIsTable.get(false).isEmpty()) {
+        removed.addAll(lease.service().diagnostics().reclaim(byIsTable.get(false), deadline));
+      }
+      return removed;
+    } catch (ServiceException | StorageException e) {
+      throw new AdminException(e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,212 @@
+package io.stillpoint.engine.backfill;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableState;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.directory.Bulkhead;
+import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Backfills one index page by page, then marks it ACTIVE.
+ *
+ * <p>The checkpoint lives in the metadata store, so it survives if the table's database is restored
+ * from a backup or fails over to a lagging standby. It therefore includes the recovery epoch of the
+ * table's instance, and the backfill restarts when that epoch changes.
+ */
+final class BackfillJobHandler implements JobHandler {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration THROTTLE_DELAY = Duration.ofMillis(20);
+
+  private final BackendDirectory backends;
+  private final TableDirectory tables;
+  private final Payload payload;
+  private final boolean checkEpoch;
+  private final IndexBackfill backfill;
+
+  /** The recovery epoch in which the entries were written, or empty if it is not tracked. */
+  private String epoch;
+
+  private volatile boolean complete;
+
+  /** Identifies the index that a job backfills. */
+  record Payload(String instance, TableId table, int space) {
+    Payload {
+      Objects.requireNonNull(instance, "instance");
+      Objects.requireNonNull(table, "table");
+    }
+
+    Bytes encode() {
+      return CanonicalJson.encode(
+          Map.of(
+              "instance", AttributeValue.s(instance),
+              "table", AttributeValue.s(table.toString()),
+              "space", AttributeValue.n(space)));
+    }
+
+    static Payload decode(Bytes encoded) {
+      Map<String, AttributeValue> item = CanonicalJson.decodeItem(encoded);
+      return new Payload(
+          ((AttributeValue.S) item.get("instance")).value(),
+          TableId.of(((AttributeValue.S) item.get("table")).value()),
+          ((AttributeValue.N) item.get("space")).value().intValueExact());
+    }
+  }
+
+  /**
+   * Creates a handler that resumes from a checkpoint.
+   *
+   * @param checkEpoch whether the table's instance can lose commits independently of the metadata
+   *     store
+   * @param progress the value from {@link #checkpoint}, or empty for a new job
+   */
+  BackfillJobHandler(
+      BackendDirectory backends,
+      TableDirectory tables,
+      Payload payload,
+      boolean checkEpoch,
+      Bytes progress) {
+    this.backends = backends;
+    this.tables = tables;
+    this.payload = payload;
+    this.checkEpoch = checkEpoch;
+    EntryKey from = null;
+    epoch = "";
+    if (!progress.isEmpty()) {
+      Map<String, AttributeValue> item = CanonicalJson.decodeItem(progress);
+      from = new EntryKey(bytes(item, "partition"), bytes(item, "sort"));
+      epoch = item.get("epoch") instanceof AttributeValue.S text ? text.value() : "";
+    }
+    backfill =
+        new IndexBackfill(backends, payload.instance(), payload.table(), payload.space(), from);
+  }
+
+  private static Bytes bytes(Map<String, AttributeValue> item, String name) {
+    return ((AttributeValue.B) item.get(name)).value();
+  }
+
+  private Step checkpoint() {
+    EntryKey from = backfill.nextKey();
+    return new Step.More(
+        from == null
+            ? Bytes.EMPTY
+            : CanonicalJson.encode(
+                Map.of(
+                    "partition", AttributeValue.b(from.partition()),
+                    "sort", AttributeValue.b(from.sort()),
+                    "epoch", AttributeValue.s(epoch))));
+  }
+
+  /**
+   * Returns the current progress. Thread-safe.
+   *
+   * @param problem the last failure, or empty
+   */
+  BackfillStatus status(String problem) {
+    IndexBackfill.Names names = backfill.names();
+    return new BackfillStatus(
+        payload.instance(),
+        names == null ? payload.table().toString() : names.table(),
+        names == null ? "" : names.index(),
+        backfill.itemsScanned(),
+        !problem.isEmpty() ? "WAITING" : complete ? "ACTIVATING" : "BACKFILLING",
+        problem);
+  }
+
+  @Override
+  public Step step() {
+    Bulkhead bulkhead = backends.bulkhead(payload.instance());
+    if (!bulkhead.tryEnter()) {
+      return new Step.Throttled(THROTTLE_DELAY);
+    }
+    try {
+      String currentEpoch = readEpoch();
+      if (!currentEpoch.equals(epoch)) {
+        backfill.restart();
+        complete = false;
+        epoch = currentEpoch;
+      }
+      if (complete) {
+        return activate();
+      }
+      IndexBackfill.Step step = backfill.step();
+      if (step == IndexBackfill.Step.OBSOLETE) {
+        return new Step.Done(Bytes.utf8("gone"));
+      }
+      // Activate in a separate step, after the runner has confirmed that it still owns the job.
+      complete = step == IndexBackfill.Step.COMPLETE;
+      return checkpoint();
+    } finally {
+      bulkhead.exit();
+    }
+  }
+
+  /** Returns a value that changes whenever the instance may have lost commits. */
+  private String readEpoch() {
+    if (!checkEpoch || !backends.coordinates(payload.instance())) {
+      return "";
+    }
+    try (Lease<CoordinationStore> lease = backends.leaseCoordination(payload.instance())) {
+      return lease.service().epoch(defaultDeadline()).incarnation();
+    }
+  }
+
+  /** Marks the index ACTIVE. If the definition changes concurrently, the next step retries. */
+  private Step activate() {
+    try (Lease<StorageEngine> lease = backends.lease(payload.instance())) {
+      Optional<StoredTable> stored = lease.service().describe(payload.table(), defaultDeadline());
+      if (stored.isPresent() && stored.get().state() == TableState.LIVE) {
+        TableDefinition definition = TableDocument.decode(stored.get().document());
+        TableDefinition next = activated(definition);
+        if (!next.equals(definition)) {
+          StoredTable updated =
+              lease
+                  .service()
+                  .alter(
+                      payload.table(),
+                      stored.get().revision(),
+                      TableDocument.encode(next),
+                      next.spaces(),
+                      defaultDeadline());
+          tables.update(updated, payload.instance());
+        }
+      }
+      return new Step.Done(Bytes.utf8("filled"));
+    } catch (StaleRevisionException e) {
+      return checkpoint();
+    }
+  }
+
+  private TableDefinition activated(TableDefinition definition) {
+    return definition.withIndexes(
+        definition.indexes().stream().map(this::activated).toList(), definition.nextSpace());
+  }
+
+  private IndexDefinition activated(IndexDefinition index) {
+    return index.space() == payload.space() && index.status() == IndexStatus.CREATING
+        ? index.with(IndexStatus.ACTIVE, false)
+        : index;
+  }
+
+  private static Deadline defaultDeadline() {
+    return Deadline.after(TIMEOUT);
+  }
+}

@@ -1,0 +1,280 @@
+package io.stillpoint.engine.backfill;
+
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableState;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.index.IndexEntries;
+import io.stillpoint.engine.index.ItemImage;
+import io.stillpoint.engine.write.Commits;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Writes the entries of a new index for the items that existed before the index did.
+ *
+ * <p>Writers maintain an index from the revision that added it, so only items not written since
+ * then lack an entry. The backfill scans the table and puts each entry in a batch that is
+ * conditional on the item's write ID. If a client has changed the item, the batch has no effect and
+ * is retried with the current item. A batch covers at most {@value #ITEMS_PER_BATCH} items.
+ *
+ * <p>Each step processes one page and is idempotent. The scan position only saves work: restarting,
+ * or running two backfills at once, gives the same result. The caller must {@link #restart} if the
+ * database has lost commits.
+ *
+ * <p>Not thread-safe, except where noted.
+ */
+final class IndexBackfill {
+  static final int ITEMS_PER_BATCH = 25;
+
+  private static final int PAGE_ENTRIES = 200;
+  private static final long PAGE_BYTES = 1 << 20;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final BackendDirectory backends;
+  private final String instance;
+  private final TableId table;
+  private final int space;
+  private final int pageEntries;
+  private EntryKey nextKey;
+  private volatile Names names;
+  private final AtomicLong scanned = new AtomicLong();
+
+  /** The table name and index name, for display. */
+  record Names(String table, String index) {}
+
+  /** The result of one step. */
+  enum Step {
+    /** More items remain to be scanned. */
+    MORE,
+    /** Every item is in the index. */
+    COMPLETE,
+    /** The table or index was deleted, or the index no longer needs a backfill. */
+    OBSOLETE
+  }
+
+  /**
+   * Creates a backfill of the index stored in {@code space}.
+   *
+   * @param nextKey the item key at which to resume, or null to start at the first item
+   */
+  IndexBackfill(
+      BackendDirectory backends, String instance, TableId table, int space, EntryKey nextKey) {
+    this(backends, instance, table, space, nextKey, PAGE_ENTRIES);
+  }
+
+  IndexBackfill(
+      BackendDirectory backends,
+      String instance,
+      TableId table,
+      int space,
+      EntryKey nextKey,
+      int pageEntries) {
+    this.backends = backends;
+    this.instance = instance;
+    this.table = table;
+    this.space = space;
+    this.nextKey = nextKey;
+    this.pageEntries = pageEntries;
+  }
+
+  /** Resets the scan to the first item. */
+  void restart() {
+    nextKey = null;
+    scanned.set(0);
+  }
+
+  /** Returns the item key at which the scan resumes, or null at the start. */
+  EntryKey nextKey() {
+    return nextKey;
+  }
+
+  /** Returns the table and index names, or null before the first step. Thread-safe. */
+  Names names() {
+    return names;
+  }
+
+  /** Returns the number of items scanned so far. Thread-safe. */
+  long itemsScanned() {
+    return scanned.get();
+  }
+
+  /**
+   * Backfills one page of items. A failed step can be retried.
+   *
+   * @throws io.stillpoint.engine.error.ServiceException if the instance is unavailable
+   * @throws io.stillpoint.api.error.StorageException if a backend call fails
+   */
+  Step step() {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      StorageEngine storage = lease.service();
+      Optional<StoredTable> stored = storage.describe(table, deadline());
+      if (stored.isEmpty() || stored.get().state() != TableState.LIVE) {
+        return Step.OBSOLETE;
+      }
+      TableDefinition definition = TableDocument.decode(stored.get().document());
+      Optional<IndexDefinition> index =
+          definition.indexes().stream()
+              .filter(i -> i.space() == space && i.status() == IndexStatus.CREATING)
+              .findFirst();
+      if (index.isEmpty()) {
+        return Step.OBSOLETE;
+      }
+      names = new Names(definition.name(), index.get().name());
+      return backfillPage(new Target(storage, stored.get(), definition, index.get()));
+    } catch (StaleRevisionException e) {
+      // The table definition changed during this step. The next step re-reads it.
+      return Step.MORE;
+    }
+  }
+
+  private Step backfillPage(Target target) {
+    Page page =
+        target
+            .storage()
+            .range(
+                new RangeRequest(
+                    target.stored().at(),
+                    Spaces.ITEMS,
+                    new KeyRange.OfSpace(nextKey, null),
+                    pageEntries,
+                    PAGE_BYTES,
+                    Fetch.VALUES,
+                    true),
+                deadline());
+    List<Entry> items = page.entries();
+    for (int i = 0; i < items.size(); i += ITEMS_PER_BATCH) {
+      if (!putEntries(target, items.subList(i, Math.min(items.size(), i + ITEMS_PER_BATCH)))) {
+        return Step.MORE;
+      }
+    }
+    scanned.addAndGet(items.size());
+    if (!page.more()) {
+      return Step.COMPLETE;
+    }
+    if (!items.isEmpty()) {
+      nextKey = items.get(items.size() - 1).key().next();
+    }
+    return Step.MORE;
+  }
+
+  /**
+   * Writes the index entries of the given items in one conditional batch.
+   *
+   * @return false if the table definition changed and the page must be read again
+   */
+  private static boolean putEntries(Target target, List<Entry> items) {
+    List<Entry> remaining = items;
+    while (!remaining.isEmpty()) {
+      List<Entry> planned = new ArrayList<>();
+      List<Change> changes = new ArrayList<>();
+      for (Entry item : remaining) {
+        Change entry = target.entryOf(item);
+        if (entry != null) {
+          planned.add(item);
+          changes.add(
+              Change.check(
+                  target.stored().id(),
+                  Spaces.ITEMS,
+                  item.key(),
+                  Expectation.writtenBy(item.writeId())));
+          changes.add(entry);
+        }
+      }
+      if (changes.isEmpty()) {
+        return true;
+      }
+      CommitOutcome outcome =
+          Commits.commit(
+              target.storage(),
+              new Batch(WriteId.fresh(), List.of(target.stored().at()), changes),
+              deadline());
+      if (outcome instanceof CommitOutcome.Applied) {
+        return true;
+      } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
+        remaining = currentItems(planned, mismatch);
+      } else if (outcome instanceof CommitOutcome.Stale) {
+        return false;
+      } else if (outcome instanceof CommitOutcome.Transient failure) {
+        throw new TransientException(failure.reason());
+      } else if (outcome instanceof CommitOutcome.Unknown unknown) {
+        // A late commit is harmless: it is conditional on the write IDs and the revision.
+        throw new OutcomeUnknownException(unknown.reason());
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Replaces changed items with the versions that the mismatch reports, and omits deleted items.
+   * Each item contributed two changes to the batch: a check, then a put.
+   */
+  private static List<Entry> currentItems(List<Entry> planned, CommitOutcome.Mismatch mismatch) {
+    List<Entry> items = new ArrayList<>();
+    for (int i = 0; i < planned.size(); i++) {
+      CommitOutcome.Current current = mismatch.failed().get(2 * i);
+      Entry item = current == null ? planned.get(i) : current.entry();
+      if (item != null) {
+        items.add(item);
+      }
+    }
+    return items;
+  }
+
+  private static Deadline deadline() {
+    return Deadline.after(TIMEOUT);
+  }
+
+  private record Target(
+      StorageEngine storage,
+      StoredTable stored,
+      TableDefinition definition,
+      IndexDefinition index) {
+    /** Returns the change that writes an item's index entry, or null if the item is not indexed. */
+    Change entryOf(Entry item) {
+      ItemImage image =
+          new ItemImage(
+              CanonicalJson.decodeItem(ItemEntry.jsonBytes(item.value())),
+              EntryHeader.read(item.value()).size(),
+              ItemEntry.jsonBytes(item.value()));
+      EntryKey key = IndexEntries.key(index, item.key(), image.attributes());
+      if (key == null) {
+        return null;
+      }
+      return Change.put(
+          stored.id(),
+          index.space(),
+          key,
+          Expectation.any(),
+          IndexEntries.value(definition, index, item.key(), key, image, item.writeId()));
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.stillpoint.engine.catalog;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.directory.Lease;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Determines this server's cluster ID, which the home instance stores. Every instance must carry
+ * the same ID, so that two independent name registries never manage the same database. Thread-safe.
+ */
+public final class ClusterIdentity {
+  private final BackendDirectory backends;
+  private final Supplier<String> home;
+
+  /** Cluster IDs by home instance name. An operator may change the home instance at run time. */
+  private final Map<String, String> idsByHome = new ConcurrentHashMap<>();
+
+  /** The ID to assign to a home instance that belongs to no cluster yet. */
+  private volatile String proposedId = UUID.randomUUID().toString();
+
+  /**
+   * Creates the resolver.
+   *
+   * @param home supplies the currently configured name of the home instance
+   */
+  public ClusterIdentity(BackendDirectory backends, Supplier<String> home) {
+    this.backends = backends;
+    this.home = home;
+  }
+
+  /**
+   * Returns the cluster ID. A new home instance joins the cluster that this server already belongs
+   * to. The ID is cached, so that other instances can be admitted while the home instance is
+   * unavailable.
+   *
+   * @throws io.stillpoint.engine.error.ServiceException if the ID is not cached and the home
+   *     instance is unavailable or has no coordination store
+   */
+  public String id(Deadline deadline) {
+    String name = home.get();
+    String id = idsByHome.get(name);
+    if (id == null) {
+      try (Lease<StorageEngine> lease = lease(name)) {
+        id = lease.service().join(proposedId, deadline);
+      }
+      idsByHome.put(name, id);
+      proposedId = id;
+    }
+    return id;
+  }
+
+  /**
+   * Leases the home instance's storage even before admission, which itself needs the cluster ID.
+   */
+  private Lease<StorageEngine> lease(String name) {
+    // Fail before joining if the instance has no coordination store and so cannot be the home.
+    backends.leaseCoordination(name).close();
+    Lease<StorageEngine> unadmitted = backends.leaseForAdmission(name);
+    return unadmitted == null ? backends.lease(name) : unadmitted;
+  }
+}

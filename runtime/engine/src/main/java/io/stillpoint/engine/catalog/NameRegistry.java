@@ -1,0 +1,246 @@
+package io.stillpoint.engine.catalog;
+
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.settings.SettingsSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Maps each account and table name to a table ID and the instance that holds the table.
+ *
+ * <p>The rows live in the metadata store. Methods that take a deadline block. They throw {@code
+ * ServiceException} (SERVICE_UNAVAILABLE) while the home instance is unavailable, and propagate the
+ * store's {@code StorageException}. Thread-safe.
+ */
+@Component(service = NameRegistry.class)
+public final class NameRegistry {
+  static final String COLLECTION = "table";
+  private static final int PAGE_SIZE = 1_000;
+
+  private final BackendDirectory directory;
+  private final Supplier<String> home;
+
+  @Activate
+  public NameRegistry(@Reference BackendDirectory directory, @Reference SettingsSource settings) {
+    this(directory, () -> settings.current().home());
+  }
+
+  private NameRegistry(BackendDirectory directory, Supplier<String> home) {
+    this.directory = directory;
+    this.home = home;
+  }
+
+  /**
+   * Creates a registry outside the OSGi framework. This is a factory method because Felix logs an
+   * error for each public constructor that it cannot use.
+   *
+   * @param home supplies the currently configured name of the home instance
+   */
+  public static NameRegistry on(BackendDirectory directory, Supplier<String> home) {
+    return new NameRegistry(directory, home);
+  }
+
+  /** Returns whether the instance holds the metadata store. */
+  public boolean isHome(String instance) {
+    return home.get().equals(instance);
+  }
+
+  /** Returns the registration for a name, regardless of the table's status. */
+  public Optional<TableRegistration> find(String account, String name, Deadline deadline) {
+    try (Lease<CoordinationStore> lease = lease()) {
+      return lease
+          .service()
+          .keyValues()
+          .get(COLLECTION, key(account, name), deadline)
+          .map(NameRegistry::decode);
+    }
+  }
+
+  /**
+   * Lists an account's tables, ordered by the UTF-8 bytes of their names.
+   *
+   * @param after the exclusive start name, or empty to start at the first table
+   * @param limit the maximum number of results
+   */
+  public List<TableRegistration> list(String account, String after, int limit, Deadline deadline) {
+    try (Lease<CoordinationStore> lease = lease()) {
+      return lease
+          .service()
+          .keyValues()
+          .list(COLLECTION, key(account, after), limit, deadline)
+          .stream()
+          .map(NameRegistry::decode)
+          .filter(row -> row.account().equals(account))
+          .toList();
+    }
+  }
+
+  /**
+   * Lists one page of all tables, ordered by account and name.
+   *
+   * @param after the last row of the previous page, or null for the first page
+   */
+  public List<TableRegistration> listAll(TableRegistration after, int limit, Deadline deadline) {
+    try (Lease<CoordinationStore> lease = lease()) {
+      String afterKey = after == null ? "" : key(after.account(), after.name());
+      return lease.service().keyValues().list(COLLECTION, afterKey, limit, deadline).stream()
+          .map(NameRegistry::decode)
+          .toList();
+    }
+  }
+
+  /** Lists all tables, ordered by account and name. */
+  public List<TableRegistration> listAll(Deadline deadline) {
+    List<TableRegistration> rows = new ArrayList<>();
+    TableRegistration last = null;
+    while (true) {
+      List<TableRegistration> page = listAll(last, PAGE_SIZE, deadline);
+      rows.addAll(page);
+      if (page.size() < PAGE_SIZE) {
+        return rows;
+      }
+      last = page.get(page.size() - 1);
+    }
+  }
+
+  /**
+   * Registers a table. Idempotent.
+   *
+   * @throws StaleRevisionException if the name belongs to a different table
+   */
+  public void add(TableRegistration row, Deadline deadline) {
+    try (Lease<CoordinationStore> lease = lease()) {
+      lease
+          .service()
+          .keyValues()
+          .create(COLLECTION, key(row.account(), row.name()), row.encode(), deadline);
+    } catch (StaleRevisionException e) {
+      boolean same =
+          find(row.account(), row.name(), deadline)
+              .filter(existing -> existing.table().equals(row.table()))
+              .isPresent();
+      if (!same) {
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Returns the registration of a table that is expected to exist.
+   *
+   * @throws StaleRevisionException if the name is unregistered or belongs to a different table
+   */
+  public TableRegistration get(String account, String name, TableId table, Deadline deadline) {
+    return find(account, name, deadline)
+        .filter(existing -> existing.table().equals(table))
+        .orElseThrow(
+            () ->
+                new StaleRevisionException(
+                    "The name registry no longer contains table " + name, 0));
+  }
+
+  /**
+   * Points a registration at another instance. Does nothing if it already points there.
+   *
+   * @param row the registration, read before the caller confirmed that the instance serves the
+   *     table
+   * @throws StaleRevisionException if the registration has changed since it was read
+   */
+  public void move(TableRegistration row, String instance, Deadline deadline) {
+    if (row.instance().equals(instance)) {
+      return;
+    }
+    try (Lease<CoordinationStore> lease = lease()) {
+      lease
+          .service()
+          .keyValues()
+          .update(
+              COLLECTION,
+              key(row.account(), row.name()),
+              row.revision(),
+              new TableRegistration(
+                      row.account(), row.name(), row.table(), instance, row.revision())
+                  .encode(),
+              deadline);
+    }
+  }
+
+  /** Unregisters a name if it still belongs to the given table. */
+  public void remove(String account, String name, TableId table, Deadline deadline) {
+    find(account, name, deadline)
+        .filter(existing -> existing.table().equals(table))
+        .ifPresent(existing -> remove(existing, deadline));
+  }
+
+  /**
+   * Removes a registration. Does nothing if it was already removed.
+   *
+   * @throws StaleRevisionException if the registration has changed since it was read
+   */
+  public void remove(TableRegistration row, Deadline deadline) {
+    try (Lease<CoordinationStore> lease = lease()) {
+      lease
+          .service()
+          .keyValues()
+          .delete(COLLECTION, key(row.account(), row.name()), row.revision(), deadline);
+    } catch (StaleRevisionException e) {
+      if (e.currentRevision() != 0) {
+        throw e;
+      }
+    }
+  }
+
+  /** Returns whether the home instance can be shared with other servers. */
+  public boolean isShared() {
+    return directory.isShared(home.get());
+  }
+
+  /**
+   * Checks that every running server could reach a table on the given instance. An instance such as
+   * SQLite is private: each server has a separate database under the same instance name.
+   *
+   * @return an explanation for the operator, or empty if the placement is allowed
+   */
+  public Optional<String> placementProblem(String instance, Deadline deadline) {
+    if (directory.isShared(instance)) {
+      return Optional.empty();
+    }
+    try (Lease<CoordinationStore> lease = lease()) {
+      return lease.service().hasOtherServers(deadline)
+          ? Optional.of(
+              "Other servers share the metadata store and would not find a table on '"
+                  + instance
+                  + "', which is private to each server.")
+          : Optional.empty();
+    }
+  }
+
+  /** Returns the currently configured name of the home instance. */
+  public String home() {
+    return home.get();
+  }
+
+  /** Leases the metadata store. The caller must close the lease. */
+  public Lease<CoordinationStore> lease() {
+    return directory.leaseCoordination(home.get());
+  }
+
+  private static String key(String account, String name) {
+    return account + "/" + name;
+  }
+
+  private static TableRegistration decode(VersionedRow row) {
+    return TableRegistration.decode(row.value(), row.revision());
+  }
+}

@@ -1,0 +1,48 @@
+package io.stillpoint.engine.catalog;
+
+import io.stillpoint.engine.error.ErrorType;
+import io.stillpoint.engine.error.ServiceException;
+
+/** Creates the errors of table operations, using DynamoDB's wording where it has an equivalent. */
+public final class TableErrors {
+  private TableErrors() {}
+
+  public static ServiceException exists(String table) {
+    return new ServiceException(ErrorType.RESOURCE_IN_USE, "Table already exists: " + table);
+  }
+
+  /**
+   * Reports a conflicting operation.
+   *
+   * @param state "created", "updated" or "deleted"
+   */
+  public static ServiceException inUse(String table, String state) {
+    return new ServiceException(
+        ErrorType.RESOURCE_IN_USE,
+        "Attempt to change a resource which is still in use: Table is being "
+            + state
+            + ": "
+            + table);
+  }
+
+  /** Rejects a change during a swap, because it would reach only one of the two copies. */
+  public static ServiceException inSwap(String table) {
+    return new ServiceException(
+        ErrorType.RESOURCE_IN_USE,
+        "Attempt to change a resource which is still in use: Table is in a swap between backends: "
+            + table
+            + ". End the swap with swap:finish or swap:abort in the server's shell");
+  }
+
+  /** Reports an operation that may have taken effect and that the poller will resolve. */
+  public static ServiceException outcomeUnknown(String operation, String table, String reason) {
+    return new ServiceException(
+        ErrorType.INTERNAL_SERVER_ERROR,
+        "The outcome of "
+            + operation
+            + " on "
+            + table
+            + " is not known yet. The server will resolve it; check with DescribeTable. Cause: "
+            + reason);
+  }
+}

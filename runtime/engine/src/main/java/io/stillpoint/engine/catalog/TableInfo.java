@@ -1,0 +1,25 @@
+package io.stillpoint.engine.catalog;
+
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import java.util.Objects;
+
+/**
+ * Describes a registered table in any status. Unlike a {@link TableHandle}, it may refer to a table
+ * that is being created or deleted.
+ *
+ * @param status the status that DescribeTable reports: the definition's status, or DELETING
+ * @param revision the revision of the definition; meaningless if the status is DELETING
+ */
+public record TableInfo(
+    TableDefinition definition, TableStatus status, long revision, String instance) {
+  public TableInfo {
+    Objects.requireNonNull(definition, "definition");
+    Objects.requireNonNull(status, "status");
+    Objects.requireNonNull(instance, "instance");
+  }
+
+  public String name() {
+    return definition.name();
+  }
+}

@@ -1,0 +1,63 @@
+package io.stillpoint.engine.catalog;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.Intents;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.directory.Lease;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Stores table intents in the metadata store. At most one intent per table name is active. Methods
+ * block and fail like those of {@link NameRegistry}. Thread-safe.
+ */
+public final class TableIntents {
+  private final NameRegistry registry;
+
+  public TableIntents(NameRegistry registry) {
+    this.registry = registry;
+  }
+
+  /**
+   * Tries to activate an intent.
+   *
+   * @return empty on success, otherwise the intent that holds the table name
+   */
+  public Optional<TableIntent> begin(TableIntent intent, Deadline deadline) {
+    try (Lease<CoordinationStore> lease = registry.lease()) {
+      Intents.BeginResult result =
+          lease
+              .service()
+              .intents()
+              .begin(
+                  intent.key(),
+                  intent.scope(),
+                  intent.kind().operation(),
+                  intent.payload(),
+                  deadline);
+      // Only table intents use this scope, so the holder always decodes.
+      return result instanceof Intents.BeginResult.Busy busy
+          ? Optional.of(TableIntent.of(busy.holder()))
+          : Optional.empty();
+    }
+  }
+
+  /** Completes a finished or abandoned intent, which frees the table name for the next one. */
+  public void complete(TableIntent intent, String result, Deadline deadline) {
+    try (Lease<CoordinationStore> lease = registry.lease()) {
+      lease.service().intents().complete(intent.key(), Bytes.utf8(result), deadline);
+    }
+  }
+
+  /** Returns the active intents of all servers, oldest first. */
+  public List<TableIntent> active(Deadline deadline) {
+    try (Lease<CoordinationStore> lease = registry.lease()) {
+      return lease.service().intents().active(deadline).stream()
+          .map(TableIntent::of)
+          .filter(Objects::nonNull)
+          .toList();
+    }
+  }
+}

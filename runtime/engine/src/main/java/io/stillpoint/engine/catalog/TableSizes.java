@@ -1,0 +1,166 @@
+package io.stillpoint.engine.catalog;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.TableStatus;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Measures and caches the item counts and byte sizes of tables and indexes.
+ *
+ * <p>DynamoDB updates these figures about every six hours. Here a result stays fresh for {@value
+ * #COST_FACTOR} times as long as it took to measure, from one second to one minute. Measurements
+ * run in the background. A caller waits briefly and then falls back to the previous result.
+ * Thread-safe.
+ */
+public final class TableSizes {
+  private static final Logger LOG = LoggerFactory.getLogger(TableSizes.class);
+  private static final Duration MAX_TTL = Duration.ofMinutes(1);
+  private static final Duration MIN_TTL = Duration.ofSeconds(1);
+  private static final int COST_FACTOR = 100;
+  private static final Duration MAX_WAIT = Duration.ofMillis(200);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** Delay after a measurement times out, since an immediate retry would probably time out too. */
+  private static final Duration TIMEOUT_COOLDOWN = Duration.ofMinutes(5);
+
+  private static final SpaceSize EMPTY = new SpaceSize(0, 0);
+
+  private final BackendDirectory backends;
+  private final Executor executor;
+  private final Duration timeout;
+  private final Map<TableId, Measurement> measurements = new ConcurrentHashMap<>();
+  private final Map<TableId, FutureTask<Measurement>> running = new ConcurrentHashMap<>();
+
+  /** The sizes of a table's spaces, by space number. An unmeasured space counts as empty. */
+  public record Sizes(Map<Integer, SpaceSize> spaces) {
+    public SpaceSize items() {
+      return of(Spaces.ITEMS);
+    }
+
+    public SpaceSize of(int space) {
+      return spaces.getOrDefault(space, EMPTY);
+    }
+  }
+
+  /** A cached result. {@code sizes} is null if no measurement has succeeded yet. */
+  private record Measurement(Sizes sizes, long staleAtNanos) {}
+
+  public TableSizes(BackendDirectory backends, Executor executor) {
+    this(backends, executor, TIMEOUT);
+  }
+
+  TableSizes(BackendDirectory backends, Executor executor, Duration timeout) {
+    this.backends = backends;
+    this.executor = executor;
+    this.timeout = timeout;
+  }
+
+  /** Returns the latest sizes, or empty if the table has not been measured yet. */
+  public Optional<Sizes> of(TableInfo table) {
+    return of(table, Deadline.after(MAX_WAIT));
+  }
+
+  /** Returns the latest sizes, waiting no longer than a deadline that several lookups can share. */
+  public Optional<Sizes> of(TableInfo table, Deadline waitDeadline) {
+    TableId id = table.definition().id();
+    Measurement last = measurements.get(id);
+    if (table.status() == TableStatus.DELETING
+        || (last != null && last.staleAtNanos() - System.nanoTime() > 0)) {
+      return Optional.ofNullable(last).map(Measurement::sizes);
+    }
+    try {
+      FutureTask<Measurement> measurement = startOrJoin(table);
+      long wait = Math.max(0, Math.min(MAX_WAIT.toNanos(), waitDeadline.remainingNanos()));
+      return Optional.of(measurement.get(wait, TimeUnit.NANOSECONDS).sizes());
+    } catch (TimeoutException | RejectedExecutionException e) {
+      return Optional.ofNullable(last).map(Measurement::sizes);
+    } catch (ExecutionException e) {
+      LOG.info("Cannot measure table '{}': {}", table.name(), e.getCause().getMessage());
+      return Optional.ofNullable(last).map(Measurement::sizes);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.ofNullable(last).map(Measurement::sizes);
+    }
+  }
+
+  /** Discards the sizes of a deleted table. */
+  public void invalidate(TableId table) {
+    measurements.remove(table);
+  }
+
+  private FutureTask<Measurement> startOrJoin(TableInfo table) {
+    TableId id = table.definition().id();
+    FutureTask<Measurement> fresh = new FutureTask<>(() -> measureAndCache(table));
+    FutureTask<Measurement> other = running.putIfAbsent(id, fresh);
+    if (other != null) {
+      return other;
+    }
+    try {
+      executor.execute(fresh);
+    } catch (RejectedExecutionException e) {
+      running.remove(id, fresh);
+      throw e;
+    }
+    return fresh;
+  }
+
+  private Measurement measureAndCache(TableInfo table) {
+    TableId id = table.definition().id();
+    Deadline deadline = Deadline.after(timeout);
+    try {
+      long start = System.nanoTime();
+      Sizes sizes = measure(table, deadline);
+      long now = System.nanoTime();
+      long ttlNanos =
+          Math.max(MIN_TTL.toNanos(), Math.min(MAX_TTL.toNanos(), COST_FACTOR * (now - start)));
+      Measurement result = new Measurement(sizes, now + ttlNanos);
+      measurements.put(id, result);
+      return result;
+    } catch (StorageException e) {
+      if (deadline.hasPassed()) {
+        Measurement last = measurements.get(id);
+        measurements.put(
+            id,
+            new Measurement(
+                last == null ? null : last.sizes(),
+                System.nanoTime() + TIMEOUT_COOLDOWN.toNanos()));
+      }
+      throw e;
+    } finally {
+      running.remove(id);
+    }
+  }
+
+  private Sizes measure(TableInfo table, Deadline deadline) {
+    Map<Integer, SpaceSize> sizes = new HashMap<>();
+    TableRevision at = new TableRevision(table.definition().id(), table.revision());
+    sizes.put(Spaces.ITEMS, measure(table, at, Spaces.ITEMS, deadline));
+    for (IndexDefinition index : table.definition().indexes()) {
+      sizes.put(index.space(), measure(table, at, index.space(), deadline));
+    }
+    return new Sizes(Map.copyOf(sizes));
+  }
+
+  private SpaceSize measure(TableInfo table, TableRevision at, int space, Deadline deadline) {
+    return backends.unleased(table.instance()).measure(at, space, deadline);
+  }
+}

@@ -1,0 +1,311 @@
+package io.stillpoint.engine.dynamodb.table;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.SwapRecords;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableErrors;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.lifecycle.ControlPlane;
+import io.stillpoint.engine.lifecycle.TableFinder;
+import io.stillpoint.engine.model.CreateTable;
+import io.stillpoint.engine.model.DeleteTable;
+import io.stillpoint.engine.model.DescribeTable;
+import io.stillpoint.engine.model.ListTables;
+import io.stillpoint.engine.model.NewIndex;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.model.UpdateTable;
+import io.stillpoint.engine.settings.SettingsSource;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.TableSwap;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Implements CreateTable, DescribeTable, ListTables, UpdateTable and DeleteTable (DDB-1).
+ *
+ * <p>Each operation blocks and returns the JSON response body. Failures are reported as {@code
+ * ServiceException} or as the backend's {@code StorageException}. Thread-safe.
+ */
+@Component(service = TableOperations.class)
+public final class TableOperations {
+  private static final TableSizes.Sizes UNKNOWN_SIZES = new TableSizes.Sizes(Map.of());
+
+  private final BackendDirectory backends;
+  private final NameRegistry registry;
+  private final TableDirectory tables;
+  private final ControlPlane control;
+  private final SettingsSource settings;
+  private final Clock clock;
+  private final TableFinder finder;
+
+  @Activate
+  public TableOperations(
+      @Reference BackendDirectory backends,
+      @Reference NameRegistry registry,
+      @Reference TableDirectory tables,
+      @Reference ControlPlane control,
+      @Reference SettingsSource settings) {
+    this(backends, registry, tables, control, settings, Clock.systemUTC());
+  }
+
+  TableOperations(
+      BackendDirectory backends,
+      NameRegistry registry,
+      TableDirectory tables,
+      ControlPlane control,
+      SettingsSource settings,
+      Clock clock) {
+    this.backends = backends;
+    this.registry = registry;
+    this.tables = tables;
+    this.control = control;
+    this.settings = settings;
+    this.clock = clock;
+    this.finder = new TableFinder(registry, tables, control.lifecycle());
+  }
+
+  /** Creates a table and describes it with the status CREATING. */
+  public Bytes createTable(String account, CreateTable request, Deadline deadline) {
+    String name = request.table().name();
+    String instance = settings.current().instanceFor(name);
+    checkPlacement(name, instance, deadline);
+    TableDefinition definition = define(account, request, transitionDueAt(instance));
+    StoredTable stored = control.lifecycle().create(definition, instance, deadline);
+    return description(
+        "TableDescription",
+        new TableInfo(definition, TableStatus.CREATING, stored.revision(), instance),
+        UNKNOWN_SIZES);
+  }
+
+  private TableDefinition define(String account, CreateTable request, Instant due) {
+    List<IndexDefinition> indexes = new ArrayList<>();
+    int space = Spaces.FIRST_INDEX;
+    for (NewIndex index : request.indexes()) {
+      indexes.add(TableUpdate.define(index, space++));
+    }
+    return new TableDefinition(
+        TableId.random(),
+        account,
+        request.table().name(),
+        TableStatus.CREATING,
+        now(),
+        request.key(),
+        request.billingMode().name(),
+        request.throughput(),
+        request.tableClass().name(),
+        request.deletionProtection(),
+        indexes,
+        space,
+        due);
+  }
+
+  /**
+   * Rejects a configured placement on an instance that is missing or that not all servers can
+   * reach.
+   */
+  private void checkPlacement(String table, String instance, Deadline deadline) {
+    List<String> running =
+        backends.instances().stream()
+            .filter(state -> !state.refused())
+            .map(state -> "'" + state.name() + "'")
+            .toList();
+    if (!running.contains("'" + instance + "'")) {
+      throw ServiceException.validation(
+          "Table '"
+              + table
+              + "' is placed on the backend instance '"
+              + instance
+              + "', which is not running. "
+              + (running.isEmpty()
+                  ? "No backend instance is running."
+                  : "Running: " + String.join(", ", running) + ".")
+              + " Change place.<pattern>= or default= in etc/stillpoint.cfg, or start the"
+              + " instance.");
+    }
+    registry
+        .placementProblem(instance, deadline)
+        .ifPresent(
+            problem -> {
+              throw ServiceException.validation(
+                  "Table '"
+                      + table
+                      + "' is placed on the backend instance '"
+                      + instance
+                      + "'. "
+                      + problem
+                      + " Change place.<pattern>= or default= in etc/stillpoint.cfg.");
+            });
+  }
+
+  /** Describes a table in any status. The sizes may be cached. */
+  public Bytes describeTable(String account, DescribeTable request, Deadline deadline) {
+    TableInfo table = find(account, request.table(), deadline);
+    return description("Table", table, control.sizes().of(table).orElse(UNKNOWN_SIZES));
+  }
+
+  /** Returns one page of the account's table names. */
+  public Bytes listTables(String account, ListTables request, Deadline deadline) {
+    String after =
+        request.exclusiveStartTableName() == null ? "" : request.exclusiveStartTableName();
+    List<TableRegistration> rows = registry.list(account, after, request.limit() + 1, deadline);
+    boolean more = rows.size() > request.limit();
+    List<TableRegistration> page = more ? rows.subList(0, request.limit()) : rows;
+    JsonWriter out = new JsonWriter().object();
+    if (more) {
+      out.member("LastEvaluatedTableName", page.get(page.size() - 1).name());
+    }
+    out.name("TableNames").array();
+    page.forEach(row -> out.value(row.name()));
+    return out.endArray().endObject().toBytes();
+  }
+
+  /** Updates a table and describes it with the status UPDATING. A new index is backfilled later. */
+  public Bytes updateTable(String account, UpdateTable request, Deadline deadline) {
+    while (true) {
+      TableInfo table = find(account, request.table(), deadline);
+      requireNoSwap(table, deadline);
+      requireCompleteCopy(table);
+      TableDefinition next =
+          TableUpdate.apply(table, request, transitionDueAt(table.instance())).withSwap(null);
+      try (Lease<StorageEngine> lease = backends.lease(table.instance(), deadline)) {
+        StoredTable stored =
+            lease
+                .service()
+                .alter(
+                    next.id(),
+                    table.revision(),
+                    TableDocument.encode(next),
+                    next.spaces(),
+                    deadline);
+        tables.update(stored, table.instance());
+        control.transitions().watch(table.instance(), stored);
+        TableInfo updated = new TableInfo(next, next.status(), stored.revision(), table.instance());
+        return description(
+            "TableDescription", updated, control.sizes().of(updated).orElse(UNKNOWN_SIZES));
+      } catch (StaleRevisionException e) {
+        // The table changed concurrently. Validate the request against the new definition.
+        if (deadline.hasPassed()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Deletes a table and describes it with the status DELETING, also on a repeated request. If the
+   * name is registered but no instance has the table, frees the name and reports "not found".
+   */
+  public Bytes deleteTable(String account, DeleteTable request, Deadline deadline) {
+    while (true) {
+      Optional<TableInfo> found = finder.find(account, request.table(), deadline);
+      if (found.isEmpty()) {
+        control.lifecycle().unregisterIfMissing(account, request.table().name(), deadline);
+        throw TableDirectory.notFound(request.table().name());
+      }
+      try {
+        return delete(found.get(), deadline);
+      } catch (StaleRevisionException e) {
+        // The table changed concurrently and may now be protected. Validate again.
+        if (deadline.hasPassed()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private Bytes delete(TableInfo table, Deadline deadline) {
+    switch (table.status()) {
+      case CREATING -> throw TableErrors.inUse(table.name(), "created");
+      case UPDATING -> throw TableErrors.inUse(table.name(), "updated");
+      case DELETING -> {
+        return description(
+            "TableDescription", table, control.sizes().of(table).orElse(UNKNOWN_SIZES));
+      }
+      case ACTIVE -> {
+        // Continue with the checks below.
+      }
+    }
+    requireNoSwap(table, deadline);
+    if (table.definition().deletionProtection()) {
+      throw ServiceException.validation(
+          "Resource cannot be deleted as it is currently protected against deletion. Disable"
+              + " deletion protection first.");
+    }
+    TableSizes.Sizes sizes = control.sizes().of(table).orElse(UNKNOWN_SIZES);
+    control.lifecycle().delete(table, transitionDueAt(table.instance()), deadline);
+    control.sizes().invalidate(table.definition().id());
+    return description(
+        "TableDescription",
+        new TableInfo(table.definition(), TableStatus.DELETING, table.revision(), table.instance()),
+        sizes);
+  }
+
+  private void requireNoSwap(TableInfo table, Deadline deadline) {
+    TableDefinition definition = table.definition();
+    TableSwap swap = definition.swap();
+    if (swap != null
+        && new SwapRecords(registry)
+            .isActive(definition.account(), definition.name(), swap.id(), deadline)) {
+      throw TableErrors.inSwap(table.name());
+    }
+  }
+
+  /**
+   * Rejects a partial copy from an ended swap: the update would clear its role and make it serve.
+   */
+  private static void requireCompleteCopy(TableInfo table) {
+    TableSwap swap = table.definition().swap();
+    if (swap != null && swap.role() == TableSwap.Role.COPY) {
+      throw TableErrors.inSwap(table.name());
+    }
+  }
+
+  /**
+   * Finds a table in any status.
+   *
+   * @throws ServiceException RESOURCE_NOT_FOUND if it does not exist
+   */
+  TableInfo find(String account, TableRef ref, Deadline deadline) {
+    return finder
+        .find(account, ref, deadline)
+        .orElseThrow(() -> TableDirectory.notFound(ref.name()));
+  }
+
+  private Bytes description(String member, TableInfo table, TableSizes.Sizes sizes) {
+    JsonWriter out = new JsonWriter(1024).object().name(member);
+    DescriptionWriter.write(out, table, sizes, settings.current().region());
+    return out.endObject().toBytes();
+  }
+
+  private Instant transitionDueAt(String instance) {
+    return now().plus(backends.controlPlaneDelay(instance));
+  }
+
+  private Instant now() {
+    return clock.instant().truncatedTo(ChronoUnit.MILLIS);
+  }
+}

@@ -1,0 +1,310 @@
+package io.stillpoint.engine.dynamodb.table;
+
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableErrors;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.error.ErrorType;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.model.NewIndex;
+import io.stillpoint.engine.model.UpdateTable;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.Throughput;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Validates an UpdateTable request against a table's current state and computes the new definition.
+ * The new values apply immediately, and the status is UPDATING until the due time.
+ *
+ * <p>Error texts come from the DynamoDB responses recorded in dynalite's tests, where available.
+ * The others are Stillpoint's own.
+ */
+final class TableUpdate {
+  private static final String INVALID = "One or more parameter values were invalid: ";
+  private static final int MAX_GLOBAL_INDEXES = 20;
+
+  private final TableInfo table;
+  private final UpdateTable request;
+  private final String billingMode;
+  private final List<IndexDefinition> indexes;
+  private int nextSpace;
+
+  private TableUpdate(TableInfo table, UpdateTable request) {
+    this.table = table;
+    this.request = request;
+    this.billingMode =
+        request.billingMode() == null
+            ? table.definition().billingMode()
+            : request.billingMode().name();
+    this.indexes = new ArrayList<>(table.definition().indexes());
+    this.nextSpace = table.definition().nextSpace();
+  }
+
+  /**
+   * Returns the updated definition.
+   *
+   * @param due when the table becomes ACTIVE again
+   * @throws ServiceException if DynamoDB would reject the request
+   */
+  static TableDefinition apply(TableInfo table, UpdateTable request, Instant due) {
+    return new TableUpdate(table, request).next(due);
+  }
+
+  private TableDefinition next(Instant due) {
+    checkState();
+    Throughput throughput = throughput();
+    for (UpdateTable.IndexUpdate update : request.indexUpdates()) {
+      if (update instanceof UpdateTable.Create create) {
+        create(create.index());
+      } else if (update instanceof UpdateTable.Change change) {
+        change(change);
+      } else {
+        delete(update.indexName());
+      }
+    }
+    switchBilling();
+    TableDefinition current = table.definition();
+    return current
+        .withSettings(
+            billingMode,
+            throughput,
+            request.tableClass() == null ? current.tableClass() : request.tableClass().name(),
+            request.deletionProtection() == null
+                ? current.deletionProtection()
+                : request.deletionProtection())
+        .withIndexes(indexes, nextSpace)
+        .withStatus(TableStatus.UPDATING, due);
+  }
+
+  private void checkState() {
+    switch (table.status()) {
+      case CREATING -> throw TableErrors.inUse(table.name(), "created");
+      case UPDATING -> {
+        // DynamoDB reports its limit of one index change at a time ahead of "in use".
+        request.indexUpdates().stream()
+            .filter(update -> !(update instanceof UpdateTable.Change))
+            .forEach(update -> requireNoOtherIndexChange(update.indexName()));
+        throw TableErrors.inUse(table.name(), "updated");
+      }
+      case DELETING -> throw TableErrors.inUse(table.name(), "deleted");
+      case ACTIVE -> {
+        // Only an active table can be updated.
+      }
+    }
+  }
+
+  private boolean isPayPerRequest() {
+    return billingMode.equals(TableDefinition.PAY_PER_REQUEST);
+  }
+
+  private boolean switchesBilling() {
+    return !billingMode.equals(table.definition().billingMode());
+  }
+
+  private Throughput throughput() {
+    Throughput requested = request.throughput();
+    if (isPayPerRequest()) {
+      if (requested != null) {
+        throw ServiceException.validation(
+            INVALID
+                + "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when"
+                + " BillingMode is PAY_PER_REQUEST");
+      }
+      return Throughput.NONE;
+    }
+    Throughput current = table.definition().throughput();
+    if (requested == null) {
+      return current;
+    }
+    requireThroughputChange("the table", "the table", current, requested);
+    return requested;
+  }
+
+  private static void requireThroughputChange(
+      String subject, String shortSubject, Throughput current, Throughput requested) {
+    if (requested.equals(current)) {
+      throw ServiceException.validation(
+          "The provisioned throughput for "
+              + subject
+              + " will not change. The requested value equals the current value. Current"
+              + " ReadCapacityUnits provisioned for "
+              + shortSubject
+              + ": "
+              + current.readCapacityUnits()
+              + ". Requested ReadCapacityUnits: "
+              + requested.readCapacityUnits()
+              + ". Current WriteCapacityUnits provisioned for "
+              + shortSubject
+              + ": "
+              + current.writeCapacityUnits()
+              + ". Requested WriteCapacityUnits: "
+              + requested.writeCapacityUnits()
+              + ". Refer to the Amazon DynamoDB Developer Guide for current limits and how to"
+              + " request higher limits.");
+    }
+  }
+
+  /**
+   * Requires each key attribute to have the same type in the table and all indexes. Attribute
+   * definitions that the new index does not use are ignored.
+   */
+  private void checkTypes(NewIndex index) {
+    List<KeyAttribute> known = new ArrayList<>(table.definition().key().attributes());
+    indexes.forEach(other -> known.addAll(other.key().attributes()));
+    for (KeyAttribute given : index.key().attributes()) {
+      for (KeyAttribute attribute : known) {
+        if (given.name().equals(attribute.name()) && given.type() != attribute.type()) {
+          throw ServiceException.validation(
+              INVALID
+                  + "Attribute "
+                  + attribute.name()
+                  + " is defined as "
+                  + attribute.type()
+                  + " already and cannot be redefined as "
+                  + given.type());
+        }
+      }
+    }
+  }
+
+  private void create(NewIndex index) {
+    checkTypes(index);
+    if (indexes.stream().anyMatch(other -> other.name().equals(index.name()))) {
+      throw ServiceException.validation("Attempting to create an index which already exists");
+    }
+    requireNoOtherIndexChange(index.name());
+    long globals =
+        indexes.stream().filter(other -> other.kind() == IndexDefinition.Kind.GLOBAL).count();
+    if (globals >= MAX_GLOBAL_INDEXES) {
+      throw ServiceException.validation(
+          INVALID
+              + "GlobalSecondaryIndex count exceeds the per-table limit of "
+              + MAX_GLOBAL_INDEXES);
+    }
+    boolean hasThroughput = !index.throughput().equals(Throughput.NONE);
+    if (isPayPerRequest() && hasThroughput) {
+      throw ServiceException.validation(
+          INVALID
+              + "ProvisionedThroughput should not be specified for index: "
+              + index.name()
+              + " when BillingMode is PAY_PER_REQUEST");
+    }
+    if (!isPayPerRequest() && !hasThroughput) {
+      throw ServiceException.validation(
+          INVALID
+              + "Both ReadCapacityUnits and WriteCapacityUnits must be specified for index: "
+              + index.name());
+    }
+    indexes.add(define(index, nextSpace++));
+  }
+
+  /** Returns the definition of a new index, with the status CREATING and no backfill started. */
+  static IndexDefinition define(NewIndex index, int space) {
+    return new IndexDefinition(
+        index.name(),
+        index.kind(),
+        space,
+        index.key(),
+        index.projection(),
+        IndexStatus.CREATING,
+        false,
+        index.throughput());
+  }
+
+  private void change(UpdateTable.Change change) {
+    IndexDefinition index = globalIndex(change.indexName());
+    if (index.status() != IndexStatus.ACTIVE) {
+      throw indexInUse(index);
+    }
+    if (change.throughput() == null) {
+      return;
+    }
+    if (isPayPerRequest()) {
+      throw ServiceException.validation(
+          INVALID
+              + "The only Updates for index: "
+              + index.name()
+              + " when TableThroughputMode is PAY_PER_REQUEST can be to OnDemandThroughput,"
+              + " WarmThroughput");
+    }
+    requireThroughputChange(
+        "the index " + index.name(), "the index", index.throughput(), change.throughput());
+    replace(index, index.with(change.throughput()).with(IndexStatus.UPDATING, false));
+  }
+
+  private void delete(String name) {
+    IndexDefinition index = globalIndex(name);
+    requireNoOtherIndexChange(name);
+    replace(index, index.with(IndexStatus.DELETING, false));
+  }
+
+  /**
+   * Allows one index creation or deletion at a time. An index may be deleted during its creation.
+   */
+  private void requireNoOtherIndexChange(String except) {
+    for (IndexDefinition index : indexes) {
+      boolean inProgress =
+          index.status() == IndexStatus.CREATING || index.status() == IndexStatus.DELETING;
+      if (inProgress && !index.name().equals(except)) {
+        throw new ServiceException(
+            ErrorType.LIMIT_EXCEEDED,
+            "Subscriber limit exceeded: Only 1 online index can be created or deleted"
+                + " simultaneously per table");
+      }
+    }
+  }
+
+  private IndexDefinition globalIndex(String name) {
+    return indexes.stream()
+        .filter(index -> index.kind() == IndexDefinition.Kind.GLOBAL && index.name().equals(name))
+        .findFirst()
+        .orElseThrow(TableDirectory::notFound);
+  }
+
+  private static ServiceException indexInUse(IndexDefinition index) {
+    String state = index.status() == IndexStatus.CREATING ? "created" : "deleted";
+    return new ServiceException(
+        ErrorType.RESOURCE_IN_USE,
+        "Attempt to change a resource which is still in use: Index is being "
+            + state
+            + ": "
+            + index.name());
+  }
+
+  private void replace(IndexDefinition old, IndexDefinition updated) {
+    indexes.set(indexes.indexOf(old), updated);
+  }
+
+  /** Applies a change of billing mode to the indexes. */
+  private void switchBilling() {
+    if (!switchesBilling()) {
+      return;
+    }
+    if (isPayPerRequest()) {
+      indexes.replaceAll(index -> index.with(Throughput.NONE));
+      return;
+    }
+    Set<String> given = new HashSet<>();
+    request.indexUpdates().forEach(update -> given.add(update.indexName()));
+    List<String> missing =
+        indexes.stream()
+            .filter(index -> index.kind() == IndexDefinition.Kind.GLOBAL)
+            .filter(IndexDefinition::isMaintained)
+            .map(IndexDefinition::name)
+            .filter(name -> !given.contains(name))
+            .toList();
+    if (!missing.isEmpty()) {
+      throw ServiceException.validation(
+          INVALID
+              + "ProvisionedThroughput must be specified for index: "
+              + String.join(",", missing));
+    }
+  }
+}

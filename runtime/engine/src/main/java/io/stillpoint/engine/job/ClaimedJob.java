@@ -1,0 +1,201 @@
+package io.stillpoint.engine.job;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.JobQueue.Claim;
+import io.stillpoint.api.coordination.JobQueue.ClaimStatus;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.error.ServiceException;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drives a job that this server has claimed.
+ *
+ * <p>Each run performs one action (execute a step, save progress or complete the job) and then
+ * schedules the next run, so runs never overlap. Saving progress also renews the lease and checks
+ * the fencing token.
+ */
+final class ClaimedJob<H extends JobHandler> implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(ClaimedJob.class);
+  private static final Bytes CANCELLED = Bytes.utf8("cancelled");
+
+  private final JobRunner<H> runner;
+  private final Claim claim;
+  private final H handler;
+  private Bytes progress;
+  private boolean saved = true;
+  private long savedAt = System.nanoTime();
+  private Bytes result;
+  private volatile String problem = "";
+
+  /** Whether the job is blocked, and therefore exempt from the runner's concurrency limit. */
+  private volatile boolean blocked;
+
+  ClaimedJob(JobRunner<H> runner, Claim claim, H handler) {
+    this.runner = runner;
+    this.claim = claim;
+    this.handler = handler;
+    this.progress = claim.job().progress();
+    this.result = claim.job().cancelled() ? CANCELLED : null;
+  }
+
+  String id() {
+    return claim.job().id();
+  }
+
+  JobRunner.Status<H> status() {
+    return new JobRunner.Status<>(handler, problem);
+  }
+
+  boolean isBlocked() {
+    return blocked;
+  }
+
+  void close() {
+    handler.close();
+  }
+
+  @Override
+  public void run() {
+    boolean stepping = result == null && saved;
+    Duration next;
+    try {
+      next = stepping ? step() : result == null ? save() : complete();
+      problem = "";
+    } catch (StorageException | ServiceException e) {
+      LOG.info("Job {} will be retried: {}", id(), e.getMessage());
+      next = handleFailure(stepping, e.getMessage());
+    } catch (RuntimeException | Error e) {
+      // Also catch Error: without another run, the job would stall and keep its slot forever.
+      LOG.error("Job {} failed unexpectedly", id(), e);
+      next = handleFailure(stepping, "The job failed: " + e);
+    }
+    if (next != null) {
+      runner.schedule(this, next);
+    }
+  }
+
+  /** Executes one step and returns the delay before the next run. */
+  private Duration step() {
+    JobHandler.Step step = handler.step();
+    boolean wasBlocked = blocked;
+    blocked = step instanceof JobHandler.Step.Blocked;
+    if (step instanceof JobHandler.Step.Throttled throttled) {
+      return renewLeaseIfDue(throttled.delay());
+    }
+    runner.onStepSucceeded(id());
+    if (step instanceof JobHandler.Step.Blocked waiting) {
+      if (!wasBlocked) {
+        runner.wake();
+      }
+      progress = waiting.progress();
+      Duration delay = renewLeaseIfDue(waiting.delay());
+      // Save as soon as the job becomes blocked, so that other servers can report the reason.
+      saved &= wasBlocked;
+      return delay;
+    }
+    if (step instanceof JobHandler.Step.Done done) {
+      result = done.result();
+    } else if (step instanceof JobHandler.Step.More more) {
+      progress = more.progress();
+      saved = false;
+    }
+    return Duration.ZERO;
+  }
+
+  /** Makes the next run a save if a third of the lease has elapsed. Returns {@code delay}. */
+  private Duration renewLeaseIfDue(Duration delay) {
+    saved = System.nanoTime() - savedAt < runner.lease().toNanos() / 3;
+    return delay;
+  }
+
+  /** Saves progress. Returns the delay before the next run, or null if the job was lost. */
+  private Duration save() {
+    ClaimStatus ownership;
+    try (Lease<CoordinationStore> store = runner.leaseStore()) {
+      ownership =
+          store
+              .service()
+              .jobs()
+              .checkpoint(claim.token(), progress, runner.lease(), JobRunner.defaultDeadline());
+    }
+    if (ownership == ClaimStatus.FENCED) {
+      LOG.info("Job {} was taken over or completed by another server", id());
+      runner.onFinished(this);
+      return null;
+    }
+    saved = true;
+    savedAt = System.nanoTime();
+    if (ownership == ClaimStatus.CANCELLED) {
+      result = CANCELLED;
+    }
+    return Duration.ZERO;
+  }
+
+  /** Stores the result. Returns null, because no further run is needed. */
+  private Duration complete() {
+    try (Lease<CoordinationStore> store = runner.leaseStore()) {
+      if (!store.service().jobs().complete(claim.token(), result, JobRunner.defaultDeadline())) {
+        LOG.info("Job {} was taken over before this server could complete it", id());
+      }
+    }
+    runner.onFinished(this);
+    return null;
+  }
+
+  /**
+   * Saves and releases the job at shutdown, so that another server can resume it immediately. Must
+   * not be called during a run.
+   */
+  void suspend() {
+    try {
+      if (!saved && save() == null) {
+        return;
+      }
+      if (result != null) {
+        complete();
+        return;
+      }
+      release(Duration.ZERO);
+    } catch (StorageException | ServiceException e) {
+      LOG.info(
+          "Cannot release job {}; it will resume when its lease expires: {}", id(), e.getMessage());
+    }
+    runner.onFinished(this);
+  }
+
+  /** Returns the job to the queue. Returns false if this server no longer owned it. */
+  private boolean release(Duration delay) {
+    try (Lease<CoordinationStore> store = runner.leaseStore()) {
+      return store.service().jobs().release(claim.token(), delay, JobRunner.defaultDeadline());
+    }
+  }
+
+  /**
+   * Releases the job after a failed step, or retries a failed save or completion.
+   *
+   * @return the delay before the next run, or null if this server no longer holds the job
+   */
+  private Duration handleFailure(boolean stepping, String reason) {
+    problem = reason;
+    if (!stepping) {
+      return JobRunner.RETRY_DELAY;
+    }
+    // If the release fails, the next run must save first, which detects a takeover.
+    saved = false;
+    Duration delay = runner.retryDelay(id());
+    try {
+      if (!release(delay)) {
+        runner.onFinished(this);
+        return null;
+      }
+    } catch (StorageException | ServiceException e) {
+      return JobRunner.RETRY_DELAY;
+    }
+    runner.onReleased(this, status(), delay);
+    return null;
+  }
+}

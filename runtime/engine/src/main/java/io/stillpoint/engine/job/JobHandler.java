@@ -1,0 +1,76 @@
+package io.stillpoint.engine.job;
+
+import io.stillpoint.api.bytes.Bytes;
+import java.time.Duration;
+import java.util.Objects;
+
+/**
+ * Executes one job in short steps. Steps must be idempotent, because this or another server may
+ * repeat any of them. The runner never calls a handler concurrently.
+ */
+public interface JobHandler {
+  /**
+   * Performs at most a few seconds of work. After a step that returns {@link Step.More}, the runner
+   * confirms that it still owns the job before it calls again. If a step throws, the runner
+   * releases the job for a later retry.
+   *
+   * @throws io.stillpoint.engine.error.ServiceException if an instance is unavailable
+   * @throws io.stillpoint.api.error.StorageException if a backend call fails
+   */
+  Step step();
+
+  /**
+   * Frees resources held between steps when the job leaves this server. Never called during a step.
+   */
+  default void close() {}
+
+  /** The result of one step. */
+  sealed interface Step {
+    /**
+     * More work remains.
+     *
+     * @param progress the checkpoint from which any server can resume
+     */
+    record More(Bytes progress) implements Step {
+      public More {
+        Objects.requireNonNull(progress, "progress");
+      }
+    }
+
+    /**
+     * The job yields to other load on the backend.
+     *
+     * @param delay the time until the next step
+     */
+    record Throttled(Duration delay) implements Step {
+      public Throttled {
+        Objects.requireNonNull(delay, "pause");
+      }
+    }
+
+    /**
+     * The job depends on an external event, such as another job's progress or a deferred drop. The
+     * server keeps the job but does not count it toward the concurrency limit.
+     *
+     * @param progress the checkpoint, which other servers also display
+     * @param delay the time until the next step
+     */
+    record Blocked(Bytes progress, Duration delay) implements Step {
+      public Blocked {
+        Objects.requireNonNull(progress, "progress");
+        Objects.requireNonNull(delay, "pause");
+      }
+    }
+
+    /**
+     * The job is complete.
+     *
+     * @param result the value stored with the completed job
+     */
+    record Done(Bytes result) implements Step {
+      public Done {
+        Objects.requireNonNull(result, "result");
+      }
+    }
+  }
+}

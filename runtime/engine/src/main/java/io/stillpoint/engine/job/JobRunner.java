@@ -1,0 +1,351 @@
+package io.stillpoint.engine.job;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.Job;
+import io.stillpoint.api.coordination.JobQueue;
+import io.stillpoint.api.coordination.JobQueue.Claim;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.support.concurrent.Backoff;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the jobs of one queue, in cooperation with the other servers that share the metadata store.
+ *
+ * <p>The runner claims jobs when woken and every {@link #POLL_INTERVAL}. It executes each job in
+ * steps, and between steps saves the progress and renews the lease under the job's fencing token.
+ * If the token is rejected, another server has taken over and the runner drops the job. If a step
+ * fails, the runner returns the job to the queue with a delay. The jobs of a crashed server become
+ * claimable when their leases expire or the recovery epoch advances.
+ *
+ * <p>Thread-safe. Construction does not access a database.
+ *
+ * @param <H> the handler type
+ */
+public final class JobRunner<H extends JobHandler> implements AutoCloseable {
+  /** Minimum delay before a failed operation is retried. */
+  static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+  private static final Backoff BACKOFF = new Backoff(RETRY_DELAY, POLL_INTERVAL);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration FAILURE_RETENTION = Duration.ofMinutes(1);
+
+  /** Maximum number of jobs that a server runs at once, not counting blocked jobs. */
+  private static final int MAX_ACTIVE_JOBS = 8;
+
+  /** Time limit for each half of shutdown: awaiting running steps, then releasing jobs. */
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
+
+  /** How long completed jobs remain available for inspection. */
+  private static final Duration JOB_RETENTION = Duration.ofDays(1);
+
+  private static final Duration PURGE_INTERVAL = Duration.ofHours(1);
+  private static final int PURGE_BATCH_SIZE = 100;
+
+  /** Maximum number of unfinished jobs, oldest first, that a search by name examines. */
+  private static final int MAX_UNFINISHED_SCAN = 1000;
+
+  private final NameRegistry registry;
+  private final JobKind<H> kind;
+  private final ScheduledExecutorService executor;
+  private final Duration lease;
+
+  /** Owner recorded with each claim: the process ID for operators, and a UUID for uniqueness. */
+  private final String owner = "server " + ProcessHandle.current().pid() + " " + UUID.randomUUID();
+
+  private final AtomicBoolean claimScheduled = new AtomicBoolean();
+
+  /** Payloads not yet added to the queue, by job name. Coalesces repeated submissions. */
+  private final Map<String, Bytes> pending = new ConcurrentHashMap<>();
+
+  private final Map<String, ClaimedJob<H>> claimed = new ConcurrentHashMap<>();
+  private final Map<String, Failure<H>> failed = new ConcurrentHashMap<>();
+
+  /**
+   * A job that this server is running, or has released after a failure.
+   *
+   * @param problem the last failure, or empty if the job is healthy
+   */
+  public record Status<H>(H handler, String problem) {}
+
+  /** A job's consecutive failures on this server. Expires, since another server may take over. */
+  private record Failure<H>(Status<H> status, int failures, long since) {
+    boolean isExpired() {
+      return System.nanoTime() - since > FAILURE_RETENTION.toNanos();
+    }
+  }
+
+  /**
+   * Creates a runner and starts polling.
+   *
+   * @param registry provides the metadata store, which holds the queue
+   * @param executor runs the steps; {@link #close} shuts it down
+   * @param lease how long an unresponsive server keeps a job; must exceed the longest step
+   */
+  public JobRunner(
+      NameRegistry registry, JobKind<H> kind, ScheduledExecutorService executor, Duration lease) {
+    this.registry = registry;
+    this.kind = kind;
+    this.executor = executor;
+    this.lease = lease;
+    // The future is not needed: wake() does not throw.
+    Future<?> unused =
+        executor.scheduleWithFixedDelay(
+            this::wake, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    schedule(this::purgePeriodically, POLL_INTERVAL);
+  }
+
+  /**
+   * Adds a job asynchronously, unless an unfinished job has the same name. Retries until the
+   * metadata store accepts the request.
+   *
+   * @param name identifies the task; its successive jobs have the IDs {@code name/1}, {@code
+   *     name/2} and so on
+   */
+  public void submit(String name, Bytes payload) {
+    if (pending.put(name, payload) == null) {
+      schedule(() -> addPending(name), Duration.ZERO);
+    }
+  }
+
+  private void addPending(String name) {
+    // Remove first, so that a concurrent submission triggers another attempt.
+    Bytes payload = pending.remove(name);
+    try {
+      add(name, payload);
+      wake();
+    } catch (StorageException | ServiceException e) {
+      LOG.info("Cannot add job {}; will retry: {}", name, e.getMessage());
+      if (pending.putIfAbsent(name, payload) == null) {
+        schedule(() -> addPending(name), RETRY_DELAY);
+      }
+    }
+  }
+
+  private void add(String name, Bytes payload) {
+    for (int attempt = 1; ; attempt++) {
+      String id = name + "/" + attempt;
+      try (Lease<CoordinationStore> store = registry.lease()) {
+        JobQueue jobs = store.service().jobs();
+        Optional<Job> existing = jobs.find(id, defaultDeadline());
+        // An unused ID may belong to a purged job whose successor is still running.
+        boolean unfinished =
+            existing.isPresent()
+                ? existing.get().state() != Job.State.DONE
+                : !unfinished(jobs, name).isEmpty();
+        if (unfinished
+            || (existing.isEmpty()
+                && jobs.add(id, kind.queue(), payload, Duration.ZERO, defaultDeadline()))) {
+          return;
+        }
+      }
+    }
+  }
+
+  private List<String> unfinished(JobQueue jobs, String name) {
+    return jobs.unfinished(kind.queue(), MAX_UNFINISHED_SCAN, defaultDeadline()).stream()
+        .map(Job::id)
+        .filter(id -> id.substring(0, id.lastIndexOf('/')).equals(name))
+        .toList();
+  }
+
+  /** Requests cancellation of the unfinished jobs with this name. Asynchronous and best effort. */
+  public void cancel(String name) {
+    schedule(
+        () -> {
+          try (Lease<CoordinationStore> store = registry.lease()) {
+            JobQueue jobs = store.service().jobs();
+            unfinished(jobs, name).forEach(id -> jobs.cancel(id, defaultDeadline()));
+          } catch (StorageException | ServiceException e) {
+            // No retry: the handler will eventually find that its work is obsolete.
+            LOG.info("Cannot cancel job {}: {}", name, e.getMessage());
+          }
+        },
+        Duration.ZERO);
+  }
+
+  /** Schedules an immediate attempt to claim jobs. Does not block. */
+  public void wake() {
+    if (claimScheduled.compareAndSet(false, true)) {
+      schedule(this::claim, Duration.ZERO);
+    }
+  }
+
+  private void purgePeriodically() {
+    try {
+      purge(JOB_RETENTION);
+    } finally {
+      schedule(this::purgePeriodically, PURGE_INTERVAL);
+    }
+  }
+
+  /** Deletes jobs that completed at least {@code age} ago. Blocks. */
+  void purge(Duration age) {
+    try (Lease<CoordinationStore> store = registry.lease()) {
+      JobQueue jobs = store.service().jobs();
+      int purged;
+      do {
+        purged = jobs.purge(kind.queue(), age, PURGE_BATCH_SIZE, defaultDeadline());
+      } while (purged == PURGE_BATCH_SIZE);
+    } catch (StorageException | ServiceException e) {
+      LOG.debug("Cannot purge completed jobs from queue {}: {}", kind.queue(), e.getMessage());
+    }
+  }
+
+  /** Returns the status of this server's running and recently failed jobs. */
+  public List<Status<H>> status() {
+    return Stream.concat(
+            claimed.values().stream().map(ClaimedJob::status),
+            failed.values().stream().map(Failure::status))
+        .toList();
+  }
+
+  private void claim() {
+    // Clear the flag first, so that a concurrent wake-up triggers another attempt.
+    claimScheduled.set(false);
+    failed.values().removeIf(Failure::isExpired);
+    try {
+      while (hasCapacity()) {
+        Optional<Claim> claim;
+        try (Lease<CoordinationStore> store = registry.lease()) {
+          claim = store.service().jobs().claim(kind.queue(), owner, lease, defaultDeadline());
+        }
+        if (claim.isEmpty()) {
+          return;
+        }
+        start(claim.get());
+      }
+    } catch (StorageException | ServiceException e) {
+      // The metadata store is unavailable. The next wake-up or poll retries.
+      LOG.debug("Cannot claim jobs from queue {}: {}", kind.queue(), e.getMessage());
+    }
+  }
+
+  private boolean hasCapacity() {
+    return claimed.values().stream().filter(job -> !job.isBlocked()).count() < MAX_ACTIVE_JOBS;
+  }
+
+  private void start(Claim claim) {
+    String id = claim.job().id();
+    try {
+      ClaimedJob<H> job = new ClaimedJob<>(this, claim, kind.resume(claim.job()));
+      claimed.put(id, job);
+      schedule(job, Duration.ZERO);
+    } catch (RuntimeException e) {
+      LOG.error("Cannot decode job {}; it stays claimed until its lease expires", id, e);
+    }
+  }
+
+  /** Discards a job that has completed or no longer belongs to this server. */
+  void onFinished(ClaimedJob<H> job) {
+    // Remove only this claim: this server may have claimed the same job again.
+    claimed.remove(job.id(), job);
+    failed.remove(job.id());
+    job.close();
+    wake();
+  }
+
+  /** Records that a failed job was released, and schedules a claim after the retry delay. */
+  void onReleased(ClaimedJob<H> job, Status<H> status, Duration retryDelay) {
+    failed.put(job.id(), new Failure<>(status, failures(job.id()) + 1, System.nanoTime()));
+    claimed.remove(job.id(), job);
+    job.close();
+    schedule(this::wake, retryDelay.plus(Duration.ofMillis(10)));
+  }
+
+  /** Returns how long a failed job stays unclaimable. The delay grows with each failure. */
+  Duration retryDelay(String id) {
+    if (executor.isShutdown()) {
+      // Shutdown interrupted the step, so another server may resume immediately.
+      return Duration.ZERO;
+    }
+    return BACKOFF.delay(failures(id));
+  }
+
+  private int failures(String id) {
+    Failure<H> before = failed.get(id);
+    return before == null ? 0 : before.failures();
+  }
+
+  /** Clears the job's failure history. */
+  void onStepSucceeded(String id) {
+    failed.remove(id);
+  }
+
+  /**
+   * Interrupts running steps and releases all claimed jobs, so that they can resume without waiting
+   * for their leases to expire (OPS-8). Blocks for a few seconds at most.
+   */
+  @Override
+  public void close() {
+    executor.shutdownNow();
+    try {
+      if (!executor.awaitTermination(SHUTDOWN_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+        LOG.warn(
+            "A job step in queue {} did not stop within {} s; this server's jobs will "
+                + "resume when their leases expire",
+            kind.queue(),
+            SHUTDOWN_TIMEOUT.toSeconds());
+        return;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return;
+    }
+    Deadline deadline = Deadline.after(SHUTDOWN_TIMEOUT);
+    for (ClaimedJob<H> job : claimed.values()) {
+      if (!deadline.hasPassed()) {
+        job.suspend();
+      }
+    }
+  }
+
+  Lease<CoordinationStore> leaseStore() {
+    return registry.lease();
+  }
+
+  Duration lease() {
+    return lease;
+  }
+
+  static Deadline defaultDeadline() {
+    return Deadline.after(TIMEOUT);
+  }
+
+  void schedule(Runnable task, Duration delay) {
+    try {
+      Future<?> unused =
+          executor.schedule(
+              () -> {
+                try {
+                  task.run();
+                } catch (RuntimeException e) {
+                  LOG.error("Unexpected failure in the runner of queue {}", kind.queue(), e);
+                }
+              },
+              delay.toMillis(),
+              TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("The runner of queue {} has stopped", kind.queue());
+    }
+  }
+}

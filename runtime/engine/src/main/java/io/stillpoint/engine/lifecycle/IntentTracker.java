@@ -1,0 +1,133 @@
+package io.stillpoint.engine.lifecycle;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableErrors;
+import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.engine.catalog.TableIntents;
+import io.stillpoint.engine.error.ServiceException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks who may work on each active table intent: the request that started it, this server's
+ * poller, or another server. Thread-safe.
+ */
+final class IntentTracker {
+  private static final Logger LOG = LoggerFactory.getLogger(IntentTracker.class);
+
+  private final TableIntents intents;
+  private final IntentTakeoverPolicy takeover;
+  private final Consumer<TableLifecycle.Step> onStep;
+
+  /** Keys of the intents that a thread of this server is working on. */
+  private final Set<String> claimed = ConcurrentHashMap.newKeySet();
+
+  private volatile Runnable deferralListener = () -> {};
+
+  IntentTracker(
+      NameRegistry registry, Consumer<TableLifecycle.Step> onStep, Duration takeoverDelay) {
+    this.intents = new TableIntents(registry);
+    this.takeover = new IntentTakeoverPolicy(registry, takeoverDelay);
+    this.onStep = onStep;
+  }
+
+  void onDeferred(Runnable listener) {
+    deferralListener = listener;
+  }
+
+  /** Notifies the poller that an intent needs to be resumed. */
+  void deferToPoller() {
+    deferralListener.run();
+  }
+
+  /** Reports a completed step to the test hook. */
+  void onStep(TableLifecycle.Step step) {
+    onStep.accept(step);
+  }
+
+  /**
+   * Starts an intent and claims it. The caller must {@link #release} it regardless of the outcome.
+   *
+   * @return empty on success, otherwise the intent that holds the table name
+   */
+  Optional<TableIntent> begin(TableIntent intent, Deadline deadline) {
+    claimed.add(intent.key());
+    takeover.addLocal(intent);
+    Optional<TableIntent> other = intents.begin(intent, deadline);
+    if (other.isPresent()) {
+      takeover.removeLocal(intent);
+    }
+    return other;
+  }
+
+  /** Claims an existing intent. Returns false if another thread of this server is working on it. */
+  boolean claim(TableIntent intent) {
+    return claimed.add(intent.key());
+  }
+
+  void release(TableIntent intent) {
+    claimed.remove(intent.key());
+  }
+
+  /** Returns the active intents of all servers, oldest first. */
+  List<TableIntent> active(Deadline deadline) {
+    return intents.active(deadline);
+  }
+
+  boolean isActive(TableIntent intent, Deadline deadline) {
+    return active(deadline).stream().anyMatch(other -> other.key().equals(intent.key()));
+  }
+
+  /** Returns the active intents, and discards the takeover timers of completed ones. */
+  List<TableIntent> refresh(Deadline deadline) {
+    List<TableIntent> active = active(deadline);
+    takeover.retain(active);
+    return active;
+  }
+
+  /** Returns how long this server must wait before it may resume the intent. */
+  Duration remainingDelay(TableIntent intent) {
+    return takeover.remainingDelay(intent);
+  }
+
+  /** Completes an intent whose work is done. On failure, the poller safely repeats the work. */
+  void completeOrDefer(TableIntent intent, Deadline deadline) {
+    try {
+      complete(intent, "done", deadline);
+      onStep.accept(TableLifecycle.Step.COMPLETE);
+    } catch (StorageException | ServiceException e) {
+      LOG.info(
+          "Cannot complete intent {}; the poller will retry: {}", intent.key(), e.getMessage());
+      deferToPoller();
+    }
+  }
+
+  /**
+   * Completes an intent that had no effect, so that the poller cannot apply a rejected request.
+   *
+   * @throws ServiceException reporting an unknown outcome, if the intent may still be active
+   */
+  void abandon(TableIntent intent, Deadline deadline) {
+    try {
+      complete(intent, "given up", deadline);
+    } catch (StorageException | ServiceException e) {
+      deferToPoller();
+      throw TableErrors.outcomeUnknown(
+          intent.kind().operation(), intent.definition().name(), e.getMessage());
+    }
+  }
+
+  /** Completes an intent. If this method throws, the intent may still be active. */
+  void complete(TableIntent intent, String result, Deadline deadline) {
+    intents.complete(intent, result, deadline);
+    takeover.removeLocal(intent);
+  }
+}

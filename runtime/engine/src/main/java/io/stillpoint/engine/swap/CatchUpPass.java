@@ -1,0 +1,130 @@
+package io.stillpoint.engine.swap;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.engine.catalog.LocatedTable;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Scans and replicates the source's dirty keys repeatedly, until a pass finds few. Not thread-safe.
+ */
+final class CatchUpPass {
+  /** The largest backlog of dirty keys that is left for a write pause. */
+  static final int FEW = 100;
+
+  /** Keys replicated between deadline checks while writes are not paused. */
+  private static final int KEYS_PER_BATCH = 500;
+
+  private static final int PAGE_SIZE = 1_000;
+
+  /** Above this count, replicated keys are cleared from the source to keep passes short. */
+  private static final int MAX_TRACKED_KEYS = 1_000;
+
+  private final ChangeApplier applier;
+  private final SwapProgress progress;
+
+  /**
+   * Dirty keys that have been replicated but not cleared. Clearing each key immediately would
+   * contend with writers, and hot keys would become dirty again anyway.
+   */
+  private final Map<EntryKey, Entry> replicated = new HashMap<>();
+
+  /** The key at which the current pass resumes, or null at the start of a pass. */
+  private EntryKey nextKey;
+
+  private long keysInPass;
+  private long keysInPreviousPass = Long.MAX_VALUE;
+
+  /** The trend of the backlog. */
+  enum Result {
+    /** The backlog is shrinking, but more passes are needed. */
+    MORE,
+    /** The last pass found few enough keys for a write pause. */
+    FEW,
+    /** A pass found more than half as many keys as the previous one. Writers must be throttled. */
+    FALLING_BEHIND
+  }
+
+  CatchUpPass(ChangeApplier applier, SwapProgress progress) {
+    this.applier = applier;
+    this.progress = progress;
+  }
+
+  /** Replicates dirty keys until the trend is clear or the time slice ends. */
+  Result run(LocatedTable source, LocatedTable target, Deadline until) {
+    do {
+      nextKey = replicateFrom(source, target, nextKey, KEYS_PER_BATCH, until);
+      if (keysInPass > Math.max(FEW, keysInPreviousPass / 2)) {
+        return reset(Result.FALLING_BEHIND);
+      }
+      if (nextKey == null) {
+        progress.passes++;
+        if (keysInPass <= FEW) {
+          return reset(Result.FEW);
+        }
+        keysInPreviousPass = keysInPass;
+        keysInPass = 0;
+      }
+    } while (!until.hasPassed());
+    return Result.MORE;
+  }
+
+  /** Resets the scan for the next call and returns {@code result}. */
+  private <T> T reset(T result) {
+    nextKey = null;
+    keysInPass = 0;
+    keysInPreviousPass = Long.MAX_VALUE;
+    return result;
+  }
+
+  /** Replicates all remaining keys during a write pause. Returns false if time ran out. */
+  boolean drain(LocatedTable paused, LocatedTable target, Deadline until) {
+    return reset(replicateFrom(paused, target, null, FEW, until) == null);
+  }
+
+  /**
+   * Replicates dirty keys, checking the deadline after each batch.
+   *
+   * @return the key at which to resume, or null if the scan reached the end
+   */
+  private EntryKey replicateFrom(
+      LocatedTable source, LocatedTable target, EntryKey first, int batchSize, Deadline until) {
+    EntryKey from = first;
+    while (true) {
+      Page page = applier.readDirtyKeys(source, from, PAGE_SIZE);
+      List<Entry> changed = page.entries().stream().filter(this::needsReplication).toList();
+      for (int i = 0; i < changed.size(); i += batchSize) {
+        if (i > 0 && until.hasPassed()) {
+          return changed.get(i).key();
+        }
+        List<Entry> batch = changed.subList(i, Math.min(changed.size(), i + batchSize));
+        applier.replicate(source, target, batch);
+        batch.forEach(entry -> replicated.put(entry.key(), entry));
+        keysInPass += batch.size();
+        progress.replicated += batch.size();
+        progress.dirty = keysInPass;
+      }
+      if (replicated.size() > MAX_TRACKED_KEYS) {
+        applier.clearDirtyKeys(source, List.copyOf(replicated.values()));
+        replicated.clear();
+      }
+      if (!page.more() || page.entries().isEmpty()) {
+        return null;
+      }
+      from = page.entries().get(page.entries().size() - 1).key().next();
+      if (until.hasPassed()) {
+        return from;
+      }
+    }
+  }
+
+  /** Returns whether a dirty key is new or was written again after it was replicated. */
+  boolean needsReplication(Entry dirty) {
+    Entry known = replicated.get(dirty.key());
+    return known == null || !known.writeId().equals(dirty.writeId());
+  }
+}

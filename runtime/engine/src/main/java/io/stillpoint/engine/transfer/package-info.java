@@ -1,0 +1,2 @@
+/** Copies and checksums table snapshots in bounded time slices. */
+package io.stillpoint.engine.transfer;

@@ -1,0 +1,234 @@
+package io.stillpoint.engine.admin.impl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.TableSummary;
+import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.engine.error.ErrorType;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.lifecycle.TestEngine;
+import io.stillpoint.engine.testing.TestBackend;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What operators see of the tables while backends come and go. */
+@Tag("OPS-1")
+class TableAdminServiceTest {
+  private static final String CREATE =
+      "{\"TableName\":\"FarAway\",\"BillingMode\":\"PAY_PER_REQUEST\",\"AttributeDefinitions\":"
+          + "[{\"AttributeName\":\"a\",\"AttributeType\":\"S\"}],"
+          + "\"KeySchema\":[{\"AttributeName\":\"a\",\"KeyType\":\"HASH\"}]}";
+
+  private final TestBackend backend = TestBackend.inMemory();
+
+  @AfterEach
+  void closeBackend() {
+    backend.close();
+  }
+
+  @Test
+  void listsTablesAlsoWhileTheirBackendIsAway() {
+    try (TestBackend far = TestBackend.inMemory();
+        TestEngine engine = TestEngine.on(backend)) {
+      ServiceException misplaced =
+          assertThrows(ServiceException.class, () -> engine.create(CREATE));
+      assertEquals(ErrorType.VALIDATION, misplaced.type());
+      assertTrue(misplaced.getMessage().contains("'far', which is not there. Running: 'local'."));
+
+      engine.add("far", far.storage(), far.coordination());
+      TestEngine.await(
+          "the far instance serves",
+          () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
+      Tables tables =
+          new TableAdminService(
+              engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
+      engine.create(CREATE);
+      engine.awaitStatus("FarAway", "ACTIVE");
+      TableSummary shown = tables.list().get(0);
+      assertEquals("ACTIVE", shown.status());
+      assertEquals(0, shown.items().getAsLong());
+      assertTrue(tables.describeJson(TestEngine.ACCOUNT, "FarAway").startsWith("{\"Table\":{"));
+      assertThrows(AdminException.class, () -> tables.describeJson(TestEngine.ACCOUNT, "Missing"));
+
+      // The table's instance goes; that of the registry stays.
+      engine.backends.removeStorage(far.storage());
+      engine.backends.removeCoordination(far.coordination());
+      List<TableSummary> listed = tables.list();
+      assertEquals("UNAVAILABLE", listed.get(0).status());
+      assertEquals(List.of("FarAway"), tables.names(), "names need no instance but the home");
+      assertTrue(listed.get(0).problem().contains("'far'"), listed.get(0).problem());
+      assertEquals("{\"TableNames\":[\"FarAway\"]}", engine.list("{}"));
+
+      engine.backends.removeStorage(backend.storage());
+      engine.backends.removeCoordination(backend.coordination());
+      AdminException refusal = assertThrows(AdminException.class, tables::list);
+      assertTrue(refusal.getMessage().contains("'local'"), refusal.getMessage());
+      assertEquals(
+          "FarAway",
+          engine.tables.cached(TestEngine.ACCOUNT, "FarAway").definition().name(),
+          "a known route is served without the registry");
+    }
+  }
+
+  /** It lets the time of each call pass, which others need for theirs. */
+  @Test
+  void aFrozenInstanceMakesNoOtherTableUnavailable() {
+    Thread caller = Thread.currentThread();
+    AtomicInteger waits = new AtomicInteger();
+    AtomicBoolean frozen = new AtomicBoolean();
+    try (TestBackend far =
+            TestBackend.inMemory()
+                .before(
+                    "describe",
+                    deadline -> {
+                      if (frozen.get() && Thread.currentThread() == caller) {
+                        waits.incrementAndGet();
+                        while (!deadline.hasPassed()) {
+                          LockSupport.parkNanos(deadline.remainingNanos());
+                        }
+                        throw new TransientException("'far' does not answer");
+                      }
+                    });
+        TestBackend home =
+            TestBackend.inMemory()
+                .before(
+                    "describe",
+                    deadline -> {
+                      if (deadline.hasPassed()) {
+                        throw new TransientException("there was no time left for 'local'");
+                      }
+                    });
+        TestEngine engine = TestEngine.on(home)) {
+      engine.addAndAwait("far", far);
+      for (String table : List.of("FarAway", "FarOff", "Near")) {
+        engine.create(CREATE.replace("FarAway", table));
+        engine.awaitStatus(table, "ACTIVE");
+      }
+      frozen.set(true);
+      List<TableSummary> listed =
+          new TableAdminService(
+                  engine.registry,
+                  engine.tables,
+                  engine.operations,
+                  engine.control,
+                  engine.backends)
+              .list();
+      assertEquals(
+          List.of("UNAVAILABLE", "UNAVAILABLE", "ACTIVE"),
+          listed.stream().map(TableSummary::status).toList(),
+          "only the tables of the frozen instance are");
+      assertEquals("'far' does not answer", listed.get(1).problem());
+      assertEquals(1, waits.get(), "it is waited for once");
+    }
+  }
+
+  /** As a backend in memory does when its bundle is replaced. */
+  private static void beginAnew(TestEngine engine, TestBackend old, TestBackend fresh) {
+    if (old != null) {
+      engine.backends.removeStorage(old.storage());
+    }
+    Map<String, Object> properties = TestEngine.properties("far");
+    properties.put(BackendProperties.DURABLE, false);
+    engine.backends.addStorage(fresh.storage(), properties);
+    TestEngine.await(
+        "the far instance serves",
+        () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
+  }
+
+  @Test
+  void theNamesOfTablesThatWereInMemoryAreFreeAgain() {
+    try (TestBackend first = TestBackend.inMemory();
+        TestBackend second = TestBackend.inMemory();
+        TestBackend third = TestBackend.inMemory();
+        TestEngine engine = TestEngine.on(backend)) {
+      beginAnew(engine, null, first);
+      engine.create(CREATE);
+      engine.awaitStatus("FarAway", "ACTIVE");
+
+      beginAnew(engine, first, second);
+      Tables tables =
+          new TableAdminService(
+              engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
+      assertEquals(
+          "It was in the memory of 'far', which has begun anew: create it again, or delete it.",
+          tables.list().get(0).problem());
+      engine.create(CREATE);
+      engine.awaitStatus("FarAway", "ACTIVE");
+
+      beginAnew(engine, second, third);
+      ServiceException gone = assertThrows(ServiceException.class, () -> engine.delete("FarAway"));
+      assertEquals(ErrorType.RESOURCE_NOT_FOUND, gone.type());
+      assertEquals("{\"TableNames\":[]}", engine.list("{}"));
+    }
+  }
+
+  /** A database may come back, and so may another instance that has the other side of a swap. */
+  @Test
+  void theNameOfATableThatMayBeSomewhereStaysTaken() {
+    try (TestBackend first = TestBackend.inMemory();
+        TestBackend second = TestBackend.inMemory();
+        TestEngine engine = TestEngine.on(backend)) {
+      beginAnew(engine, null, first);
+      engine.create(CREATE);
+      engine.awaitStatus("FarAway", "ACTIVE");
+      beginAnew(engine, first, second);
+
+      Map<String, Object> connecting = TestEngine.properties("other");
+      connecting.put(BackendProperties.STATUS, "CONNECTING");
+      engine.backends.addStorage(first.storage(), connecting);
+      assertThrows(ServiceException.class, () -> engine.create(CREATE));
+      assertThrows(ServiceException.class, () -> engine.delete("FarAway"));
+      engine.backends.updatedStorage(first.storage(), TestEngine.properties("other"));
+      assertThrows(ServiceException.class, () -> engine.create(CREATE));
+      assertThrows(ServiceException.class, () -> engine.delete("FarAway"));
+      engine.backends.removeStorage(first.storage());
+
+      engine.backends.updatedStorage(second.storage(), TestEngine.properties("far"));
+      assertThrows(ServiceException.class, () -> engine.create(CREATE));
+      assertEquals("{\"TableNames\":[\"FarAway\"]}", engine.list("{}"));
+    }
+  }
+
+  /** Each server has a memory of its own. */
+  @Test
+  void theNameOfATableInAnotherServersMemoryStaysTaken() {
+    try (TestBackend first = TestBackend.inMemory();
+        TestBackend second = TestBackend.inMemory();
+        TestEngine engine =
+            TestEngine.sharing(
+                backend.storage(), backend.coordination(), step -> {}, TestEngine.TAKEOVER_DELAY)) {
+      beginAnew(engine, null, first);
+      engine.create(CREATE);
+      engine.awaitStatus("FarAway", "ACTIVE");
+      beginAnew(engine, first, second);
+      assertThrows(ServiceException.class, () -> engine.create(CREATE));
+      assertEquals("{\"TableNames\":[\"FarAway\"]}", engine.list("{}"));
+    }
+  }
+
+  @Test
+  void refusesAnInstanceOfAnotherCluster() {
+    TestBackend foreign = TestBackend.inMemory();
+    foreign.storage().join("another-cluster", TestEngine.deadline());
+    try (TestEngine engine = TestEngine.on(backend)) {
+      engine.add("stray", foreign.storage(), foreign.coordination());
+      TestEngine.await(
+          "the stray instance is refused",
+          () ->
+              engine.backends.instances().stream()
+                  .anyMatch(
+                      state -> state.refused() && state.problem().contains("another-cluster")));
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package io.stillpoint.engine.backfill;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.index.ItemImage;
+import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.lifecycle.TestEngine;
+import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.Projection;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.Throughput;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An index build on an instance whose database goes back, while its progress lies elsewhere. */
+@Tag("DDB-5")
+@Tag("COORD-7")
+class BackfillJobHandlerTest {
+  private static final int ITEMS = 450;
+  private static final int INDEX = Spaces.FIRST_INDEX;
+
+  @TempDir Path folder;
+  private final TableId table = TableId.random();
+  private final BackendDirectory backends = new BackendDirectory(true);
+  private final TableDirectory tables =
+      new TableDirectory(backends, NameRegistry.on(backends, () -> "local"));
+  private TestBackend far;
+
+  @BeforeEach
+  void create() throws IOException {
+    start();
+    KeySchema id = new KeySchema(new KeyAttribute("id", AttributeValue.Type.S), null);
+    IndexDefinition index =
+        new IndexDefinition(
+            "again",
+            IndexDefinition.Kind.GLOBAL,
+            INDEX,
+            id,
+            new Projection(Projection.Type.ALL, List.of()),
+            IndexStatus.CREATING,
+            true,
+            Throughput.NONE);
+    TableDefinition definition =
+        new TableDefinition(
+            table,
+            TestEngine.ACCOUNT,
+            "Things",
+            TableStatus.ACTIVE,
+            Instant.EPOCH,
+            id,
+            TableDefinition.PAY_PER_REQUEST,
+            Throughput.NONE,
+            "STANDARD",
+            false,
+            List.of(index),
+            INDEX + 1,
+            null);
+    StoredTable stored =
+        far.storage()
+            .create(
+                new NewTable(
+                    table,
+                    definition.account(),
+                    definition.name(),
+                    definition.spaces(),
+                    TableDocument.encode(definition)),
+                TestEngine.deadline());
+    List<Entry> items = new ArrayList<>();
+    for (int i = 0; i < ITEMS; i++) {
+      ItemImage image = ItemImage.of(Map.of("id", AttributeValue.s("id-" + i)));
+      EntryKey key = ItemEntry.key(id, image.attributes());
+      items.add(new Entry(key, WriteId.fresh(), ItemEntry.value(key, image.size(), image.json())));
+    }
+    far.storage().load(stored.at(), Spaces.ITEMS, items, TestEngine.deadline());
+    stop();
+    Files.copy(file(), folder.resolve("earlier"));
+    start();
+  }
+
+  @AfterEach
+  void close() {
+    stop();
+    backends.close();
+  }
+
+  private Path file() {
+    return folder.resolve("far.db");
+  }
+
+  private void start() {
+    far = TestBackend.inFile(file());
+    backends.addStorage(far.storage(), TestEngine.properties("far"));
+    backends.addCoordination(far.coordination(), TestEngine.properties("far"));
+  }
+
+  private void stop() {
+    backends.removeStorage(far.storage());
+    backends.removeCoordination(far.coordination());
+    far.close();
+  }
+
+  /** The database is as it was before the build; the mark of its epoch is not put back. */
+  private void goBack() throws IOException {
+    stop();
+    for (String beside : List.of("-wal", "-shm")) {
+      Files.deleteIfExists(folder.resolve("far.db" + beside));
+    }
+    Files.copy(folder.resolve("earlier"), file(), StandardCopyOption.REPLACE_EXISTING);
+    start();
+  }
+
+  private BackfillJobHandler resume(Bytes progress) {
+    BackfillJobHandler.Payload subject = new BackfillJobHandler.Payload("far", table, INDEX);
+    return new BackfillJobHandler(backends, tables, subject, true, progress);
+  }
+
+  private void finish(BackfillJobHandler work) {
+    JobHandler.Step step = work.step();
+    for (int i = 0; i < 20 && step instanceof JobHandler.Step.More; i++) {
+      step = work.step();
+    }
+    assertEquals("filled", assertInstanceOf(JobHandler.Step.Done.class, step).result().utf8());
+    StoredTable stored = far.storage().describe(table, TestEngine.deadline()).orElseThrow();
+    assertEquals(
+        IndexStatus.ACTIVE,
+        TableDocument.decode(stored.document()).index("again").orElseThrow().status());
+    assertEquals(
+        ITEMS,
+        far.storage().measure(stored.at(), INDEX, TestEngine.deadline()).entries(),
+        "an ACTIVE index has every item");
+  }
+
+  @Test
+  void aBuildThatIsResumedBeginsAnewWhereTheDatabaseWentBack() throws IOException {
+    JobHandler.Step first = resume(Bytes.EMPTY).step();
+    Bytes progress = assertInstanceOf(JobHandler.Step.More.class, first).progress();
+    goBack();
+    finish(resume(progress));
+  }
+
+  @Test
+  void aFilledIndexIsNotActivatedWhereTheDatabaseWentBack() throws IOException {
+    BackfillJobHandler work = resume(Bytes.EMPTY);
+    while (!work.status("").state().equals("ACTIVATING")) {
+      assertInstanceOf(JobHandler.Step.More.class, work.step());
+    }
+    goBack();
+    finish(work);
+  }
+
+  @Test
+  void aBuildGoesOnWhereItWasIfNothingWasLost() {
+    JobHandler.Step first = resume(Bytes.EMPTY).step();
+    BackfillJobHandler next =
+        resume(assertInstanceOf(JobHandler.Step.More.class, first).progress());
+    finish(next);
+    assertEquals(ITEMS - 200, next.status("").items(), "the first page is not read again");
+  }
+}

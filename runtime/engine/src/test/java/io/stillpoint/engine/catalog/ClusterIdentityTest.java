@@ -1,0 +1,84 @@
+package io.stillpoint.engine.catalog;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.testing.TestBackend;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Which cluster a server is of, whichever instance is its home. */
+@Tag("OPS-5")
+class ClusterIdentityTest {
+  private final TestBackend local = TestBackend.inMemory();
+  private final TestBackend main = TestBackend.inMemory();
+  private final BackendDirectory backends = new BackendDirectory();
+  private String home = "local";
+
+  @AfterEach
+  void close() {
+    backends.close();
+    local.close();
+    main.close();
+  }
+
+  private void add(String name, TestBackend backend) {
+    Map<String, Object> properties =
+        Map.of(
+            BackendProperties.INSTANCE,
+            name,
+            BackendProperties.CONTRACT,
+            BackendProperties.CONTRACT_VERSION);
+    backends.addStorage(backend.storage(), properties);
+    backends.addCoordination(backend.coordination(), properties);
+  }
+
+  private ClusterIdentity server() {
+    return new ClusterIdentity(backends, () -> home);
+  }
+
+  private static Deadline soon() {
+    return Deadline.after(Duration.ofSeconds(10));
+  }
+
+  @Test
+  void anInstanceThatBecomesHomeKeepsItsCluster() {
+    add("local", local);
+    add("main", main);
+    ClusterIdentity running = server();
+    String id = running.id(soon());
+    assertEquals(id, main.storage().join(id, soon()));
+    home = "main";
+    assertEquals(id, running.id(soon()));
+    assertEquals(id, server().id(soon()), "the server started again");
+  }
+
+  @Test
+  void aNewHomeJoinsTheClusterOfTheOldOne() {
+    add("local", local);
+    ClusterIdentity running = server();
+    String id = running.id(soon());
+    add("main", main);
+    home = "main";
+    assertEquals(id, running.id(soon()));
+    assertEquals(id, server().id(soon()), "the server started again");
+  }
+
+  @Test
+  void itIsKnownWhileTheHomeInstanceIsAway() {
+    add("local", local);
+    ClusterIdentity running = server();
+    String id = running.id(soon());
+    backends.removeStorage(local.storage());
+    backends.removeCoordination(local.coordination());
+    assertEquals(id, running.id(soon()));
+    assertThrows(ServiceException.class, () -> server().id(soon()));
+  }
+}

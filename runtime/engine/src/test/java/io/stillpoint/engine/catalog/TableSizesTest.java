@@ -1,0 +1,97 @@
+package io.stillpoint.engine.catalog;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.lifecycle.TestEngine;
+import io.stillpoint.engine.testing.TestBackend;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Measuring a large table takes half a minute, and nobody waits for it. */
+class TableSizesTest {
+  private static final List<String> LARGE = List.of("Atlas", "Books", "Cities");
+
+  private final CountDownLatch measuring = new CountDownLatch(LARGE.size());
+  private final CountDownLatch measured = new CountDownLatch(1);
+
+  private void measureSlowly(Deadline deadline) {
+    measuring.countDown();
+    try {
+      if (!measured.await(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS)) {
+        throw new TransientException("the scan was cut short");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new TransientException("interrupted", e);
+    }
+  }
+
+  private static void create(TestEngine engine, String table) {
+    engine.create(
+        "{\"TableName\":\""
+            + table
+            + "\",\"BillingMode\":\"PAY_PER_REQUEST\",\"AttributeDefinitions\":"
+            + "[{\"AttributeName\":\"a\",\"AttributeType\":\"S\"}],"
+            + "\"KeySchema\":[{\"AttributeName\":\"a\",\"KeyType\":\"HASH\"}]}");
+    engine.awaitStatus(table, "ACTIVE");
+  }
+
+  @Test
+  @Tag("RT-2")
+  @Tag("RT-3")
+  void nobodyWaitsForMeasurements() throws InterruptedException {
+    try (TestBackend home = TestBackend.inMemory().before("measure", this::measureSlowly);
+        TestBackend other = TestBackend.inMemory();
+        TestEngine engine = TestEngine.on(home)) {
+      LARGE.forEach(table -> create(engine, table));
+      assertTrue(measuring.await(10, TimeUnit.SECONDS), "DescribeTable has all of them measured");
+
+      Deadline soon = Deadline.after(Duration.ofSeconds(10));
+      engine.addAndAwait("other", other);
+      assertFalse(soon.hasPassed(), "another instance is taken into service meanwhile");
+
+      soon = Deadline.after(Duration.ofSeconds(5));
+      assertEquals(0, engine.backends.drain("local", soon), "no call is waited for");
+      assertFalse(soon.hasPassed(), "so its bundle can be replaced at once");
+      measured.countDown();
+    }
+  }
+
+  @Test
+  @Tag("DDB-1")
+  void aMeasurementThatRanOutOfTimeIsNotBegunAgainAtOnce() {
+    Thread caller = Thread.currentThread();
+    AtomicInteger begun = new AtomicInteger();
+    try (TestBackend home =
+            TestBackend.inMemory()
+                .before(
+                    "measure",
+                    deadline -> {
+                      if (Thread.currentThread() == caller) {
+                        begun.incrementAndGet();
+                        throw new TransientException("the scan was cut short");
+                      }
+                    });
+        TestEngine engine = TestEngine.on(home)) {
+      create(engine, "Atlas");
+      TableHandle atlas = engine.open("Atlas");
+      TableInfo table =
+          new TableInfo(
+              atlas.definition(), atlas.definition().status(), atlas.revision(), atlas.instance());
+      TableSizes sizes = new TableSizes(engine.backends, Runnable::run, Duration.ZERO);
+      assertEquals(Optional.empty(), sizes.of(table));
+      assertEquals(Optional.empty(), sizes.of(table));
+      assertEquals(1, begun.get(), "the next DescribeTable leaves the database alone");
+    }
+  }
+}

@@ -1,0 +1,236 @@
+package io.stillpoint.engine.lifecycle;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.backend.UpdateMode;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backfill.BackfillJobs;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.model.CreateTable;
+import io.stillpoint.engine.model.DeleteTable;
+import io.stillpoint.engine.model.DescribeTable;
+import io.stillpoint.engine.model.ListTables;
+import io.stillpoint.engine.model.UpdateTable;
+import io.stillpoint.engine.settings.EngineSettings;
+import io.stillpoint.engine.settings.SettingsSource;
+import io.stillpoint.engine.testing.Parsed;
+import io.stillpoint.engine.testing.TestBackend;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The control plane without a framework, on a backend that outlives it. */
+public final class TestEngine implements AutoCloseable {
+  public static final String ACCOUNT = "000000000000";
+  public static final Duration TAKEOVER_DELAY = IntentTakeoverPolicy.DEFAULT_DELAY;
+
+  /** Tables whose name begins with Far are on the instance 'far'. */
+  private static final EngineSettings SETTINGS = EngineSettings.of(Map.of("place.Far*", "far"));
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  public final BackendDirectory backends = new BackendDirectory();
+  public final NameRegistry registry = NameRegistry.on(backends, () -> "local");
+  public final TableDirectory tables = new TableDirectory(backends, registry);
+  public final ControlPlane control;
+  public final TableOperations operations;
+
+  /** Whether the backend's instances say that other servers may have them too. */
+  private final boolean shared;
+
+  public TestEngine(Consumer<TableLifecycle.Step> reached) {
+    this(reached, BackfillJobs.LEASE);
+  }
+
+  /**
+   * @param lease how long an engine that says nothing keeps a job
+   */
+  public TestEngine(Consumer<TableLifecycle.Step> reached, Duration lease) {
+    this(reached, lease, IntentTakeoverPolicy.DEFAULT_DELAY, false);
+  }
+
+  private TestEngine(
+      Consumer<TableLifecycle.Step> reached, Duration lease, Duration patience, boolean shared) {
+    this.shared = shared;
+    Clock clock = Clock.systemUTC();
+    control =
+        new ControlPlane(
+            backends,
+            registry,
+            tables,
+            clock,
+            new TableLifecycle(backends, registry, tables, clock, reached, patience),
+            lease);
+    operations =
+        new TableOperations(backends, registry, tables, control, new SettingsSource(SETTINGS));
+  }
+
+  /** An engine that has a backend as its home, and waits until that serves. */
+  public static TestEngine on(TestBackend backend) {
+    return on(backend, step -> {});
+  }
+
+  public static TestEngine on(TestBackend backend, Consumer<TableLifecycle.Step> reached) {
+    return on(backend.storage(), backend.coordination(), reached);
+  }
+
+  public static TestEngine on(
+      StorageEngine storage,
+      CoordinationStore coordination,
+      Consumer<TableLifecycle.Step> reached) {
+    TestEngine engine = new TestEngine(reached);
+    engine.serve(storage, coordination);
+    return engine;
+  }
+
+  /**
+   * One of several engines on a backend, as servers have a PostgreSQL.
+   *
+   * @param patience how long what another began is left to it
+   */
+  public static TestEngine sharing(
+      StorageEngine storage,
+      CoordinationStore coordination,
+      Consumer<TableLifecycle.Step> reached,
+      Duration patience) {
+    TestEngine engine = new TestEngine(reached, BackfillJobs.LEASE, patience, true);
+    engine.serve(storage, coordination);
+    return engine;
+  }
+
+  /** Adds the home instance and waits until it serves. */
+  public void serve(StorageEngine storage, CoordinationStore coordination) {
+    add("local", storage, coordination);
+    await(
+        "the home instance serves",
+        () -> backends.instances().stream().allMatch(state -> state.isServing()));
+  }
+
+  /** Adds another instance and waits until it serves. */
+  public void addAndAwait(String instance, TestBackend backend) {
+    add(instance, backend.storage(), backend.coordination());
+    await(
+        "'" + instance + "' serves",
+        () -> backends.instances().stream().allMatch(state -> state.isServing()));
+  }
+
+  public void add(String instance, StorageEngine storage, CoordinationStore coordination) {
+    Map<String, Object> properties = properties(instance);
+    if (shared) {
+      properties.put(BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING.name());
+    }
+    backends.addStorage(storage, properties);
+    backends.addCoordination(coordination, properties(instance));
+  }
+
+  public static Map<String, Object> properties(String instance) {
+    Map<String, Object> properties = new HashMap<>();
+    properties.put(BackendProperties.INSTANCE, instance);
+    properties.put(BackendProperties.BACKEND, "test");
+    properties.put(BackendProperties.CONTRACT, BackendProperties.CONTRACT_VERSION);
+    properties.put(BackendProperties.STATUS, "SERVING");
+    properties.put(BackendProperties.CONCURRENCY, 8);
+    properties.put(BackendProperties.SCAN_ORDER, "KEY");
+    properties.put(BackendProperties.DURABLE, true);
+    properties.put(BackendProperties.CONTROL_PLANE_DELAY, 20L);
+    return properties;
+  }
+
+  /** Changes how long transitions that begin from now on take. */
+  public void delay(StorageEngine backend, Duration delay) {
+    Map<String, Object> properties = properties("local");
+    properties.put(BackendProperties.CONTROL_PLANE_DELAY, delay.toMillis());
+    backends.updatedStorage(backend, properties);
+  }
+
+  public Json.Obj create(String request) {
+    return answer(operations.createTable(ACCOUNT, CreateTable.from(parse(request)), deadline()));
+  }
+
+  public Json.Obj update(String request) {
+    return answer(operations.updateTable(ACCOUNT, UpdateTable.from(parse(request)), deadline()));
+  }
+
+  public Json.Obj describe(String table) {
+    return (Json.Obj)
+        answer(
+                operations.describeTable(
+                    ACCOUNT,
+                    DescribeTable.from(parse("{\"TableName\":\"" + table + "\"}")),
+                    deadline()))
+            .get("Table");
+  }
+
+  /** The table as item operations find it. */
+  public TableHandle open(String table) {
+    return tables.open(ACCOUNT, table, deadline());
+  }
+
+  public Json.Obj delete(String table) {
+    return answer(
+        operations.deleteTable(
+            ACCOUNT, DeleteTable.from(parse("{\"TableName\":\"" + table + "\"}")), deadline()));
+  }
+
+  public String list(String request) {
+    return operations.listTables(ACCOUNT, ListTables.from(parse(request)), deadline()).utf8();
+  }
+
+  /** Waits until a table is in a state. */
+  public void awaitStatus(String table, String status) {
+    await(table + " is " + status, () -> text(describe(table), "TableStatus").equals(status));
+  }
+
+  public static String text(Json.Obj object, String name) {
+    return object.get(name) instanceof Json.Str text ? text.value() : null;
+  }
+
+  public static void await(String what, BooleanSupplier condition) {
+    await(what, () -> condition.getAsBoolean() ? Boolean.TRUE : null);
+  }
+
+  public static <T> T await(String what, Supplier<T> found) {
+    Deadline deadline = Deadline.after(PATIENCE);
+    while (true) {
+      T value = found.get();
+      if (value != null) {
+        return value;
+      }
+      if (deadline.hasPassed()) {
+        throw new AssertionError("waited " + PATIENCE + " in vain until " + what);
+      }
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  public static Json.Obj parse(String json) {
+    return Parsed.json(Bytes.utf8(json));
+  }
+
+  private static Json.Obj answer(Bytes json) {
+    return Parsed.json(json);
+  }
+
+  public static Deadline deadline() {
+    return Deadline.after(PATIENCE);
+  }
+
+  /** As the end of the process: nothing is finished. */
+  @Override
+  public void close() {
+    control.close();
+    backends.close();
+  }
+}
