@@ -20,25 +20,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
-/** The databases kept in baseline/, each written by an earlier version, open and answer. */
+/**
+ * Checks that the baseline databases, written by earlier versions, can still be read and written.
+ */
 @Tag("RT-12")
 class BaselineIT {
   private static final Path BASELINE =
       Path.of(System.getProperty("stillpoint.root")).resolve("itests/baseline");
 
   @Test
-  void everyKeptDatabaseHasItsCitiesAndTakesNewOnes(@TempDir Path folder) throws Exception {
-    List<Path> kept;
+  void opensEveryBaselineDatabase(@TempDir Path folder) throws Exception {
+    List<Path> baselines;
     try (Stream<Path> versions = Files.list(BASELINE)) {
-      kept =
+      baselines =
           versions
               .map(version -> version.resolve("local.db.gz"))
               .filter(Files::exists)
               .sorted()
               .toList();
     }
-    assertTrue(!kept.isEmpty(), "no version in " + BASELINE);
-    for (Path file : kept) {
+    assertTrue(!baselines.isEmpty(), "no version in " + BASELINE);
+    for (Path file : baselines) {
       Path data = folder.resolve(file.getParent().getFileName().toString());
       Files.createDirectories(data.resolve("data"));
       try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
@@ -46,13 +48,13 @@ class BaselineIT {
       }
       try (ServerProcess server = ServerProcess.start(data);
           DynamoDbClient client = SharedServer.client(server.endpoint())) {
-        check(new CitiesTable(client, "Cities"));
-        TestTable.keyed(client, "new").put(Map.of("pk", TestTable.s("a")));
+        assertHasSampleCities(new CitiesTable(client, "Cities"));
+        TestTable.withHashKey(client, "new").put(Map.of("pk", TestTable.s("a")));
       }
     }
   }
 
-  private static void check(CitiesTable cities) throws Exception {
+  private static void assertHasSampleCities(CitiesTable cities) throws Exception {
     List<Place> places = Places.sample();
     places.stream()
         .collect(Collectors.groupingBy(Place::country, Collectors.counting()))

@@ -26,7 +26,7 @@ import software.amazon.awssdk.services.dynamodb.model.KeysAndAttributes;
 import software.amazon.awssdk.services.dynamodb.model.PutRequest;
 import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 
-/** Batches over two tables. */
+/** Tests BatchWriteItem and BatchGetItem through the SDK. */
 @Tag("DDB-4")
 @ExtendWith(SharedServer.class)
 class BatchesIT {
@@ -49,16 +49,17 @@ class BatchesIT {
   }
 
   @Test
-  void aBatchWritesAndDeletesInTwoTables() {
-    TestTable one = TestTable.keyed(client, "batches-write-1");
-    TestTable two = TestTable.keyed(client, "batches-write-2");
+  void writesAndDeletesInTwoTables() {
+    TestTable one = TestTable.withHashKey(client, "batches-write-1");
+    TestTable two = TestTable.withHashKey(client, "batches-write-2");
     one.put(item(100));
-    List<WriteRequest> ofOne = new ArrayList<>(List.of(delete(key("k100"))));
-    IntStream.range(0, 12).mapToObj(i -> put(item(i))).forEach(ofOne::add);
-    List<WriteRequest> ofTwo = IntStream.range(0, 12).mapToObj(i -> put(item(i))).toList();
-    BatchWriteItemResponse answer =
-        client.batchWriteItem(b -> b.requestItems(Map.of(one.name(), ofOne, two.name(), ofTwo)));
-    assertEquals(Map.of(), answer.unprocessedItems());
+    List<WriteRequest> firstWrites = new ArrayList<>(List.of(delete(key("k100"))));
+    IntStream.range(0, 12).mapToObj(i -> put(item(i))).forEach(firstWrites::add);
+    List<WriteRequest> secondWrites = IntStream.range(0, 12).mapToObj(i -> put(item(i))).toList();
+    BatchWriteItemResponse response =
+        client.batchWriteItem(
+            b -> b.requestItems(Map.of(one.name(), firstWrites, two.name(), secondWrites)));
+    assertEquals(Map.of(), response.unprocessedItems());
     Set<Map<String, AttributeValue>> expected =
         new HashSet<>(IntStream.range(0, 12).mapToObj(BatchesIT::item).toList());
     assertEquals(expected, new HashSet<>(one.scan()));
@@ -66,13 +67,13 @@ class BatchesIT {
   }
 
   @Test
-  void aBatchReadsFromTwoTablesAndSkipsWhatIsAbsent() {
-    TestTable one = TestTable.keyed(client, "batches-read-1");
-    TestTable two = TestTable.keyed(client, "batches-read-2");
+  void readsTwoTablesAndSkipsMissingItems() {
+    TestTable one = TestTable.withHashKey(client, "batches-read-1");
+    TestTable two = TestTable.withHashKey(client, "batches-read-2");
     one.put(item(1));
     one.put(item(2));
     two.put(item(1));
-    BatchGetItemResponse answer =
+    BatchGetItemResponse response =
         client.batchGetItem(
             b ->
                 b.requestItems(
@@ -88,43 +89,43 @@ class BatchesIT {
                                 .projectionExpression("#v")
                                 .expressionAttributeNames(Map.of("#v", "value"))
                                 .build())));
-    assertEquals(Set.of(item(1), item(2)), new HashSet<>(answer.responses().get(one.name())));
-    assertEquals(List.of(Map.of("value", n(1))), answer.responses().get(two.name()));
-    assertEquals(Map.of(), answer.unprocessedKeys());
+    assertEquals(Set.of(item(1), item(2)), new HashSet<>(response.responses().get(one.name())));
+    assertEquals(List.of(Map.of("value", n(1))), response.responses().get(two.name()));
+    assertEquals(Map.of(), response.unprocessedKeys());
   }
 
-  /** BatchGetItem's answer is at most 16 MB; the rest is handed back as unprocessed. */
+  /** A BatchGetItem response is limited to 16 MB. */
   @Test
-  void aLargeBatchReadHandsBackWhatDoesNotFit() {
-    TestTable table = TestTable.keyed(client, "batches-large");
+  void returnsUnprocessedKeysAboveResponseLimit() {
+    TestTable table = TestTable.withHashKey(client, "batches-large");
     int items = 50;
     String data = "d".repeat(380_000);
     for (int i = 0; i < items; i++) {
       table.put(with(key("k" + i), "data", TestTable.s(data)));
     }
     Set<AttributeValue> read = new HashSet<>();
-    Map<String, KeysAndAttributes> left =
+    Map<String, KeysAndAttributes> remaining =
         Map.of(
             table.name(),
             KeysAndAttributes.builder()
                 .keys(IntStream.range(0, items).mapToObj(i -> key("k" + i)).toList())
                 .build());
-    int answers = 0;
-    while (!left.isEmpty() && answers < items) {
-      Map<String, KeysAndAttributes> request = left;
-      BatchGetItemResponse answer = client.batchGetItem(b -> b.requestItems(request));
-      answer.responses().get(table.name()).forEach(item -> assertTrue(read.add(item.get("pk"))));
-      left = answer.unprocessedKeys();
-      answers++;
+    int responses = 0;
+    while (!remaining.isEmpty() && responses < items) {
+      Map<String, KeysAndAttributes> request = remaining;
+      BatchGetItemResponse response = client.batchGetItem(b -> b.requestItems(request));
+      response.responses().get(table.name()).forEach(item -> assertTrue(read.add(item.get("pk"))));
+      remaining = response.unprocessedKeys();
+      responses++;
     }
     assertEquals(items, read.size());
-    assertEquals(2, answers, "19 MB in answers of at most 16 MB");
+    assertEquals(2, responses, "responses needed for 19 MB at 16 MB each");
   }
 
   @Test
-  void aRefusedBatchWritesNothing() {
-    TestTable table = TestTable.keyed(client, "batches-refused");
-    DynamoDbException twice =
+  void rejectedBatchWritesNothing() {
+    TestTable table = TestTable.withHashKey(client, "batches-refused");
+    DynamoDbException duplicate =
         assertThrows(
             DynamoDbException.class,
             () ->
@@ -134,10 +135,11 @@ class BatchesIT {
                             Map.of(
                                 table.name(),
                                 List.of(put(item(1)), put(item(2)), delete(key("k1")))))));
-    assertEquals("ValidationException", twice.awsErrorDetails().errorCode());
+    assertEquals("ValidationException", duplicate.awsErrorDetails().errorCode());
     assertEquals(
-        "Provided list of item keys contains duplicates", twice.awsErrorDetails().errorMessage());
-    DynamoDbException many =
+        "Provided list of item keys contains duplicates",
+        duplicate.awsErrorDetails().errorMessage());
+    DynamoDbException tooMany =
         assertThrows(
             DynamoDbException.class,
             () ->
@@ -147,7 +149,7 @@ class BatchesIT {
                             Map.of(
                                 table.name(),
                                 IntStream.range(0, 26).mapToObj(i -> put(item(i))).toList()))));
-    assertEquals("ValidationException", many.awsErrorDetails().errorCode());
+    assertEquals("ValidationException", tooMany.awsErrorDetails().errorCode());
     assertEquals(List.of(), table.scan());
   }
 }

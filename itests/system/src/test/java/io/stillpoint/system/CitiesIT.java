@@ -17,8 +17,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
- * The example's own loading and asking, against the places of its sample or, with {@code
- * -Dstillpoint.cities=FILE}, of a whole gazetteer.
+ * Runs the cities example on its sample data, or on a full gazetteer with {@code
+ * -Dstillpoint.cities=FILE}.
  */
 @Tag("DDB-3")
 @Tag("DDB-4")
@@ -32,7 +32,7 @@ class CitiesIT {
   }
 
   @Test
-  void everyCountryCountsEveryRegionAndNameIsFound() throws Exception {
+  void findsPlacesByCountryRegionAndName() throws Exception {
     String file = System.getProperty("stillpoint.cities", "");
     List<Place> places = file.isEmpty() ? Places.sample() : Places.of(Path.of(file));
     assertFalse(places.isEmpty());

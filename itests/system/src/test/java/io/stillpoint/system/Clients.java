@@ -12,19 +12,19 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Several clients at once. */
+/** Runs test clients concurrently. */
 final class Clients {
-  private static final long DEADLINE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   private Clients() {}
 
-  /** Something that a client does, told its number. */
+  /** The work of one client, which receives its zero-based number. */
   interface Client<T> {
     T run(int number) throws InterruptedException;
   }
 
-  /** Runs clients that start together and answers what they answered. */
-  static <T> List<T> together(int threads, Client<T> body)
+  /** Starts all clients at the same time and returns their results in client order. */
+  static <T> List<T> runConcurrently(int threads, Client<T> body)
       throws InterruptedException, ExecutionException, TimeoutException {
     ExecutorService pool = Executors.newFixedThreadPool(threads);
     try {
@@ -36,15 +36,15 @@ final class Clients {
             pool.submit(
                 () -> {
                   ready.countDown();
-                  assertTrue(ready.await(DEADLINE_SECONDS, TimeUnit.SECONDS), "all clients start");
+                  assertTrue(ready.await(TIMEOUT_SECONDS, TimeUnit.SECONDS), "all clients start");
                   return body.run(number);
                 }));
       }
-      List<T> answers = new ArrayList<>();
+      List<T> results = new ArrayList<>();
       for (Future<T> one : running) {
-        answers.add(one.get(DEADLINE_SECONDS, TimeUnit.SECONDS));
+        results.add(one.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
       }
-      return answers;
+      return results;
     } finally {
       pool.shutdownNow();
     }

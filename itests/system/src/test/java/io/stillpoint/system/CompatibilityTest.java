@@ -13,26 +13,26 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** docs/backends/compatibility.md says what the contract tests of this build saw. */
+/** Checks docs/backends/compatibility.md against this build's TCK results. */
 @Tag("VEND-4")
 class CompatibilityTest {
   private static final Path ROOT = Path.of(System.getProperty("stillpoint.root"));
 
   @Test
-  void theTableSaysWhatTheContractTestsSaw() throws IOException {
-    List<ContractResult> seen = new ArrayList<>();
+  void documentedTableMatchesTckResults() throws IOException {
+    List<ContractResult> observed = new ArrayList<>();
     for (String module : List.of("itests/tck", "itests/vendor")) {
       Path results = ROOT.resolve(module).resolve("target/contracts");
       Assumptions.assumeTrue(Files.exists(results), "not run: no results of " + module);
-      seen.addAll(ContractResult.readAll(results));
+      observed.addAll(ContractResult.readAll(results));
     }
     CompatibilityTable table =
         CompatibilityTable.read(Files.readAllLines(ROOT.resolve("docs/backends/compatibility.md")));
-    for (ContractResult each : seen) {
+    for (ContractResult each : observed) {
       assertEquals(
           each.outcome(),
           table.outcome(each.backend(), each.contract()),
-          each + "; docs/backends/compatibility.md says how its table is written anew");
+          each + "; see docs/backends/compatibility.md for how to regenerate the table");
     }
   }
 }

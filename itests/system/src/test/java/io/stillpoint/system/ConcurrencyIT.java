@@ -26,8 +26,8 @@ import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledExcepti
 import software.amazon.awssdk.services.dynamodb.model.Update;
 
 /**
- * Many clients at once. Any error under contention is a failure, but for a 503, which says that the
- * request was surely not applied and may be sent again.
+ * Tests contention between clients. The only acceptable server error is a 503, which guarantees
+ * that the request was not applied.
  */
 @Tag("DDB-11")
 @ExtendWith(SharedServer.class)
@@ -40,21 +40,21 @@ class ConcurrencyIT {
     this.client = client;
   }
 
-  /** The answer of a request that is sent again, a few times, when it gets a 503. */
-  private static <T> T answer(Supplier<T> request) {
-    for (int again = 4; ; again--) {
+  /** Sends a request, retrying up to four times after a 503. */
+  private static <T> T retryOn503(Supplier<T> request) {
+    for (int retriesLeft = 4; ; retriesLeft--) {
       try {
         return request.get();
-      } catch (DynamoDbException refused) {
-        if (refused.statusCode() != 503 || again == 0) {
-          throw refused;
+      } catch (DynamoDbException error) {
+        if (error.statusCode() != 503 || retriesLeft == 0) {
+          throw error;
         }
       }
     }
   }
 
   private void add(TestTable table, String pk) {
-    answer(
+    retryOn503(
         () ->
             client.updateItem(
                 u ->
@@ -66,9 +66,9 @@ class ConcurrencyIT {
 
   @Test
   void addLosesNoIncrement() throws Exception {
-    TestTable table = TestTable.keyed(client, "concurrency-add");
+    TestTable table = TestTable.withHashKey(client, "concurrency-add");
     int each = 50;
-    Clients.together(
+    Clients.runConcurrently(
         THREADS,
         number -> {
           for (int i = 0; i < each; i++) {
@@ -80,12 +80,13 @@ class ConcurrencyIT {
   }
 
   @Test
-  void aConditionalCreateHasOneWinner() throws Exception {
-    TestTable table = TestTable.keyed(client, "concurrency-create");
+  void conditionalCreateHasOneWinner() throws Exception {
+    TestTable table = TestTable.withHashKey(client, "concurrency-create");
     for (int round = 0; round < 20; round++) {
       String pk = "round" + round;
       List<Integer> winners =
-          Clients.together(THREADS, number -> created(table, pk, number) ? number : -1).stream()
+          Clients.runConcurrently(THREADS, number -> tryCreate(table, pk, number) ? number : -1)
+              .stream()
               .filter(number -> number >= 0)
               .toList();
       assertEquals(1, winners.size(), "winners of " + pk);
@@ -93,9 +94,9 @@ class ConcurrencyIT {
     }
   }
 
-  private boolean created(TestTable table, String pk, int owner) {
+  private boolean tryCreate(TestTable table, String pk, int owner) {
     try {
-      answer(
+      retryOn503(
           () ->
               client.putItem(
                   p ->
@@ -109,22 +110,22 @@ class ConcurrencyIT {
   }
 
   @Test
-  void aConsistentReadSeesEveryAcknowledgedWrite() throws Exception {
-    TestTable table = TestTable.keyed(client, "concurrency-reads");
-    Clients.together(
+  void consistentReadSeesEveryAcknowledgedWrite() throws Exception {
+    TestTable table = TestTable.withHashKey(client, "concurrency-reads");
+    Clients.runConcurrently(
         THREADS,
         number -> {
           Map<String, AttributeValue> own = key("own" + number);
           for (int i = 0; i < 40; i++) {
             Map<String, AttributeValue> item = with(own, "value", n(i));
-            answer(() -> client.putItem(p -> p.tableName(table.name()).item(item)));
-            assertEquals(item, answer(() -> table.get(own)));
+            retryOn503(() -> client.putItem(p -> p.tableName(table.name()).item(item)));
+            assertEquals(item, retryOn503(() -> table.get(own)));
           }
           return number;
         });
   }
 
-  private static TransactWriteItem move(TestTable table, String pk, long amount) {
+  private static TransactWriteItem adjustBalance(TestTable table, String pk, long amount) {
     return TransactWriteItem.builder()
         .update(
             Update.builder()
@@ -136,14 +137,11 @@ class ConcurrencyIT {
         .build();
   }
 
-  /**
-   * The sum is the same in every snapshot. A transaction may lose to another one, which is its own
-   * error, and then moves nothing.
-   */
+  /** A transfer may be canceled by a transaction conflict, in which case it must have no effect. */
   @Test
   @Tag("DDB-4")
   void transfersKeepTheSumInEverySnapshot() throws Exception {
-    TestTable table = TestTable.keyed(client, "concurrency-transfers");
+    TestTable table = TestTable.withHashKey(client, "concurrency-transfers");
     int accounts = 6;
     long each = 1000;
     List<String> names = IntStream.range(0, accounts).mapToObj(i -> "account" + i).toList();
@@ -152,14 +150,14 @@ class ConcurrencyIT {
     System.out.println("transfers: -Dstillpoint.seed=" + seed);
     CountDownLatch writing = new CountDownLatch(8);
     List<Integer> done =
-        Clients.together(
+        Clients.runConcurrently(
             12,
             number -> {
               if (number >= 8) {
-                return snapshots(table, names, accounts * each, writing);
+                return checkSums(table, names, accounts * each, writing);
               }
               try {
-                return transfers(table, names, new Random(seed + number));
+                return runTransfers(table, names, new Random(seed + number));
               } finally {
                 writing.countDown();
               }
@@ -168,20 +166,20 @@ class ConcurrencyIT {
     assertTrue(done.subList(0, 8).stream().mapToInt(i -> i).sum() > 0, "transfers: " + done);
   }
 
-  private int transfers(TestTable table, List<String> names, Random random) {
+  private int runTransfers(TestTable table, List<String> names, Random random) {
     int committed = 0;
     for (int i = 0; i < 40; i++) {
       int from = random.nextInt(names.size());
       int to = (from + 1 + random.nextInt(names.size() - 1)) % names.size();
       long amount = 1L + random.nextInt(9);
       try {
-        answer(
+        retryOn503(
             () ->
                 client.transactWriteItems(
                     t ->
                         t.transactItems(
-                            move(table, names.get(from), -amount),
-                            move(table, names.get(to), amount))));
+                            adjustBalance(table, names.get(from), -amount),
+                            adjustBalance(table, names.get(to), amount))));
         committed++;
       } catch (TransactionCanceledException lost) {
         assertTrue(
@@ -193,7 +191,7 @@ class ConcurrencyIT {
     return committed;
   }
 
-  private int snapshots(TestTable table, List<String> names, long sum, CountDownLatch writing) {
+  private int checkSums(TestTable table, List<String> names, long sum, CountDownLatch writing) {
     List<TransactGetItem> gets =
         names.stream()
             .map(name -> Get.builder().tableName(table.name()).key(key(name)).build())
@@ -205,13 +203,15 @@ class ConcurrencyIT {
       last = writing.getCount() == 0;
       try {
         long found =
-            answer(() -> client.transactGetItems(t -> t.transactItems(gets))).responses().stream()
+            retryOn503(() -> client.transactGetItems(t -> t.transactItems(gets)))
+                .responses()
+                .stream()
                 .mapToLong(r -> Long.parseLong(r.item().get("amount").n()))
                 .sum();
         assertEquals(sum, found);
         read++;
       } catch (TransactionCanceledException lost) {
-        assertTrue(!last, "a conflict with no writer left: " + lost.getMessage());
+        assertTrue(!last, "conflict after all writers finished: " + lost.getMessage());
       }
     } while (!last);
     return read;

@@ -3,34 +3,34 @@ package io.stillpoint.system;
 import java.nio.file.Path;
 import java.util.function.Predicate;
 
-/** Exports of the server under test, whose classes the test's class path does not share. */
+/** Runs exports by reflection, because the server's classes are not on the test class path. */
 public final class Exports {
   private static final String ACCOUNT = "000000000000";
 
   private Exports() {}
 
   /**
-   * Writes a table in key order, and returns when the file is there.
+   * Exports a table in key order and blocks until the file is complete. Exceptions from the service
+   * propagate.
    *
-   * @param snapshots the server's service for operators
-   * @param itemsPerSecond at most so many; 0 for as many as possible
-   * @param goesOn false cancels it
-   * @throws RuntimeException as the service throws it
+   * @param snapshots the server's snapshot admin service
+   * @param itemsPerSecond the rate limit, or 0 for none
+   * @param shouldContinue receives progress and returns false to cancel
    */
   public static void export(
-      NamedService snapshots,
+      ServiceHandle snapshots,
       String table,
       Path file,
       long itemsPerSecond,
-      Predicate<Object> goesOn) {
+      Predicate<Object> shouldContinue) {
     Object request =
-        snapshots.make(
+        snapshots.newRecord(
             "io.stillpoint.engine.admin.ExportRequest",
             ACCOUNT,
             table,
             file,
             itemsPerSecond,
             false);
-    Object unused = snapshots.call("export", request, goesOn);
+    Object unused = snapshots.call("export", request, shouldContinue);
   }
 }

@@ -26,12 +26,12 @@ import org.osgi.framework.launch.Framework;
 import org.osgi.util.tracker.ServiceTracker;
 
 /**
- * The assembled server's own bundles in a real Felix framework inside this JVM, started by Pax
- * Exam, listening on a free port of the loopback interface. Its bundles load nothing from the
- * test's class path: tests reach it over HTTP, or its services by name.
+ * Runs the distribution's bundles in a Felix framework inside the test JVM, using Pax Exam. The
+ * bundles do not share classes with tests, so tests use HTTP on a loopback port or a {@link
+ * ServiceHandle}.
  */
 public final class FelixServer implements AutoCloseable {
-  private static final Duration START = Duration.ofSeconds(30);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
   private final TestContainer container;
   private final BundleContext context;
@@ -44,30 +44,30 @@ public final class FelixServer implements AutoCloseable {
   }
 
   /**
-   * Starts a server on a data folder, which is laid out if it is empty.
+   * Starts a server whose home instance is SQLite, initializing the data folder if necessary.
    *
-   * @param sqliteSettings lines of the home instance's configuration, such as {@code memory=true}
+   * @param sqliteSettings configuration lines for that instance, such as {@code memory=true}
    */
   public static FelixServer start(Path data, String... sqliteSettings) {
-    return start(data, "local", Map.of("io.stillpoint.sqlite-local.cfg", local(sqliteSettings)));
+    return start(
+        data, "local", Map.of("io.stillpoint.sqlite-local.cfg", localConfig(sqliteSettings)));
   }
 
-  /** The same at a port that it comes back to when its HTTP bundle is started again. */
+  /** Starts a server on a fixed port, so that its address survives a restart of the HTTP bundle. */
   public static FelixServer startAt(int port, Path data, String... sqliteSettings) {
     return start(
-        data, "local", Map.of("io.stillpoint.sqlite-local.cfg", local(sqliteSettings)), port);
+        data, "local", Map.of("io.stillpoint.sqlite-local.cfg", localConfig(sqliteSettings)), port);
   }
 
-  /** The configuration of the usual home instance. */
-  public static List<String> local(String... sqliteSettings) {
+  /** Returns configuration lines for the SQLite instance {@code local}. */
+  public static List<String> localConfig(String... sqliteSettings) {
     return Stream.concat(Stream.of("instance=local"), Stream.of(sqliteSettings)).toList();
   }
 
   /**
-   * Starts a server with a configuration of the test's own.
+   * Starts a server with a custom configuration and waits until the home instance is serving.
    *
-   * @param home the home instance; when this returns it serves
-   * @param files the lines of each file in {@code etc/}, by its name
+   * @param files the lines of each file in {@code etc/}, keyed by file name
    */
   public static FelixServer start(Path data, String home, Map<String, List<String>> files) {
     return start(data, home, files, 0);
@@ -118,14 +118,15 @@ public final class FelixServer implements AutoCloseable {
         frameworkProperty("felix.fileinstall.filter").value(".*\\.cfg"));
   }
 
-  /** The framework that Pax Exam started; its container has no accessor for it. */
+  /** Reads the framework by reflection, because Pax Exam's container has no accessor for it. */
   private static BundleContext bundleContext(TestContainer container) {
     try {
       Field field = container.getClass().getDeclaredField("framework");
       field.setAccessible(true);
       return ((Framework) field.get(container)).getBundleContext();
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("Pax Exam's container changed its shape", e);
+      throw new IllegalStateException(
+          "cannot read the 'framework' field of Pax Exam's container", e);
     }
   }
 
@@ -139,21 +140,21 @@ public final class FelixServer implements AutoCloseable {
         };
     tracker.open();
     try {
-      String address = tracker.waitForService(START.toMillis());
+      String address = tracker.waitForService(START_TIMEOUT.toMillis());
       if (address == null) {
-        throw new IllegalStateException("no endpoint listens after " + START);
+        throw new IllegalStateException("the HTTP endpoint did not start within " + START_TIMEOUT);
       }
       awaitServing(context, home);
       return URI.create(address);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while the endpoint came up", e);
+      throw new IllegalStateException("interrupted while waiting for the HTTP endpoint", e);
     } finally {
       tracker.close();
     }
   }
 
-  /** Waits until the engine lets calls through to an instance. */
+  /** Waits until the engine admits requests to the instance. */
   private static void awaitServing(BundleContext context, String instance)
       throws InterruptedException {
     String filter =
@@ -169,26 +170,25 @@ public final class FelixServer implements AutoCloseable {
     }
     tracker.open(true);
     try {
-      if (tracker.waitForService(START.toMillis()) == null) {
+      if (tracker.waitForService(START_TIMEOUT.toMillis()) == null) {
         throw new IllegalStateException(
-            "the instance '" + instance + "' does not serve after " + START);
+            "the instance '" + instance + "' is not serving after " + START_TIMEOUT);
       }
     } finally {
       tracker.close();
     }
   }
 
-  /** Waits until the engine lets calls through to an instance. */
+  /** Waits until the engine admits requests to the instance. */
   public void awaitServing(String instance) {
     awaitEndpoint(context, instance);
   }
 
-  /** Where it listens. */
   public URI endpoint() {
     return endpoint;
   }
 
-  /** The framework's own context, to install, stop and look up by name. */
+  /** Returns the system bundle's context. */
   public BundleContext context() {
     return context;
   }

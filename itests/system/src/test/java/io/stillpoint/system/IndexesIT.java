@@ -1,6 +1,6 @@
 package io.stillpoint.system;
 
-import static io.stillpoint.system.TestTable.KEYS;
+import static io.stillpoint.system.TestTable.KEYS_ONLY;
 import static io.stillpoint.system.TestTable.attribute;
 import static io.stillpoint.system.TestTable.column;
 import static io.stillpoint.system.TestTable.global;
@@ -47,7 +47,7 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.UpdateTableRequest;
 
-/** Secondary indexes: what is in them, and how they come and go while clients write. */
+/** Tests the contents of secondary indexes, and adding and dropping an index during writes. */
 @Tag("DDB-5")
 @ExtendWith(SharedServer.class)
 class IndexesIT {
@@ -59,8 +59,10 @@ class IndexesIT {
     this.client = client;
   }
 
-  /** A table with a global index by owner, one by owner and rank, and a local index by rank. */
-  private TestTable indexed(String name) {
+  /**
+   * Creates a table with global indexes by owner and by owner and rank, and a local index by rank.
+   */
+  private TestTable createIndexedTable(String name) {
     Projection some =
         Projection.builder()
             .projectionType(ProjectionType.INCLUDE)
@@ -77,7 +79,7 @@ class IndexesIT {
                 attribute("rank", ScalarAttributeType.N))
             .keySchema(hash("pk"), range("sk"))
             .globalSecondaryIndexes(
-                global("ByOwner", KEYS, hash("owner")),
+                global("ByOwner", KEYS_ONLY, hash("owner")),
                 global("ByRank", some, hash("owner"), range("rank")))
             .localSecondaryIndexes(local("Ranked", ALL, hash("pk"), range("rank")))
             .build());
@@ -93,20 +95,21 @@ class IndexesIT {
         "extra", s("not in ByRank"));
   }
 
-  private QueryRequest.Builder by(TestTable table, String index, String attribute, String value) {
+  private QueryRequest.Builder indexQuery(
+      TestTable table, String index, String attribute, String value) {
     return table
         .query("#a = :v", Map.of(":v", s(value)))
         .expressionAttributeNames(Map.of("#a", attribute))
         .indexName(index);
   }
 
-  private List<Map<String, AttributeValue>> all(QueryRequest.Builder query) {
+  private List<Map<String, AttributeValue>> queryAll(QueryRequest.Builder query) {
     return client.queryPaginator(query.build()).items().stream().toList();
   }
 
   @Test
-  void indexesFollowTheirTableAndHoldWhatTheyProject() {
-    TestTable table = indexed("indexes-follow");
+  void maintainsIndexesWithTheirProjections() {
+    TestTable table = createIndexedTable("indexes-follow");
     table.put(item(1, "ann", 30));
     table.put(item(2, "ann", 10));
     table.put(item(3, "bob", 20));
@@ -115,20 +118,21 @@ class IndexesIT {
         Set.of(
             Map.of("pk", s("p"), "sk", n(1), "owner", s("ann")),
             Map.of("pk", s("p"), "sk", n(2), "owner", s("ann"))),
-        new HashSet<>(all(by(table, "ByOwner", "owner", "ann"))));
+        new HashSet<>(queryAll(indexQuery(table, "ByOwner", "owner", "ann"))));
     assertEquals(
         List.of(
             Map.of("pk", s("p"), "sk", n(2), "owner", s("ann"), "rank", n(10), "color", s("red")),
             Map.of("pk", s("p"), "sk", n(1), "owner", s("ann"), "rank", n(30), "color", s("red"))),
-        all(by(table, "ByRank", "owner", "ann")));
+        queryAll(indexQuery(table, "ByRank", "owner", "ann")));
     assertEquals(
         List.of(item(2, "ann", 10), item(3, "bob", 20), item(1, "ann", 30)),
-        all(by(table, "Ranked", "pk", "p")));
+        queryAll(indexQuery(table, "Ranked", "pk", "p")));
     assertEquals(
         List.of(n(1), n(3), n(2)),
-        column(all(by(table, "Ranked", "pk", "p").scanIndexForward(false)), "sk"));
+        column(queryAll(indexQuery(table, "Ranked", "pk", "p").scanIndexForward(false)), "sk"));
 
-    // An update moves the entry, the removal of its key attribute takes it out: a sparse index.
+    // Changing an index key moves the entry. Removing the key attribute deletes it (a sparse
+    // index).
     client.updateItem(
         u ->
             u.tableName(table.name())
@@ -137,18 +141,20 @@ class IndexesIT {
                 .expressionAttributeNames(Map.of("#o", "owner", "#r", "rank"))
                 .expressionAttributeValues(Map.of(":b", s("bob"))));
     client.deleteItem(d -> d.tableName(table.name()).key(key("p", n(2))));
-    assertEquals(List.of(), all(by(table, "ByOwner", "owner", "ann")));
-    assertEquals(List.of(), all(by(table, "ByRank", "owner", "ann")));
+    assertEquals(List.of(), queryAll(indexQuery(table, "ByOwner", "owner", "ann")));
+    assertEquals(List.of(), queryAll(indexQuery(table, "ByRank", "owner", "ann")));
     assertEquals(
-        Set.of(n(1), n(3)), new HashSet<>(column(all(by(table, "ByOwner", "owner", "bob")), "sk")));
-    assertEquals(List.of(n(3)), column(all(by(table, "ByRank", "owner", "bob")), "sk"));
-    assertEquals(List.of(item(3, "bob", 20)), all(by(table, "Ranked", "pk", "p")));
+        Set.of(n(1), n(3)),
+        new HashSet<>(column(queryAll(indexQuery(table, "ByOwner", "owner", "bob")), "sk")));
+    assertEquals(
+        List.of(n(3)), column(queryAll(indexQuery(table, "ByRank", "owner", "bob")), "sk"));
+    assertEquals(List.of(item(3, "bob", 20)), queryAll(indexQuery(table, "Ranked", "pk", "p")));
   }
 
   @Test
   @Tag("DDB-3")
-  void pagesOverEqualIndexKeysLoseAndRepeatNothing() {
-    TestTable table = indexed("indexes-ties");
+  void paginatesEqualIndexKeysWithoutGapsOrDuplicates() {
+    TestTable table = createIndexedTable("indexes-ties");
     for (int i = 0; i < 23; i++) {
       table.put(Map.of("pk", s("p" + i % 5), "sk", n(i), "owner", s("same"), "rank", n(i % 2)));
     }
@@ -158,7 +164,7 @@ class IndexesIT {
       int pages = 0;
       do {
         QueryRequest.Builder query =
-            by(table, "ByRank", "owner", "same").scanIndexForward(forward).limit(4);
+            indexQuery(table, "ByRank", "owner", "same").scanIndexForward(forward).limit(4);
         if (!start.isEmpty()) {
           query.exclusiveStartKey(start);
         }
@@ -176,24 +182,27 @@ class IndexesIT {
   }
 
   @Test
-  void aGlobalIndexCannotBeReadConsistentlyALocalOneCan() {
-    TestTable table = indexed("indexes-consistent");
+  void allowsConsistentReadOnlyOnLocalIndex() {
+    TestTable table = createIndexedTable("indexes-consistent");
     table.put(item(1, "ann", 1));
-    DynamoDbException refused =
+    DynamoDbException error =
         assertThrows(
             DynamoDbException.class,
-            () -> client.query(by(table, "ByOwner", "owner", "ann").consistentRead(true).build()));
-    assertEquals("ValidationException", refused.awsErrorDetails().errorCode());
+            () ->
+                client.query(
+                    indexQuery(table, "ByOwner", "owner", "ann").consistentRead(true).build()));
+    assertEquals("ValidationException", error.awsErrorDetails().errorCode());
     assertEquals(
         "Consistent reads are not supported on global secondary indexes",
-        refused.awsErrorDetails().errorMessage());
+        error.awsErrorDetails().errorMessage());
     assertEquals(
-        List.of(item(1, "ann", 1)), all(by(table, "Ranked", "pk", "p").consistentRead(true)));
+        List.of(item(1, "ann", 1)),
+        queryAll(indexQuery(table, "Ranked", "pk", "p").consistentRead(true)));
   }
 
   @Test
-  void anIndexThatIsAddedUnderWritesAgreesWithItsTableAndIsDropped() throws Exception {
-    TestTable table = TestTable.ranged(client, "indexes-added", ScalarAttributeType.N);
+  void backfillsIndexDuringWritesThenDropsIt() throws Exception {
+    TestTable table = TestTable.withSortKey(client, "indexes-added", ScalarAttributeType.N);
     int seeded = 600;
     for (int i = 0; i < seeded; i++) {
       table.put(Map.of("pk", s("p" + i % 7), "sk", n(i), "owner", s("o" + i % 3)));
@@ -210,8 +219,9 @@ class IndexesIT {
         writers.add(pool.submit(() -> write(table, random, seeded, writing, stop)));
       }
       assertTrue(writing.await(30, TimeUnit.SECONDS), "every writer wrote once");
-      TableDescription answered = client.updateTable(change(table.name(), true)).tableDescription();
-      assertEquals(IndexStatus.CREATING, answered.globalSecondaryIndexes().get(0).indexStatus());
+      TableDescription response =
+          client.updateTable(indexUpdate(table.name(), true)).tableDescription();
+      assertEquals(IndexStatus.CREATING, response.globalSecondaryIndexes().get(0).indexStatus());
       table.await(t -> t.globalSecondaryIndexes().get(0).indexStatus() == IndexStatus.ACTIVE);
       stop.set(true);
       for (Future<Integer> writer : writers) {
@@ -229,7 +239,7 @@ class IndexesIT {
     expected.forEach(
         (owner, items) -> {
           List<Map<String, AttributeValue>> found =
-              all(by(table, "Added", "owner", owner.s()).limit(50));
+              queryAll(indexQuery(table, "Added", "owner", owner.s()).limit(50));
           assertEquals(items, new HashSet<>(found), "entries of " + owner);
           assertEquals(items.size(), found.size(), "entries of " + owner);
         });
@@ -238,15 +248,16 @@ class IndexesIT {
         client.scanPaginator(c -> c.tableName(table.name()).indexName("Added")).items().stream()
             .count());
 
-    client.updateTable(change(table.name(), false));
+    client.updateTable(indexUpdate(table.name(), false));
     table.await(t -> !t.hasGlobalSecondaryIndexes());
-    DynamoDbException gone =
+    DynamoDbException missingIndex =
         assertThrows(
-            DynamoDbException.class, () -> client.query(by(table, "Added", "owner", "o1").build()));
-    assertEquals("ValidationException", gone.awsErrorDetails().errorCode());
+            DynamoDbException.class,
+            () -> client.query(indexQuery(table, "Added", "owner", "o1").build()));
+    assertEquals("ValidationException", missingIndex.awsErrorDetails().errorCode());
   }
 
-  private static UpdateTableRequest change(String table, boolean create) {
+  private static UpdateTableRequest indexUpdate(String table, boolean create) {
     GlobalSecondaryIndexUpdate.Builder update = GlobalSecondaryIndexUpdate.builder();
     UpdateTableRequest.Builder request = UpdateTableRequest.builder().tableName(table);
     if (create) {
@@ -263,7 +274,10 @@ class IndexesIT {
     return request.globalSecondaryIndexUpdates(update.build()).build();
   }
 
-  /** Puts, moves, takes out and deletes items of the seeded keys until told to stop. */
+  /**
+   * Randomly puts, updates and deletes the seeded items until stopped. Returns the number of
+   * writes.
+   */
   private int write(
       TestTable table, Random random, int seeded, CountDownLatch writing, AtomicBoolean stop) {
     int written = 0;

@@ -23,7 +23,7 @@ import software.amazon.awssdk.services.dynamodb.model.ReturnConsumedCapacity;
 import software.amazon.awssdk.services.dynamodb.model.ReturnValue;
 import software.amazon.awssdk.services.dynamodb.model.ReturnValuesOnConditionCheckFailure;
 
-/** Single items: what is written is read, conditions hold, and answers carry what was asked for. */
+/** Tests single-item operations: conditions, projections, return values and size limits. */
 @Tag("DDB-2")
 @ExtendWith(SharedServer.class)
 class ItemsIT {
@@ -36,8 +36,8 @@ class ItemsIT {
   }
 
   @Test
-  void anItemIsPutReplacedAndDeleted() {
-    TestTable table = TestTable.keyed(client, "items-life");
+  void putsReplacesAndDeletesItem() {
+    TestTable table = TestTable.withHashKey(client, "items-life");
     assertFalse(client.getItem(g -> g.tableName(table.name()).key(key("a"))).hasItem());
     Map<String, AttributeValue> first =
         Map.of(
@@ -71,7 +71,7 @@ class ItemsIT {
             .hasAttributes());
   }
 
-  private Map<String, AttributeValue> updated(TestTable table, ReturnValue returned) {
+  private Map<String, AttributeValue> updateReturning(TestTable table, ReturnValue returned) {
     table.put(Map.of("pk", s("u"), "count", n(1), "gone", s("x"), "still", s("y")));
     return client
         .updateItem(
@@ -86,23 +86,25 @@ class ItemsIT {
   }
 
   @Test
-  void anUpdateReturnsTheValuesThatItsModeNames() {
-    TestTable table = TestTable.keyed(client, "items-return-values");
+  void updateHonorsReturnValues() {
+    TestTable table = TestTable.withHashKey(client, "items-return-values");
     Map<String, AttributeValue> after =
         Map.of("pk", s("u"), "count", n(2), "still", s("y"), "fresh", s("new"));
-    assertEquals(Map.of(), updated(table, ReturnValue.NONE));
+    assertEquals(Map.of(), updateReturning(table, ReturnValue.NONE));
     assertEquals(after, table.get(key("u")));
     assertEquals(
         Map.of("pk", s("u"), "count", n(1), "gone", s("x"), "still", s("y")),
-        updated(table, ReturnValue.ALL_OLD));
-    assertEquals(Map.of("count", n(1), "gone", s("x")), updated(table, ReturnValue.UPDATED_OLD));
-    assertEquals(after, updated(table, ReturnValue.ALL_NEW));
-    assertEquals(Map.of("count", n(2), "fresh", s("new")), updated(table, ReturnValue.UPDATED_NEW));
+        updateReturning(table, ReturnValue.ALL_OLD));
+    assertEquals(
+        Map.of("count", n(1), "gone", s("x")), updateReturning(table, ReturnValue.UPDATED_OLD));
+    assertEquals(after, updateReturning(table, ReturnValue.ALL_NEW));
+    assertEquals(
+        Map.of("count", n(2), "fresh", s("new")), updateReturning(table, ReturnValue.UPDATED_NEW));
   }
 
   @Test
-  void anUpdateOfAMissingItemCreatesIt() {
-    TestTable table = TestTable.keyed(client, "items-upsert");
+  void updateCreatesMissingItem() {
+    TestTable table = TestTable.withHashKey(client, "items-upsert");
     client.updateItem(
         u ->
             u.tableName(table.name())
@@ -120,11 +122,11 @@ class ItemsIT {
   }
 
   @Test
-  void aFailedConditionWritesNothingAndShowsTheItemIfAsked() {
-    TestTable table = TestTable.keyed(client, "items-conditions");
-    Map<String, AttributeValue> held = with(key("a"), "version", n(3));
-    table.put(held);
-    ConditionalCheckFailedException shown =
+  void failedConditionWritesNothingAndReturnsItemOnRequest() {
+    TestTable table = TestTable.withHashKey(client, "items-conditions");
+    Map<String, AttributeValue> stored = with(key("a"), "version", n(3));
+    table.put(stored);
+    ConditionalCheckFailedException withItem =
         assertThrows(
             ConditionalCheckFailedException.class,
             () ->
@@ -135,10 +137,10 @@ class ItemsIT {
                             .conditionExpression("attribute_not_exists(pk)")
                             .returnValuesOnConditionCheckFailure(
                                 ReturnValuesOnConditionCheckFailure.ALL_OLD)));
-    assertEquals(held, shown.item());
-    assertEquals("The conditional request failed", shown.awsErrorDetails().errorMessage());
+    assertEquals(stored, withItem.item());
+    assertEquals("The conditional request failed", withItem.awsErrorDetails().errorMessage());
 
-    ConditionalCheckFailedException hidden =
+    ConditionalCheckFailedException withoutItem =
         assertThrows(
             ConditionalCheckFailedException.class,
             () ->
@@ -148,7 +150,7 @@ class ItemsIT {
                             .key(key("a"))
                             .conditionExpression("version < :v")
                             .expressionAttributeValues(Map.of(":v", n(3)))));
-    assertFalse(hidden.hasItem());
+    assertFalse(withoutItem.hasItem());
     assertThrows(
         ConditionalCheckFailedException.class,
         () ->
@@ -159,7 +161,7 @@ class ItemsIT {
                         .updateExpression("SET version = :v")
                         .conditionExpression("attribute_exists(pk)")
                         .expressionAttributeValues(Map.of(":v", n(3)))));
-    assertEquals(List.of(held), table.scan());
+    assertEquals(List.of(stored), table.scan());
 
     client.updateItem(
         u ->
@@ -172,8 +174,8 @@ class ItemsIT {
   }
 
   @Test
-  void aProjectionReturnsThePathsThatItNames() {
-    TestTable table = TestTable.keyed(client, "items-projections");
+  void returnsOnlyProjectedPaths() {
+    TestTable table = TestTable.withHashKey(client, "items-projections");
     table.put(
         Map.of(
             "pk", s("p"),
@@ -196,7 +198,7 @@ class ItemsIT {
 
   @Test
   void consumedCapacityFollowsSizeAndConsistency() {
-    TestTable table = TestTable.keyed(client, "items-capacity");
+    TestTable table = TestTable.withHashKey(client, "items-capacity");
     Map<String, AttributeValue> item = with(key("c"), "data", s("d".repeat(5000)));
     assertEquals(
         5.0,
@@ -230,19 +232,21 @@ class ItemsIT {
     assertEquals(table.name(), consistent.consumedCapacity().tableName());
   }
 
-  /** The size of an item counts names and values in UTF-8 bytes ("Item sizes and formats"). */
+  /**
+   * Item size counts names and values in UTF-8 bytes (DynamoDB guide, "Item sizes and formats").
+   */
   @Test
-  void anItemOfExactlyTheLimitIsTakenAndOneByteMoreIsRefused() {
-    TestTable table = TestTable.keyed(client, "items-limit");
-    int left = ITEM_LIMIT - "pk".length() - "k".length() - "data".length();
-    Map<String, AttributeValue> largest = with(key("k"), "data", s("d".repeat(left)));
+  void acceptsItemAtSizeLimitAndRejectsOneByteMore() {
+    TestTable table = TestTable.withHashKey(client, "items-limit");
+    int remaining = ITEM_LIMIT - "pk".length() - "k".length() - "data".length();
+    Map<String, AttributeValue> largest = with(key("k"), "data", s("d".repeat(remaining)));
     table.put(largest);
     assertEquals(largest, table.get(key("k")));
 
     DynamoDbException tooLarge =
         assertThrows(
             DynamoDbException.class,
-            () -> table.put(with(key("k"), "data", s("e".repeat(left + 1)))));
+            () -> table.put(with(key("k"), "data", s("e".repeat(remaining + 1)))));
     assertEquals("ValidationException", tooLarge.awsErrorDetails().errorCode());
     assertEquals(
         "Item size has exceeded the maximum allowed size",

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the manifests of our bundles say: the module's name, and the contract that they need. */
+/** Checks the module names and SPI import ranges in the manifests of Stillpoint's bundles. */
 class ModulesIT {
   private static final Path BUNDLES =
       Path.of(System.getProperty("stillpoint.distribution"), "bundles");
@@ -27,13 +27,13 @@ class ModulesIT {
           files
               .filter(file -> file.getFileName().toString().matches("stillpoint-.*\\.jar"))
               .toList();
-      assertFalse(jars.isEmpty(), "no bundle of ours in " + BUNDLES);
+      assertFalse(jars.isEmpty(), "no Stillpoint bundle in " + BUNDLES);
       return jars;
     }
   }
 
-  /** The range of the contract's package that a bundle of ours imports. */
-  private static String imported(String bundle, String packageName) throws IOException {
+  /** Returns the version range with which a bundle imports a package. */
+  private static String importRange(String bundle, String packageName) throws IOException {
     Path jar = jars().stream().filter(one -> one.endsWith(bundle)).findFirst().orElseThrow();
     try (JarFile file = new JarFile(jar.toFile())) {
       Matcher clause =
@@ -46,17 +46,17 @@ class ModulesIT {
 
   @Test
   @Tag("RT-7")
-  void whoImplementsAPackageImportsItsMinorVersionAndWhoUsesItTheMajorOne() throws Exception {
+  void providersPinMinorVersionAndConsumersPinMajorVersion() throws Exception {
     for (String backend : List.of("stillpoint-sqlite.jar", "stillpoint-postgres.jar")) {
-      assertEquals("[1.0,1.1)", imported(backend, "io.stillpoint.api.storage"), backend);
-      assertEquals("[1.0,2)", imported(backend, "io.stillpoint.api.bytes"), backend);
+      assertEquals("[1.0,1.1)", importRange(backend, "io.stillpoint.api.storage"), backend);
+      assertEquals("[1.0,2)", importRange(backend, "io.stillpoint.api.bytes"), backend);
     }
-    assertEquals("[1.0,2)", imported("stillpoint-http.jar", "io.stillpoint.api.backend"));
+    assertEquals("[1.0,2)", importRange("stillpoint-http.jar", "io.stillpoint.api.backend"));
   }
 
   @Test
   @Tag("RT-9")
-  void eachBundleIsAModuleOfItsName() throws Exception {
+  void moduleNameEqualsSymbolicName() throws Exception {
     for (Path jar : jars()) {
       try (JarFile file = new JarFile(jar.toFile())) {
         assertEquals(

@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 
-/** Numbers, strings, binary values and sets: exact values and the order of range keys. */
+/** Tests value precision, set semantics and the sort order of number, string and binary keys. */
 @Tag("DDB-8")
 @ExtendWith(SharedServer.class)
 class NumbersIT {
@@ -41,9 +41,11 @@ class NumbersIT {
     this.client = client;
   }
 
-  /** Puts range keys in a shuffled order; the server must answer them in the given one. */
+  /**
+   * Puts the sort keys in shuffled order and checks that queries return them in the given order.
+   */
   private void assertOrder(String name, ScalarAttributeType type, List<AttributeValue> ascending) {
-    TestTable table = TestTable.ranged(client, name, type);
+    TestTable table = TestTable.withSortKey(client, name, type);
     List<AttributeValue> shuffled = new ArrayList<>(ascending);
     Collections.shuffle(shuffled, new Random(7));
     shuffled.forEach(sk -> table.put(key("p", sk)));
@@ -75,7 +77,7 @@ class NumbersIT {
   }
 
   @Test
-  void numbersSortByValueFromTheLeastToTheGreatest() {
+  void numbersSortByValue() {
     List<BigDecimal> order =
         List.of(
             new BigDecimal("-9.9E+125"),
@@ -94,21 +96,21 @@ class NumbersIT {
             new BigDecimal(DIGITS).subtract(BigDecimal.ONE),
             new BigDecimal(DIGITS),
             new BigDecimal("9.9E+125"));
-    TestTable table = TestTable.ranged(client, "numbers-order", ScalarAttributeType.N);
+    TestTable table = TestTable.withSortKey(client, "numbers-order", ScalarAttributeType.N);
     List<BigDecimal> shuffled = new ArrayList<>(order);
     Collections.shuffle(shuffled, new Random(8));
     shuffled.forEach(sk -> table.put(key("p", n(sk.toString()))));
-    List<BigDecimal> answered =
+    List<BigDecimal> actual =
         table.partition("p").stream().map(item -> new BigDecimal(item.get("sk").n())).toList();
-    assertEquals(order.size(), answered.size());
+    assertEquals(order.size(), actual.size());
     for (int i = 0; i < order.size(); i++) {
-      assertEquals(0, order.get(i).compareTo(answered.get(i)), order + " against " + answered);
+      assertEquals(0, order.get(i).compareTo(actual.get(i)), order + " against " + actual);
     }
   }
 
   @Test
-  void aNumberIsOneKeyHoweverItIsSpelled() {
-    TestTable table = TestTable.ranged(client, "numbers-spelling", ScalarAttributeType.N);
+  void equalNumbersAreOneKeyInAnyNotation() {
+    TestTable table = TestTable.withSortKey(client, "numbers-spelling", ScalarAttributeType.N);
     for (String spelled : List.of("1000", "1e3", "1000.0", "+1000", "0001000.00", "0.1E4")) {
       table.put(with(key("p", n(spelled)), "spelled", s(spelled)));
       assertEquals(s(spelled), table.get(key("p", n("1000"))).get("spelled"));
@@ -119,8 +121,8 @@ class NumbersIT {
   }
 
   @Test
-  void numbersAreKeptToTheLastOf38Digits() {
-    TestTable table = TestTable.keyed(client, "numbers-digits");
+  void preserves38Digits() {
+    TestTable table = TestTable.withHashKey(client, "numbers-digits");
     for (String value : List.of(DIGITS, "-" + DIGITS, "0." + DIGITS, "1.5", "-0.001")) {
       table.put(with(key("d"), "value", n(value)));
       assertEquals(n(value), table.get(key("d")).get("value"));
@@ -151,17 +153,17 @@ class NumbersIT {
         "",
         "1 "
       })
-  void aNumberOutOfRangeIsRefused(String value) {
-    DynamoDbException refused =
+  void rejectsInvalidOrOutOfRangeNumber(String value) {
+    DynamoDbException error =
         assertThrows(
             DynamoDbException.class,
             () ->
                 client.putItem(
                     p -> p.tableName("numbers-none").item(with(key("r"), "value", n(value)))));
-    assertEquals("ValidationException", refused.awsErrorDetails().errorCode());
+    assertEquals("ValidationException", error.awsErrorDetails().errorCode());
   }
 
-  /** UTF-8 order puts supplementary characters after U+FFFF, UTF-16 order would not. */
+  /** Supplementary characters sort after U+FFFF in UTF-8, but before it in UTF-16. */
   @Test
   void stringsSortByTheirUtf8Bytes() {
     assertOrder(
@@ -204,8 +206,8 @@ class NumbersIT {
   }
 
   @Test
-  void aPrefixOfHighestBytesIsFoundByBeginsWith() {
-    TestTable table = TestTable.ranged(client, "binary-prefix", ScalarAttributeType.B);
+  void beginsWithMatchesPrefixOfMaximumBytes() {
+    TestTable table = TestTable.withSortKey(client, "binary-prefix", ScalarAttributeType.B);
     List<AttributeValue> matching = List.of(b(0xff, 0xff), b(0xff, 0xff, 0), b(0xff, 0xff, 0xff));
     matching.forEach(sk -> table.put(key("p", sk)));
     table.put(key("p", b(0xff)));
@@ -227,7 +229,7 @@ class NumbersIT {
 
   @Test
   void setsHoldEachValueOnce() {
-    TestTable table = TestTable.keyed(client, "sets");
+    TestTable table = TestTable.withHashKey(client, "sets");
     table.put(
         Map.of(
             "pk", s("s"),
@@ -254,16 +256,17 @@ class NumbersIT {
     assertEquals(3, item.get("numbers").ns().size());
     assertEquals(2, item.get("bytes").bs().size());
 
-    for (AttributeValue twice :
+    for (AttributeValue duplicates :
         List.of(
             AttributeValue.fromSs(List.of("a", "a")),
             AttributeValue.fromNs(List.of("1000", "1e3")))) {
-      DynamoDbException refused =
-          assertThrows(DynamoDbException.class, () -> table.put(with(key("twice"), "set", twice)));
-      assertEquals("ValidationException", refused.awsErrorDetails().errorCode());
+      DynamoDbException error =
+          assertThrows(
+              DynamoDbException.class, () -> table.put(with(key("twice"), "set", duplicates)));
+      assertEquals("ValidationException", error.awsErrorDetails().errorCode());
       assertTrue(
-          refused.awsErrorDetails().errorMessage().contains("duplicates"),
-          refused.awsErrorDetails().errorMessage());
+          error.awsErrorDetails().errorMessage().contains("duplicates"),
+          error.awsErrorDetails().errorMessage());
     }
     assertEquals(Map.of(), table.get(key("twice")));
   }

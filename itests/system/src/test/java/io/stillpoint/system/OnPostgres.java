@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Says of a test class that its {@link SharedServer} has its tables on PostgreSQL. */
+/** Makes a test class use the {@link SharedServer} that stores its tables on PostgreSQL. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @interface OnPostgres {}

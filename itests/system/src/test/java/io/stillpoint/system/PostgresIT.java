@@ -3,7 +3,7 @@ package io.stillpoint.system;
 import org.junit.jupiter.api.Nested;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
-/** What an application does through the SDK, with its tables on PostgreSQL. */
+/** Repeats the SDK tests with tables on PostgreSQL. */
 class PostgresIT {
   @Nested
   @OnPostgres

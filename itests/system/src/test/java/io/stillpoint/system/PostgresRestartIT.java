@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 
-/** Tables on PostgreSQL over the server's restart and the end of every database session. */
+/** Tests PostgreSQL tables across server restarts, bundle restarts and terminated sessions. */
 @Tag("DDB-12")
 class PostgresRestartIT {
   private final String database = TestServer.createDatabase();
@@ -40,7 +40,7 @@ class PostgresRestartIT {
     TestServer.dropDatabase(database);
   }
 
-  private long relations() throws SQLException {
+  private long countRelations() throws SQLException {
     try (Connection connection = TestServer.connect(database);
         Statement statement = connection.createStatement();
         ResultSet rows =
@@ -53,12 +53,12 @@ class PostgresRestartIT {
   }
 
   @Test
-  void itemsAreThereAfterTheServersRestart(@TempDir Path data) throws Exception {
+  void itemsSurviveServerRestart(@TempDir Path data) throws Exception {
     try (FelixServer server = PostgresServers.start(data, database);
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
-      TestTable table = TestTable.keyed(client, "Kept");
+      TestTable table = TestTable.withHashKey(client, "Kept");
       table.put(item);
-      assertEquals(2, relations(), "the items, and the small spaces");
+      assertEquals(2, countRelations(), "one relation for items and one for auxiliary spaces");
     }
     try (FelixServer server = PostgresServers.start(data, database);
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
@@ -68,18 +68,18 @@ class PostgresRestartIT {
       client
           .waiter()
           .waitUntilTableNotExists(
-              DescribeTableRequest.builder().tableName("Kept").build(), Waits.soon());
+              DescribeTableRequest.builder().tableName("Kept").build(), Waits.fastPolling());
       assertThrows(
           ResourceNotFoundException.class, () -> client.describeTable(d -> d.tableName("Kept")));
-      assertEquals(0, relations(), "a deleted table leaves nothing");
+      assertEquals(0, countRelations(), "relations left after DeleteTable");
     }
   }
 
   @Test
-  void requestsGoOnWhenEverySessionWasEnded(@TempDir Path data) {
+  void servesRequestsAfterAllSessionsAreTerminated(@TempDir Path data) {
     try (FelixServer server = PostgresServers.start(data, database);
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
-      TestTable table = TestTable.keyed(client, "Cut");
+      TestTable table = TestTable.withHashKey(client, "Cut");
       table.put(item);
       TestServer.execute(
           "postgres",
@@ -92,14 +92,14 @@ class PostgresRestartIT {
     }
   }
 
-  /** A server on another machine: of the first one's folder nothing is left. */
+  /** The second server starts with an empty data folder, as it would on another machine. */
   @Test
-  void whereItIsTheHomeInstanceNothingElseIsNeeded(@TempDir Path first, @TempDir Path second) {
-    try (FelixServer server = PostgresServers.startAtHome(first, database);
+  void postgresHomeNeedsNoLocalData(@TempDir Path first, @TempDir Path second) {
+    try (FelixServer server = PostgresServers.startWithPostgresHome(first, database);
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
-      TestTable.keyed(client, "Moved").put(item);
+      TestTable.withHashKey(client, "Moved").put(item);
     }
-    try (FelixServer server = PostgresServers.startAtHome(second, database);
+    try (FelixServer server = PostgresServers.startWithPostgresHome(second, database);
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
       assertEquals(List.of("Moved"), client.listTables().tableNames());
       TestTable table = new TestTable(client, "Moved");
@@ -109,20 +109,21 @@ class PostgresRestartIT {
     }
   }
 
-  /** As docs/backends/postgres.md says it, on a server that runs. */
+  /** Follows the procedure in docs/backends/postgres.md. */
   @Test
-  void itCanBecomeTheHomeInstanceOfARunningServer(@TempDir Path data) throws Exception {
+  void becomesHomeInstanceOfRunningServer(@TempDir Path data) throws Exception {
     String path = "path=" + data.resolve("data/local.db");
     try (FelixServer server = FelixServer.start(data, path);
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
       Path etc = data.resolve("etc");
-      Files.write(etc.resolve("io.stillpoint.postgres-pg.cfg"), PostgresServers.postgres(database));
+      Files.write(
+          etc.resolve("io.stillpoint.postgres-pg.cfg"), PostgresServers.instanceConfig(database));
       server.awaitServing("pg");
       Files.write(etc.resolve("stillpoint.cfg"), List.of("home=pg", "endpoint=changed:1"));
       Waits.until(
-          "the server has taken up its settings",
+          "the server has applied the new settings",
           () -> client.describeEndpoints().endpoints().get(0).address().equals("changed:1"));
-      TestTable.keyed(client, "First").put(item);
+      TestTable.withHashKey(client, "First").put(item);
     }
     try (FelixServer server = FelixServer.start(data, "pg", Map.of());
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
@@ -131,15 +132,17 @@ class PostgresRestartIT {
     }
   }
 
-  /** The driver's own cryptography has to find its packages in the bundle. */
+  /**
+   * Password authentication needs the driver's cryptography packages to resolve inside the bundle.
+   */
   @Test
   @Tag("OPS-5")
-  void itLogsInWithAPasswordFromAFile(@TempDir Path data) throws Exception {
+  void authenticatesWithPasswordFile(@TempDir Path data) throws Exception {
     TestServer.createRole("asked", "correct horse");
     Path file = Files.writeString(data.resolve("password"), "correct horse\n");
     List<String> lines =
         Stream.concat(
-                PostgresServers.postgres(database).stream()
+                PostgresServers.instanceConfig(database).stream()
                     .filter(line -> !line.startsWith("user=")),
                 Stream.of("user=asked", "password=file:" + file))
             .toList();
@@ -150,19 +153,19 @@ class PostgresRestartIT {
                 Map.of(
                     "io.stillpoint.postgres-pg.cfg", lines, "stillpoint.cfg", List.of("home=pg")));
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
-      TestTable table = TestTable.keyed(client, "Locked");
+      TestTable table = TestTable.withHashKey(client, "Locked");
       table.put(item);
       assertEquals(item, table.get(key("a")));
     }
   }
 
-  /** Its tables are away while the bundle is stopped, and nothing of it stays at the database. */
+  /** While the bundle is stopped, its tables return 503 and it holds no database sessions. */
   @Test
   @Tag("RT-4")
-  void theBundleCanBeStoppedAndStartedInARunningServer(@TempDir Path data) throws Exception {
+  void restartsBundleInRunningServer(@TempDir Path data) throws Exception {
     try (FelixServer server = PostgresServers.start(data, database);
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
-      TestTable table = TestTable.keyed(client, "Stopped");
+      TestTable table = TestTable.withHashKey(client, "Stopped");
       table.put(item);
       Bundle bundle =
           Arrays.stream(server.context().getBundles())
@@ -171,9 +174,10 @@ class PostgresRestartIT {
               .orElseThrow();
       for (int i = 0; i < 3; i++) {
         bundle.stop();
-        DynamoDbException away = assertThrows(DynamoDbException.class, () -> table.get(key("a")));
-        assertEquals(503, away.statusCode(), away::toString);
-        Waits.until("its sessions have ended", () -> sessions() == 0);
+        DynamoDbException unavailable =
+            assertThrows(DynamoDbException.class, () -> table.get(key("a")));
+        assertEquals(503, unavailable.statusCode(), unavailable::toString);
+        Waits.until("the bundle's sessions have closed", () -> countSessions() == 0);
         bundle.start();
         server.awaitServing("pg");
         assertEquals(item, table.get(key("a")));
@@ -181,7 +185,7 @@ class PostgresRestartIT {
     }
   }
 
-  private long sessions() {
+  private long countSessions() {
     try (Connection connection = TestServer.connect("postgres");
         Statement statement = connection.createStatement();
         ResultSet rows =

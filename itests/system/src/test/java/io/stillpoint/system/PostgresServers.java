@@ -6,44 +6,45 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Servers whose tables are on PostgreSQL, configured as an operator does it. */
+/** Configures and starts servers that store tables on PostgreSQL. */
 public final class PostgresServers {
   private static final String POSTGRES = "io.stillpoint.postgres-pg.cfg";
 
   private PostgresServers() {}
 
-  /** The lines of the instance's file. */
-  static List<String> postgres(String database) {
-    return postgres(TestServer.port(), database);
+  /** Returns configuration lines for the instance {@code pg}. */
+  static List<String> instanceConfig(String database) {
+    return instanceConfig(TestServer.port(), database);
   }
 
-  private static List<String> postgres(int port, String database) {
+  private static List<String> instanceConfig(int port, String database) {
     return List.of(
         "instance=pg", "port=" + port, "database=" + database, "user=postgres", "sslMode=disable");
   }
 
   /**
-   * The files in {@code etc/} of a server with three instances: 'local' in a file, 'pg' and, with
-   * its catalog in a database of its own, 'apart' on PostgreSQL.
+   * Returns the {@code etc/} files for three instances: {@code local} on SQLite, {@code pg} on
+   * PostgreSQL, and {@code apart} on PostgreSQL with a separate catalog database.
    *
-   * @param databases of the two: two for data, the third for the catalog
+   * @param databases the database of {@code pg}, then the data and catalog databases of {@code
+   *     apart}
    */
-  public static Map<String, List<String>> three(String home, List<String> databases) {
-    List<String> apart = new ArrayList<>(postgres(databases.get(1)));
+  public static Map<String, List<String>> threeInstanceConfig(String home, List<String> databases) {
+    List<String> apart = new ArrayList<>(instanceConfig(databases.get(1)));
     apart.set(0, "instance=apart");
     apart.add("catalogDatabase=" + databases.get(2));
     return Map.of(
         "io.stillpoint.sqlite-local.cfg",
         List.of("instance=local", "path=${stillpoint.data}/data/local.db"),
         POSTGRES,
-        postgres(databases.get(0)),
+        instanceConfig(databases.get(0)),
         "io.stillpoint.postgres-apart.cfg",
         apart,
         "stillpoint.cfg",
         List.of("home=" + home));
   }
 
-  /** The home instance, which knows the tables' names, is a SQLite file of the data folder. */
+  /** Starts a server with its tables on PostgreSQL and its metadata store on SQLite. */
   static FelixServer start(Path data, String database) {
     FelixServer server =
         FelixServer.start(
@@ -51,27 +52,27 @@ public final class PostgresServers {
             "local",
             Map.of(
                 "io.stillpoint.sqlite-local.cfg",
-                FelixServer.local("path=" + data.resolve("data/local.db")),
+                FelixServer.localConfig("path=" + data.resolve("data/local.db")),
                 POSTGRES,
-                postgres(database),
+                instanceConfig(database),
                 "stillpoint.cfg",
                 List.of("default=pg")));
     server.awaitServing("pg");
     return server;
   }
 
-  /** PostgreSQL is the home instance too: the data folder holds nothing of the tables. */
-  static FelixServer startAtHome(Path data, String database) {
-    return FelixServer.start(data, "pg", atHome(database));
+  /** Starts a server with both its tables and its metadata store on PostgreSQL. */
+  static FelixServer startWithPostgresHome(Path data, String database) {
+    return FelixServer.start(data, "pg", homeConfig(database));
   }
 
-  /** The files in {@code etc/} of a server whose home instance is on PostgreSQL. */
-  public static Map<String, List<String>> atHome(String database) {
-    return atHome(TestServer.port(), database);
+  /** Returns the {@code etc/} files for a home instance on the shared PostgreSQL test server. */
+  public static Map<String, List<String>> homeConfig(String database) {
+    return homeConfig(TestServer.port(), database);
   }
 
-  /** The same on another PostgreSQL than that of all tests. */
-  public static Map<String, List<String>> atHome(int port, String database) {
-    return Map.of(POSTGRES, postgres(port, database), "stillpoint.cfg", List.of("home=pg"));
+  /** Returns the {@code etc/} files for a home instance on the PostgreSQL server at a port. */
+  public static Map<String, List<String>> homeConfig(int port, String database) {
+    return Map.of(POSTGRES, instanceConfig(port, database), "stillpoint.cfg", List.of("home=pg"));
   }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.BundleContext;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
-/** An export of a table on PostgreSQL, which is written to while the export runs. */
+/** Tests exports of a PostgreSQL table that is modified or deleted during the export. */
 @Tag("SNAP-1")
 @OnPostgres
 @ExtendWith(SharedServer.class)
@@ -31,38 +31,38 @@ class PostgresSnapshotIT {
   private static final int ITEMS = 300;
 
   /**
-   * In each item, so that the table is several pages of 2 MB, most of them read after the writes.
+   * Pads the table to several 2 MB pages, so that the export reads most of them after the writes.
    */
-  private static final String FILLING = "x".repeat(20_000);
+  private static final String PADDING = "x".repeat(20_000);
 
   @TempDir Path folder;
   private final DynamoDbClient client;
   private final BundleContext context;
-  private final NamedService snapshots;
+  private final ServiceHandle snapshots;
 
   PostgresSnapshotIT(DynamoDbClient client, FelixServer server) {
     this.client = client;
     context = server.context();
-    snapshots = NamedService.of(context, "io.stillpoint.engine.admin.Snapshots");
+    snapshots = ServiceHandle.of(context, "io.stillpoint.engine.admin.Snapshots");
   }
 
   @Test
-  void anExportIsOfTheInstantThatItBegan() throws Exception {
-    TestTable table = TestTable.keyed(client, "exported");
+  void exportIgnoresLaterWrites() throws Exception {
+    TestTable table = TestTable.withHashKey(client, "exported");
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < ITEMS; i++) {
       String pk = String.format("%05d", i);
-      table.put(with(with(key(pk), "n", n(0)), "s", s(FILLING)));
+      table.put(with(with(key(pk), "n", n(0)), "s", s(PADDING)));
       expected.add(
           "{\"Item\":{\"n\":{\"N\":\"0\"},\"pk\":{\"S\":\"" + pk + "\"},\"s\":{\"S\":\"…\"}}}");
     }
     Path exported = folder.resolve("exported.jsonl");
     CompletableFuture<Void> written = new CompletableFuture<Void>().orTimeout(60, TimeUnit.SECONDS);
-    // After its first second it waits for the writes, and has pages to read then.
-    Predicate<Object> goesOn = sofar -> written.join() == null;
+    // The first progress callback, after one second, blocks the export until the writes finish.
+    Predicate<Object> shouldContinue = progress -> written.join() == null;
     CompletableFuture<Void> export =
         CompletableFuture.runAsync(
-            () -> Exports.export(snapshots, table.name(), exported, 150, goesOn));
+            () -> Exports.export(snapshots, table.name(), exported, 150, shouldContinue));
     Waits.until(
         "the export's snapshot is open", () -> !((List<?>) snapshots.call("list")).isEmpty());
     for (int i = 0; i < ITEMS; i++) {
@@ -74,43 +74,45 @@ class PostgresSnapshotIT {
       }
       table.put(with(key(pk + "x"), "n", n(1)));
     }
-    assertTrue(written.complete(null), "written within a minute");
+    assertTrue(written.complete(null), "the writes finished within a minute");
     export.get(60, TimeUnit.SECONDS);
     List<String> lines =
-        Files.readAllLines(exported).stream().map(line -> line.replace(FILLING, "…")).toList();
-    assertEquals(expected, lines, "items of one instant, in key order");
+        Files.readAllLines(exported).stream().map(line -> line.replace(PADDING, "…")).toList();
+    assertEquals(expected, lines, "the items as of the snapshot, in key order");
   }
 
-  /** As {@code poller:status} shows it. */
+  /** Checks the data behind {@code poller:status}. */
   @Test
   @Tag("DROP-9")
-  void theTableOfARunningExportIsShownWithItsReaderUntilThatEnds() throws Exception {
-    NamedService poller = NamedService.of(context, "io.stillpoint.engine.admin.Poller");
-    TestTable table = TestTable.keyed(client, "held");
-    // Several pages of 2 MB: the first does not show the end.
+  void reportsDeferredDropUntilExportEnds() throws Exception {
+    ServiceHandle poller = ServiceHandle.of(context, "io.stillpoint.engine.admin.Poller");
+    TestTable table = TestTable.withHashKey(client, "held");
+    // Use several 2 MB pages, so that the snapshot stays open after the first.
     for (int i = 0; i < 20; i++) {
       table.put(with(key(String.format("%05d", i)), "s", s("x".repeat(300_000))));
     }
-    AtomicBoolean ended = new AtomicBoolean();
-    Predicate<Object> goesOn = sofar -> !ended.get();
+    AtomicBoolean canceled = new AtomicBoolean();
+    Predicate<Object> shouldContinue = progress -> !canceled.get();
     CompletableFuture<Void> export =
         CompletableFuture.runAsync(
-            () -> Exports.export(snapshots, table.name(), folder.resolve("held.jsonl"), 1, goesOn));
+            () ->
+                Exports.export(
+                    snapshots, table.name(), folder.resolve("held.jsonl"), 1, shouldContinue));
     Waits.until(
         "the export's snapshot is open", () -> !((List<?>) snapshots.call("list")).isEmpty());
     client.deleteTable(d -> d.tableName(table.name()));
     Waits.until(
-        "the reader is shown",
+        "the poller reports the blocking reader",
         () -> {
           String status = poller.call("status").toString();
           return status.contains("table=" + table.name() + ",")
               && status.contains("mode=AccessShareLock")
               && status.contains("session=pid ");
         });
-    ended.set(true);
+    canceled.set(true);
     assertThrows(Exception.class, () -> export.get(60, TimeUnit.SECONDS));
     Waits.until(
-        "nothing is left to drop",
+        "the deferred drop has completed",
         () -> !poller.call("status").toString().contains("mode=AccessShareLock"));
     Waits.until(
         "the table is gone", () -> !client.listTables().tableNames().contains(table.name()));

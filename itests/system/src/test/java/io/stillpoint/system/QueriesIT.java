@@ -27,7 +27,7 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.ScanResponse;
 import software.amazon.awssdk.services.dynamodb.model.Select;
 
-/** Query and Scan on the table: conditions, filters, pages and segments. */
+/** Tests Query and Scan: key conditions, filters, pagination and segments. */
 @Tag("DDB-3")
 @ExtendWith(SharedServer.class)
 class QueriesIT {
@@ -39,9 +39,12 @@ class QueriesIT {
     this.client = client;
   }
 
-  /** A partition p of the range keys 0 to 19, and neighbours that no answer may contain. */
-  private TestTable numbered(String name) {
-    TestTable table = TestTable.ranged(client, name, ScalarAttributeType.N);
+  /**
+   * Creates partition {@code p} with sort keys 0 to 19, and adjacent partitions that queries must
+   * not return.
+   */
+  private TestTable createNumberedTable(String name) {
+    TestTable table = TestTable.withSortKey(client, name, ScalarAttributeType.N);
     for (int i = 0; i < ITEMS; i++) {
       table.put(with(key("p", n(i)), "even", AttributeValue.fromBool(i % 2 == 0)));
     }
@@ -61,7 +64,7 @@ class QueriesIT {
 
   @Test
   void keyConditionsSelectARange() {
-    TestTable table = numbered("queries-conditions");
+    TestTable table = createNumberedTable("queries-conditions");
     Map<String, AttributeValue> p = Map.of(":p", s("p"));
     Map<String, AttributeValue> five = Map.of(":p", s("p"), ":a", n(5));
     assertEquals(numbers(0, ITEMS), keys(table.query("pk = :p", p)));
@@ -79,8 +82,8 @@ class QueriesIT {
   }
 
   @Test
-  void aFilterCountsWhatItScannedAndALimitWhatItRead() {
-    TestTable table = numbered("queries-filters");
+  void appliesLimitBeforeFilter() {
+    TestTable table = createNumberedTable("queries-filters");
     QueryResponse page =
         client.query(
             table
@@ -106,8 +109,8 @@ class QueriesIT {
   }
 
   @Test
-  void pagesFollowEachOtherInBothDirections() {
-    TestTable table = numbered("queries-pages");
+  void paginatesInBothDirections() {
+    TestTable table = createNumberedTable("queries-pages");
     for (boolean forward : List.of(true, false)) {
       List<AttributeValue> read = new ArrayList<>();
       Map<String, AttributeValue> start = Map.of();
@@ -138,12 +141,10 @@ class QueriesIT {
     }
   }
 
-  /**
-   * "Paginating table query results": a page that ends with the limit has a key, even at the end.
-   */
+  /** See "Paginating table query results" in the DynamoDB guide. */
   @Test
-  void aPageThatEndsByItsLimitAtTheLastItemStillHasAKey() {
-    TestTable table = numbered("queries-exact-end");
+  void returnsLastEvaluatedKeyWhenLimitEndsAtLastItem() {
+    TestTable table = createNumberedTable("queries-exact-end");
     QueryResponse exact =
         client.query(table.query("pk = :p", Map.of(":p", s("p"))).limit(ITEMS).build());
     assertEquals(key("p", n(ITEMS - 1)), exact.lastEvaluatedKey());
@@ -161,8 +162,8 @@ class QueriesIT {
   }
 
   @Test
-  void aStartKeyNeedNotExist() {
-    TestTable table = numbered("queries-start-keys");
+  void acceptsStartKeyThatDoesNotExist() {
+    TestTable table = createNumberedTable("queries-start-keys");
     client.deleteItem(d -> d.tableName(table.name()).key(key("p", n(9))));
     assertEquals(
         numbers(10, ITEMS),
@@ -173,8 +174,8 @@ class QueriesIT {
   }
 
   @Test
-  void aPageEndsAtOneMegabyte() {
-    TestTable table = TestTable.ranged(client, "queries-megabyte", ScalarAttributeType.N);
+  void endsPageAtOneMegabyte() {
+    TestTable table = TestTable.withSortKey(client, "queries-megabyte", ScalarAttributeType.N);
     int items = 12;
     for (int i = 0; i < items; i++) {
       table.put(with(key("p", n(i)), "data", s("d".repeat(200_000))));
@@ -182,7 +183,7 @@ class QueriesIT {
     QueryResponse page =
         client.query(table.query("pk = :p", Map.of(":p", s("p"))).select(Select.COUNT).build());
     assertTrue(page.hasLastEvaluatedKey(), "2.4 MB in one page");
-    // The item that crosses the megabyte is the last one: six of 200,000 bytes.
+    // The page includes the item that crosses 1 MB, which is the sixth.
     assertEquals(6, page.count());
     assertEquals(key("p", n(5)), page.lastEvaluatedKey());
     assertEquals(numbers(0, items), column(table.partition("p"), "sk"));
@@ -192,8 +193,8 @@ class QueriesIT {
   }
 
   @Test
-  void theSegmentsOfAParallelScanAreTheWholeTableOnce() {
-    TestTable table = TestTable.ranged(client, "queries-segments", ScalarAttributeType.N);
+  void parallelScanReturnsEachItemOnce() {
+    TestTable table = TestTable.withSortKey(client, "queries-segments", ScalarAttributeType.N);
     Set<Map<String, AttributeValue>> written = new HashSet<>();
     for (int i = 0; i < 120; i++) {
       Map<String, AttributeValue> item = key("p" + i / 2, n(i));
@@ -202,7 +203,7 @@ class QueriesIT {
     }
     for (int segments : new int[] {1, 3, 8, 64}) {
       List<Map<String, AttributeValue>> read = new ArrayList<>();
-      int filled = 0;
+      int nonEmpty = 0;
       for (int segment = 0; segment < segments; segment++) {
         int number = segment;
         List<Map<String, AttributeValue>> part =
@@ -213,17 +214,17 @@ class QueriesIT {
                 .stream()
                 .toList();
         read.addAll(part);
-        filled += part.isEmpty() ? 0 : 1;
+        nonEmpty += part.isEmpty() ? 0 : 1;
       }
       assertEquals(written.size(), read.size(), segments + " segments");
       assertEquals(written, new HashSet<>(read), segments + " segments");
-      assertTrue(filled > 1 || segments == 1, "one of " + segments + " segments has everything");
+      assertTrue(nonEmpty > 1 || segments == 1, "one of " + segments + " segments has everything");
     }
   }
 
   @Test
-  void aScanFiltersAndProjects() {
-    TestTable table = numbered("queries-scan");
+  void scanFiltersAndProjects() {
+    TestTable table = createNumberedTable("queries-scan");
     ScanResponse scanned =
         client.scan(
             c ->

@@ -1,6 +1,6 @@
 package io.stillpoint.system;
 
-import static io.stillpoint.system.TestTable.KEYS;
+import static io.stillpoint.system.TestTable.KEYS_ONLY;
 import static io.stillpoint.system.TestTable.attribute;
 import static io.stillpoint.system.TestTable.global;
 import static io.stillpoint.system.TestTable.hash;
@@ -33,7 +33,7 @@ import software.amazon.awssdk.services.dynamodb.model.CreateTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 
-/** Queries and scans while what they read is written or deleted. */
+/** Tests queries and scans that race with writes or with DeleteTable. */
 @Tag("DDB-3")
 @ExtendWith(SharedServer.class)
 class RacingReadsIT {
@@ -48,7 +48,7 @@ class RacingReadsIT {
     System.out.println("racing reads: -Dstillpoint.seed=" + seed);
   }
 
-  /** Keys pk and sk, a local and a global index by rank that show nothing but keys. */
+  /** Creates a table with a local and a global KEYS_ONLY index on {@code rank}. */
   private TestTable ranked(String name) {
     return TestTable.create(
         client,
@@ -59,8 +59,8 @@ class RacingReadsIT {
                 attribute("sk", ScalarAttributeType.N),
                 attribute("rank", ScalarAttributeType.N))
             .keySchema(hash("pk"), range("sk"))
-            .localSecondaryIndexes(local("Local", KEYS, hash("pk"), range("rank")))
-            .globalSecondaryIndexes(global("Global", KEYS, hash("pk"), range("rank")))
+            .localSecondaryIndexes(local("Local", KEYS_ONLY, hash("pk"), range("rank")))
+            .globalSecondaryIndexes(global("Global", KEYS_ONLY, hash("pk"), range("rank")))
             .build());
   }
 
@@ -68,16 +68,19 @@ class RacingReadsIT {
     return with(with(key("p", n(sk)), "rank", n(rank)), "twin", n(rank));
   }
 
-  /** What a local index does not show is read from the item, of an instant that fits the query. */
+  /**
+   * Attributes that a local index does not project must come from the item version that matched the
+   * query.
+   */
   @Test
   @Tag("DDB-5")
-  void anItemBehindALocalIndexFitsTheQueryThatFoundIt() throws Exception {
+  void itemFetchedThroughLocalIndexMatchesQuery() throws Exception {
     TestTable table = ranked("racing-fetch");
     int items = 12;
     IntStream.range(0, items).forEach(i -> table.put(ranked(i, HIGH + i)));
     CountDownLatch writing = new CountDownLatch(WRITERS);
     List<Integer> found =
-        Clients.together(
+        Clients.runConcurrently(
             2 * WRITERS,
             number -> {
               if (number >= WRITERS) {
@@ -93,10 +96,12 @@ class RacingReadsIT {
                 writing.countDown();
               }
             });
-    assertTrue(found.stream().mapToInt(Integer::intValue).sum() > 0, "items were found meanwhile");
+    assertTrue(
+        found.stream().mapToInt(Integer::intValue).sum() > 0,
+        "queries returned items during the writes");
   }
 
-  /** How many items it found. */
+  /** Queries high ranks until the writers finish, and returns the number of items read. */
   private int readHigh(TestTable table, CountDownLatch writing) {
     int items = 0;
     while (writing.getCount() > 0) {
@@ -113,36 +118,37 @@ class RacingReadsIT {
               .items();
       for (Map<String, AttributeValue> item : found) {
         assertTrue(Integer.parseInt(item.get("rank").n()) >= HIGH, () -> "found by rank: " + item);
-        assertEquals(item.get("rank"), item.get("twin"), "an item is of one instant");
+        assertEquals(
+            item.get("rank"), item.get("twin"), "both attributes come from the same version");
       }
       items += found.size();
     }
     return items;
   }
 
-  /** Whatever is read by, a reader is told that the table is gone, and nothing else. */
+  /** Every kind of read must either succeed or fail with ResourceNotFoundException. */
   @Test
-  void aQueryThatRacesADeleteTableIsToldThatThereIsNone() throws Exception {
+  void readRacingDeleteTableGetsResourceNotFound() throws Exception {
     for (int round = 0; round < 4; round++) {
       TestTable table = ranked("racing-delete-" + round);
       IntStream.range(0, 40).forEach(i -> table.put(ranked(i, i)));
       CountDownLatch reading = new CountDownLatch(8);
-      List<Integer> answered =
-          Clients.together(
+      List<Integer> pageCounts =
+          Clients.runConcurrently(
               9,
               number -> {
                 if (number < 8) {
-                  return readUntilGone(table, number, reading);
+                  return readUntilDeleted(table, number, reading);
                 }
                 assertTrue(reading.await(30, TimeUnit.SECONDS), "every reader has read once");
                 client.deleteTable(d -> d.tableName(table.name()));
                 return 0;
               });
-      assertTrue(answered.subList(0, 8).stream().allMatch(pages -> pages > 0), "" + answered);
+      assertTrue(pageCounts.subList(0, 8).stream().allMatch(pages -> pages > 0), "" + pageCounts);
     }
   }
 
-  private int readUntilGone(TestTable table, int number, CountDownLatch reading) {
+  private int readUntilDeleted(TestTable table, int number, CountDownLatch reading) {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     for (int pages = 0; System.nanoTime() - end < 0; pages++) {
       try {
@@ -154,10 +160,13 @@ class RacingReadsIT {
         reading.countDown();
       }
     }
-    throw new AssertionError("the table is still read 30 s after its deletion was asked for");
+    throw new AssertionError("the table is still readable 30 s after DeleteTable");
   }
 
-  /** By the table and each index: a query of keys, a query that fetches items, or a scan. */
+  /**
+   * Runs one query or scan. The client's number selects the operation, the index and the
+   * projection.
+   */
   private void read(TestTable table, int number) {
     String index = number % 4 == 0 ? null : number % 4 == 3 ? "Global" : "Local";
     if (number >= 4) {
@@ -173,19 +182,19 @@ class RacingReadsIT {
     }
   }
 
-  /** What is there all the time is seen once, whatever else comes and goes. */
+  /** An item that exists throughout the scan must be returned exactly once. */
   @Test
-  void segmentsOfAScanUnderWritesMissNothingAndRepeatNothing() throws Exception {
-    TestTable table = TestTable.keyed(client, "racing-scan");
+  void parallelScanDuringWritesHasNoGapsOrDuplicates() throws Exception {
+    TestTable table = TestTable.withHashKey(client, "racing-scan");
     int segments = 4;
     int items = 240;
     IntStream.range(0, items).forEach(i -> table.put(with(key("stays" + i), "hits", n(0))));
-    Set<String> stays =
+    Set<String> permanentKeys =
         IntStream.range(0, items).mapToObj(i -> "stays" + i).collect(Collectors.toSet());
     CountDownLatch scanning = new CountDownLatch(segments);
     AtomicInteger writes = new AtomicInteger();
     List<List<String>> seen =
-        Clients.together(
+        Clients.runConcurrently(
             segments + WRITERS,
             number -> {
               if (number >= segments) {
@@ -199,9 +208,10 @@ class RacingReadsIT {
               }
             });
     List<String> all = seen.stream().flatMap(List::stream).toList();
-    Set<String> once = new HashSet<>(all);
-    assertEquals(all.size(), once.size(), "nothing is seen twice");
-    assertTrue(once.containsAll(stays), () -> "not seen: " + without(stays, once));
+    Set<String> distinct = new HashSet<>(all);
+    assertEquals(all.size(), distinct.size(), "no item is returned twice");
+    assertTrue(
+        distinct.containsAll(permanentKeys), () -> "not seen: " + without(permanentKeys, distinct));
     assertTrue(writes.get() > 0, "writes while the segments were scanned");
   }
 
@@ -230,11 +240,11 @@ class RacingReadsIT {
       TestTable table, int items, Random random, CountDownLatch scanning, AtomicInteger writes) {
     while (scanning.getCount() > 0) {
       table.put(with(key("stays" + random.nextInt(items)), "hits", n(random.nextInt())));
-      String comesAndGoes = "visitor" + random.nextInt(items);
+      String transientKey = "visitor" + random.nextInt(items);
       if (random.nextBoolean()) {
-        table.put(key(comesAndGoes));
+        table.put(key(transientKey));
       } else {
-        client.deleteItem(d -> d.tableName(table.name()).key(key(comesAndGoes)));
+        client.deleteItem(d -> d.tableName(table.name()).key(key(transientKey)));
       }
       writes.incrementAndGet();
     }

@@ -8,7 +8,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** Sends bodies that no SDK would send. */
+/** Sends raw HTTP requests, including malformed bodies that an SDK cannot produce. */
 final class RawClient {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -22,7 +22,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
 
-/** Every row of the table of refused requests, over HTTP; and nothing is written by any of them. */
+/**
+ * Sends every invalid request in {@code src/test/resources/requests} over HTTP. Checks each error,
+ * and that no request wrote anything.
+ */
 @Tag("DDB-8")
 @Tag("DDB-9")
 @ExtendWith(SharedServer.class)
@@ -55,13 +58,13 @@ class RefusedRequestsIT {
       client
           .waiter()
           .waitUntilTableExists(
-              DescribeTableRequest.builder().tableName(fixture).build(), Waits.soon());
+              DescribeTableRequest.builder().tableName(fixture).build(), Waits.fastPolling());
     }
   }
 
   @ParameterizedTest
   @MethodSource("rows")
-  void theServicesErrorIsGiven(RequestTable.Row row) throws Exception {
+  void returnsDynamoDbError(RequestTable.Row row) throws Exception {
     HttpResponse<String> response = raw.send(row.operation(), row.expandedBody().array());
     JsonNode body = json.readTree(response.body());
     assertAll(
@@ -75,10 +78,10 @@ class RefusedRequestsIT {
   }
 
   @AfterAll
-  void nothingWasWritten() {
+  void assertNothingWritten() {
     List<String> tables = client.listTablesPaginator().tableNames().stream().toList();
-    for (String never : List.of("absent-table", "abc", "abd")) {
-      assertFalse(tables.contains(never), never + " was created");
+    for (String name : List.of("absent-table", "abc", "abd")) {
+      assertFalse(tables.contains(name), name + " was created");
     }
     for (String fixture : FIXTURES) {
       assertEquals(0, client.scan(s -> s.tableName(fixture)).count(), fixture + " is empty");

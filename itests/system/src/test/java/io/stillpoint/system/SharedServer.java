@@ -19,9 +19,9 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
- * One server for all test classes of a run, and one SDK client; both are injected as parameters.
- * Its tables are in a SQLite file; those of classes that are {@link OnPostgres} are on another
- * server, whose tables are on PostgreSQL. Tests name their tables apart.
+ * JUnit extension that injects a server and an SDK client shared between test classes. Tables are
+ * on SQLite, or on PostgreSQL for classes marked {@link OnPostgres}. Each test must use unique
+ * table names.
  */
 public final class SharedServer implements BeforeAllCallback, ParameterResolver {
   private static final ExtensionContext.Namespace NAMESPACE =
@@ -29,7 +29,7 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    running(context);
+    fixture(context);
   }
 
   @Override
@@ -40,24 +40,24 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    Running running = running(context);
+    Fixture fixture = fixture(context);
     return parameter.getParameter().getType() == FelixServer.class
-        ? running.server
-        : running.client;
+        ? fixture.server
+        : fixture.client;
   }
 
-  private static Running running(ExtensionContext context) {
+  private static Fixture fixture(ExtensionContext context) {
     boolean onPostgres = AnnotationSupport.isAnnotated(context.getTestClass(), OnPostgres.class);
     return context
         .getRoot()
         .getStore(NAMESPACE)
         .getOrComputeIfAbsent(
             onPostgres,
-            key -> onPostgres ? Running.onPostgres() : Running.onSqlite(),
-            Running.class);
+            key -> onPostgres ? Fixture.onPostgres() : Fixture.onSqlite(),
+            Fixture.class);
   }
 
-  /** An SDK client as an application builds one, but with retries off: a test sees every answer. */
+  /** Builds an SDK client with retries disabled, so that tests see every error. */
   static DynamoDbClient client(java.net.URI endpoint) {
     return DynamoDbClient.builder()
         .endpointOverride(endpoint)
@@ -69,15 +69,15 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
         .build();
   }
 
-  private static final class Running implements AutoCloseable {
+  private static final class Fixture implements AutoCloseable {
     private final Path data;
     private final FelixServer server;
     private final DynamoDbClient client;
 
-    /** The PostgreSQL database of its tables, or null. */
+    /** The PostgreSQL database that holds the tables, or null on SQLite. */
     private final String database;
 
-    private Running(Path data, FelixServer server, String database) {
+    private Fixture(Path data, FelixServer server, String database) {
       this.data = data;
       this.server = server;
       this.database = database;
@@ -92,16 +92,16 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
       }
     }
 
-    static Running onSqlite() {
+    static Fixture onSqlite() {
       Path data = folder();
-      return new Running(
+      return new Fixture(
           data, FelixServer.start(data, "path=" + data.resolve("data/local.db")), null);
     }
 
-    static Running onPostgres() {
+    static Fixture onPostgres() {
       Path data = folder();
       String database = TestServer.createDatabase();
-      return new Running(data, PostgresServers.start(data, database), database);
+      return new Fixture(data, PostgresServers.start(data, database), database);
     }
 
     @Override

@@ -24,27 +24,27 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The jars that are shipped have nothing of the kit's hooks, and nothing of a test. */
+/** Checks that the shipped jars contain no test code and none of the TCK's hooks. */
 @Tag("SNAP-9")
 class ShippedHooksIT {
   private static final Path DISTRIBUTION = Path.of(System.getProperty("stillpoint.distribution"));
 
-  /** What {@code contract:run} starts as a process of its own; no server loads it. */
-  private static final Path KIT = DISTRIBUTION.resolve("lib/kit");
+  /** The jars that {@code contract:run} runs in a separate process. The server never loads them. */
+  private static final Path TCK_JARS = DISTRIBUTION.resolve("lib/kit");
 
-  /** Names in a class file: of the class itself, and of every class and method that it mentions. */
-  private static final Pattern OF_HOOKS =
+  /** Matches the names of hook classes and methods in a class file's constant pool. */
+  private static final Pattern HOOK_NAMES =
       Pattern.compile(
           "[\\w/]*(TestHooks|SnapshotHooks|StandardHooks|PausePoint)"
               + "|failNextFetch|roundTrips|dropAttempts|pauseAt");
 
-  private static final Pattern OF_TESTS =
-      Pattern.compile("io/stillpoint/tck/|org/junit/|" + OF_HOOKS);
+  private static final Pattern TEST_NAMES =
+      Pattern.compile("io/stillpoint/tck/|org/junit/|" + HOOK_NAMES);
 
-  /** A native library is loaded once, whichever instance asks first. */
-  private static final String OF_THE_PROCESS = "io.stillpoint.sqlite.database.NativeLibrary.loaded";
+  /** The one permitted mutable static: all instances share the native library. */
+  private static final String ALLOWED_STATIC = "io.stillpoint.sqlite.database.NativeLibrary.loaded";
 
-  private static List<String> found(Pattern names, InputStream classFile) throws IOException {
+  private static List<String> findNames(Pattern names, InputStream classFile) throws IOException {
     String content = new String(classFile.readAllBytes(), StandardCharsets.ISO_8859_1);
     return names.matcher(content).results().map(match -> match.group()).distinct().toList();
   }
@@ -61,29 +61,29 @@ class ShippedHooksIT {
   }
 
   @Test
-  void noShippedClassHasOrUsesOne() throws Exception {
+  void shippedClassesDoNotReferenceHooks() throws Exception {
     List<String> findings = new ArrayList<>();
     int classes = 0;
     for (Path jar : jars()) {
-      Pattern names = jar.startsWith(KIT) ? OF_HOOKS : OF_TESTS;
+      Pattern names = jar.startsWith(TCK_JARS) ? HOOK_NAMES : TEST_NAMES;
       try (JarFile file = new JarFile(jar.toFile())) {
         for (JarEntry entry : file.stream().toList()) {
           if (entry.getName().endsWith(".class")) {
             classes++;
-            for (String what : found(names, file.getInputStream(entry))) {
+            for (String what : findNames(names, file.getInputStream(entry))) {
               findings.add(jar.getFileName() + ": " + entry.getName() + " has " + what);
             }
           }
         }
       }
     }
-    assertTrue(classes > 300, classes + " classes were looked at");
+    assertTrue(classes > 300, classes + " classes were scanned");
     assertEquals(List.of(), findings, "[SNAP-9/not-shipped] hooks in shipped jars");
   }
 
-  /** What a hook would change for one instance must not be another's too. */
+  /** Static state would let a hook on one instance affect another instance. */
   @Test
-  void noBackendAndNoHookKeepsStateInAStatic() throws Exception {
+  void backendsAndHooksHaveNoStaticState() throws Exception {
     List<String> findings = new ArrayList<>();
     int classes = 0;
     for (Path jar : jars()) {
@@ -98,21 +98,21 @@ class ShippedHooksIT {
           if (entry.getName().endsWith(".class")) {
             classes++;
             String name = entry.getName().replaceFirst("\\.class$", "").replace('/', '.');
-            findings.addAll(changeable(Class.forName(name, false, loader)));
+            findings.addAll(mutableStatics(Class.forName(name, false, loader)));
           }
         }
       }
     }
-    assertTrue(classes > 100, classes + " classes were looked at");
-    findings.addAll(changeable(StandardHooks.class));
+    assertTrue(classes > 100, classes + " classes were scanned");
+    findings.addAll(mutableStatics(StandardHooks.class));
     assertEquals(List.of(), findings, "[SNAP-9/no-static] static state");
-    assertEquals(1, changeable(WithState.class).size(), "the search finds what it looks for");
+    assertEquals(1, mutableStatics(WithState.class).size(), "the check detects a static hook");
   }
 
-  private static List<String> changeable(Class<?> type) {
+  private static List<String> mutableStatics(Class<?> type) {
     return Stream.of(type.getDeclaredFields())
         .filter(field -> Modifier.isStatic(field.getModifiers()) && !field.isSynthetic())
-        .filter(field -> !OF_THE_PROCESS.equals(type.getName() + "." + field.getName()))
+        .filter(field -> !ALLOWED_STATIC.equals(type.getName() + "." + field.getName()))
         .filter(field -> !Modifier.isFinal(field.getModifiers()) || isHook(field.getType()))
         .map(Field::toString)
         .toList();
@@ -127,13 +127,12 @@ class ShippedHooksIT {
     static final SnapshotHooks HOOKS = null;
   }
 
-  /** The search finds what it looks for. */
   @Test
-  void theKitsOwnClassesWouldBeFound() throws Exception {
+  void scanDetectsKnownHookClasses() throws Exception {
     for (Class<?> one : List.of(SnapshotHooks.class, StandardHooks.class, ShippedHooksIT.class)) {
       try (InputStream bytes =
           one.getResourceAsStream(one.getName().replaceAll(".*\\.", "") + ".class")) {
-        assertFalse(found(OF_HOOKS, bytes).isEmpty(), one::getName);
+        assertFalse(findNames(HOOK_NAMES, bytes).isEmpty(), one::getName);
       }
     }
   }

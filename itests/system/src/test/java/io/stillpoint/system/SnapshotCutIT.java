@@ -31,17 +31,18 @@ import software.amazon.awssdk.services.dynamodb.model.TransactWriteItem;
 import software.amazon.awssdk.services.dynamodb.model.TransactWriteItemsRequest;
 
 /**
- * Exports of the cities while writers never pause, judged by what the writers know: each writes one
- * transaction after the other, to places of its own and to its head, which counts them. An export
- * is of one instant only if each writer's places are as its head says, and no write is missing that
- * was acknowledged before another began that is there.
+ * Checks that an export taken during continuous writes is a consistent cut.
+ *
+ * <p>Each writer runs numbered transactions that change one of its own items and store the number
+ * in its head item. In the export, each writer's items must match its head. If the export contains
+ * a write, it must also contain every write acknowledged before that one started.
  */
 @Tag("SNAP-1")
 @ExtendWith(SharedServer.class)
 class SnapshotCutIT {
   private static final int WRITERS = 4;
 
-  /** Several pages, so that most of them are read after the writers went on. */
+  /** Fills several pages, so that most are read after further writes. */
   private static final int CITIES = 3_000;
 
   private static final int PLACES = 24;
@@ -49,31 +50,31 @@ class SnapshotCutIT {
 
   @TempDir Path folder;
   private final DynamoDbClient client;
-  private final NamedService snapshots;
+  private final ServiceHandle snapshots;
   private final String table = "cities-cut";
 
   SnapshotCutIT(DynamoDbClient client, FelixServer server) {
     this.client = client;
-    snapshots = NamedService.of(server.context(), "io.stillpoint.engine.admin.Snapshots");
+    snapshots = ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Snapshots");
   }
 
-  /** When a write began, and when its answer was there. */
-  private record Times(long began, long ended) {}
+  /** The start and acknowledgment times of a write, from {@link System#nanoTime}. */
+  private record Interval(long began, long ended) {}
 
   @Test
   @Timeout(120)
-  void anExportIsACutOfWhatTheWritersDid() throws Exception {
+  void exportIsConsistentCutOfConcurrentWrites() throws Exception {
     CitiesTable cities = new CitiesTable(client, table);
     cities.create();
     cities.load(Places.sample().subList(0, CITIES), loaded -> {});
     ExecutorService threads = Executors.newCachedThreadPool();
     AtomicBoolean stop = new AtomicBoolean();
-    List<List<Times>> histories = new ArrayList<>();
+    List<List<Interval>> histories = new ArrayList<>();
     List<Future<?>> writers = new ArrayList<>();
     try {
       for (int w = 0; w < WRITERS; w++) {
         String writer = "writer-" + w;
-        List<Times> history = Collections.synchronizedList(new ArrayList<>());
+        List<Interval> history = Collections.synchronizedList(new ArrayList<>());
         histories.add(history);
         writers.add(threads.submit(() -> write(writer, history, stop)));
       }
@@ -83,26 +84,26 @@ class SnapshotCutIT {
       for (Future<?> writer : writers) {
         writer.get(20, TimeUnit.SECONDS);
       }
-      assertEquals("", problem(first, histories));
-      assertEquals("", problem(second, histories));
+      assertEquals("", findInconsistency(first, histories));
+      assertEquals("", findInconsistency(second, histories));
 
-      // Two instants in one export must not pass: the check can fail.
+      // Negative control: a mixture of two exports must be rejected.
       List<String> torn = new ArrayList<>();
       first.stream().filter(line -> line.contains("writer-0")).forEach(torn::add);
       second.stream().filter(line -> !line.contains("writer-0")).forEach(torn::add);
-      assertNotEquals("", problem(torn, histories), "a file of two instants");
+      assertNotEquals("", findInconsistency(torn, histories), "a mixture of two exports");
     } finally {
       stop.set(true);
       threads.shutdownNow();
     }
   }
 
-  /** Every third of a writer's transactions deletes a place, the others put one. */
-  private Void write(String writer, List<Times> history, AtomicBoolean stop) {
+  /** Runs transactions until stopped. Every third deletes an item; the others put one. */
+  private Void write(String writer, List<Interval> history, AtomicBoolean stop) {
     for (int i = 0; !stop.get(); i++) {
       long began = System.nanoTime();
       client.transactWriteItems(request(writer, i));
-      history.add(new Times(began, System.nanoTime()));
+      history.add(new Interval(began, System.nanoTime()));
     }
     return null;
   }
@@ -124,7 +125,7 @@ class SnapshotCutIT {
     return TransactWriteItem.builder().put(p -> p.tableName(table).item(item)).build();
   }
 
-  /** A writer's places lie all over the table, each in a country of its own. */
+  /** Gives each item its own partition, to spread a writer's items across the table. */
   private static Map<String, AttributeValue> key(String writer, String place) {
     return Map.of(
         "country",
@@ -142,22 +143,22 @@ class SnapshotCutIT {
   }
 
   /** Exports slowly enough that each writer writes before, during and after. */
-  private List<String> export(String name, List<List<Times>> histories) throws Exception {
-    for (List<Times> history : histories) {
+  private List<String> export(String name, List<List<Interval>> histories) throws Exception {
+    for (List<Interval> history : histories) {
       int before = history.size();
-      Waits.until("each writer goes on", () -> history.size() > before + 5);
+      Waits.until("each writer makes progress", () -> history.size() > before + 5);
     }
     Path file = folder.resolve(name);
     int before = histories.get(0).size();
-    Predicate<Object> goesOn = sofar -> true;
-    Exports.export(snapshots, table, file, CITIES / 2L, goesOn);
+    Predicate<Object> shouldContinue = progress -> true;
+    Exports.export(snapshots, table, file, CITIES / 2L, shouldContinue);
     int during = histories.get(0).size() - before;
     assertTrue(during > 10, during + " writes of one writer during the export");
     return Files.readAllLines(file);
   }
 
-  /** Empty, or the first thing that no instant can explain. */
-  private static String problem(List<String> lines, List<List<Times>> histories) {
+  /** Returns the first inconsistency in the export, or an empty string if there is none. */
+  private static String findInconsistency(List<String> lines, List<List<Interval>> histories) {
     List<Integer> heads = new ArrayList<>();
     for (int w = 0; w < WRITERS; w++) {
       Map<String, Integer> seen = items(lines, "writer-" + w);
@@ -192,7 +193,7 @@ class SnapshotCutIT {
               + heads.get(w)
               + " of "
               + w
-              + " began, and only that is there";
+              + " started, but only the later write was exported";
         }
       }
     }

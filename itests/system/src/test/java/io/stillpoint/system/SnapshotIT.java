@@ -30,7 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** An export of the cities while writers change them, against a copy that plain JDBC reads. */
+/**
+ * Compares an export taken during writes with a database copy taken before them and read through
+ * JDBC.
+ */
 @Tag("SNAP-1")
 @Tag("LITE-5")
 @ExtendWith(SharedServer.class)
@@ -39,16 +42,16 @@ class SnapshotIT {
 
   @TempDir Path folder;
   private final DynamoDbClient client;
-  private final NamedService snapshots;
+  private final ServiceHandle snapshots;
 
   SnapshotIT(DynamoDbClient client, FelixServer server) {
     this.client = client;
-    snapshots = NamedService.of(server.context(), "io.stillpoint.engine.admin.Snapshots");
+    snapshots = ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Snapshots");
   }
 
   @Test
   @Timeout(120)
-  void anExportIsTheInstantThatTheCopyIsOf() throws Exception {
+  void exportMatchesCopyTakenBeforeWrites() throws Exception {
     String table = "cities-snapshot";
     List<Place> places = Places.sample();
     CitiesTable cities = new CitiesTable(client, table);
@@ -60,11 +63,11 @@ class SnapshotIT {
     CountDownLatch gate = new CountDownLatch(1);
     try {
       Path exported = folder.resolve("cities.jsonl");
-      Predicate<Object> goesOn = sofar -> true;
-      // Slow enough to be under way while the writers write.
+      Predicate<Object> shouldContinue = itemCount -> true;
+      // Throttle the export so that it overlaps the writes.
       long rate = Math.max(1, places.size() / 3);
       Future<?> export =
-          threads.submit(() -> Exports.export(snapshots, table, exported, rate, goesOn));
+          threads.submit(() -> Exports.export(snapshots, table, exported, rate, shouldContinue));
       Waits.until(
           "the export's snapshot is open", () -> !((List<?>) snapshots.call("list")).isEmpty());
       Path copy = folder.resolve("copy.db");
@@ -83,12 +86,12 @@ class SnapshotIT {
         writer.get(20, TimeUnit.SECONDS);
       }
       assertTrue(during > 50, during + " writes while the export ran");
-      List<String> expected = lines(copy, table);
+      List<String> expected = readCopy(copy, table);
       assertTrue(expected.size() >= places.size() * 9 / 10, expected.size() + " places");
       assertEquals(expected, Files.readAllLines(exported), "the export and the copy");
 
       Path after = folder.resolve("after.jsonl");
-      Exports.export(snapshots, table, after, 0, goesOn);
+      Exports.export(snapshots, table, after, 0, shouldContinue);
       assertTrue(!expected.equals(Files.readAllLines(after)), "the writers changed the table");
     } finally {
       stop.set(true);
@@ -96,7 +99,7 @@ class SnapshotIT {
     }
   }
 
-  /** Adds, changes and deletes places, each writer its own. */
+  /** Inserts, updates and deletes this writer's share of the places. */
   private Void write(
       String table,
       List<Place> places,
@@ -146,8 +149,8 @@ class SnapshotIT {
     return null;
   }
 
-  /** The items of a copy as an export writes them, read by nothing of the server's. */
-  private static List<String> lines(Path copy, String table) throws Exception {
+  /** Reads the copy's items without any server code and formats them as export lines. */
+  private static List<String> readCopy(Path copy, String table) throws Exception {
     List<String> lines = new ArrayList<>();
     try (var connection = DriverManager.getConnection("jdbc:sqlite:" + copy)) {
       long number;

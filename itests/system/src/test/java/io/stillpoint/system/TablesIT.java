@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
-/** The life of a table, as the SDK sees it. */
+/** Tests the table lifecycle through the SDK. */
 @Tag("DDB-1")
 @ExtendWith(SharedServer.class)
 class TablesIT {
@@ -32,7 +32,7 @@ class TablesIT {
   }
 
   @Test
-  void theEndpointIsWhereTheClientFoundTheServer() {
+  void describeEndpointsReturnsAddressUsedByClient() {
     assertEquals(
         List.of(
             client.serviceClientConfiguration().endpointOverride().orElseThrow().getAuthority()),
@@ -58,14 +58,15 @@ class TablesIT {
   }
 
   @Test
-  void aTableIsCreatedDescribedListedAndDeleted() {
+  void createsDescribesListsAndDeletesTable() {
     TableDescription created = create("tables-life");
     assertEquals(TableStatus.CREATING, created.tableStatus());
     TableDescription active =
         client
             .waiter()
             .waitUntilTableExists(
-                DescribeTableRequest.builder().tableName("tables-life").build(), Waits.soon())
+                DescribeTableRequest.builder().tableName("tables-life").build(),
+                Waits.fastPolling())
             .matched()
             .response()
             .orElseThrow()
@@ -82,7 +83,7 @@ class TablesIT {
     client
         .waiter()
         .waitUntilTableNotExists(
-            DescribeTableRequest.builder().tableName("tables-life").build(), Waits.soon());
+            DescribeTableRequest.builder().tableName("tables-life").build(), Waits.fastPolling());
     assertThrows(
         ResourceNotFoundException.class,
         () -> client.describeTable(t -> t.tableName("tables-life")));

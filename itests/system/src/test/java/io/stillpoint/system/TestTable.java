@@ -23,13 +23,12 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
-/** A table of one test, and the short forms of what tests say about items. */
+/** A table owned by one test, with shorthand for building items and schemas. */
 record TestTable(DynamoDbClient client, String name) {
-  /** A projection of nothing but keys. */
-  static final Projection KEYS = Projection.builder().projectionType("KEYS_ONLY").build();
+  static final Projection KEYS_ONLY = Projection.builder().projectionType("KEYS_ONLY").build();
 
-  /** Creates a table of the key {@code pk}, a string, and waits until it is ACTIVE. */
-  static TestTable keyed(DynamoDbClient client, String name) {
+  /** Creates a table with the string partition key {@code pk} and waits until it is ACTIVE. */
+  static TestTable withHashKey(DynamoDbClient client, String name) {
     return create(
         client,
         CreateTableRequest.builder()
@@ -39,8 +38,11 @@ record TestTable(DynamoDbClient client, String name) {
             .build());
   }
 
-  /** Creates a table of the keys {@code pk}, a string, and {@code sk}, and waits for ACTIVE. */
-  static TestTable ranged(DynamoDbClient client, String name, ScalarAttributeType sortType) {
+  /**
+   * Creates a table with the string partition key {@code pk} and the sort key {@code sk}, and waits
+   * until it is ACTIVE.
+   */
+  static TestTable withSortKey(DynamoDbClient client, String name, ScalarAttributeType sortType) {
     return create(
         client,
         CreateTableRequest.builder()
@@ -57,13 +59,13 @@ record TestTable(DynamoDbClient client, String name) {
     return table;
   }
 
-  /** Waits until the table's description is as told; fails when the deadline passes. */
+  /** Polls DescribeTable until the predicate holds, and fails on timeout. */
   void await(Predicate<TableDescription> state) {
     Waiter<DescribeTableResponse> waiter =
         Waiter.builder(DescribeTableResponse.class)
             .addAcceptor(WaiterAcceptor.successOnResponseAcceptor(r -> state.test(r.table())))
             .addAcceptor(WaiterAcceptor.retryOnResponseAcceptor(r -> true))
-            .overrideConfiguration(Waits.soon())
+            .overrideConfiguration(Waits.fastPolling())
             .build();
     waiter.run(() -> client.describeTable(d -> d.tableName(name)));
   }
@@ -72,12 +74,12 @@ record TestTable(DynamoDbClient client, String name) {
     client.putItem(p -> p.tableName(name).item(item));
   }
 
-  /** The item of a key by a consistent read; empty if there is none. */
+  /** Reads an item consistently. Returns an empty map if it does not exist. */
   Map<String, AttributeValue> get(Map<String, AttributeValue> key) {
     return client.getItem(g -> g.tableName(name).key(key).consistentRead(true)).item();
   }
 
-  /** All items of a partition, in the order in which the server answers them. */
+  /** Returns all items of a partition in response order. */
   List<Map<String, AttributeValue>> partition(String pk) {
     return client.queryPaginator(query("pk = :pk", Map.of(":pk", s(pk))).build()).items().stream()
         .toList();
@@ -115,17 +117,17 @@ record TestTable(DynamoDbClient client, String name) {
     return AttributeValue.fromB(SdkBytes.fromByteArray(value));
   }
 
-  /** The key of a table made by {@link #keyed}. */
+  /** Returns a key for a table without a sort key. */
   static Map<String, AttributeValue> key(String pk) {
     return Map.of("pk", s(pk));
   }
 
-  /** The key of a table made by {@link #ranged}. */
+  /** Returns a key for a table with a sort key. */
   static Map<String, AttributeValue> key(String pk, AttributeValue sk) {
     return Map.of("pk", s(pk), "sk", sk);
   }
 
-  /** A key with one more attribute. */
+  /** Returns a copy of the item with one more attribute. */
   static Map<String, AttributeValue> with(
       Map<String, AttributeValue> item, String name, AttributeValue value) {
     Map<String, AttributeValue> more = new TreeMap<>(item);

@@ -28,7 +28,7 @@ import software.amazon.awssdk.services.dynamodb.model.TransactWriteItem;
 import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledException;
 import software.amazon.awssdk.services.dynamodb.model.Update;
 
-/** Transactions over two tables: all or nothing, once for each token, reasons in order. */
+/** Tests transactions: atomicity across tables, idempotency tokens and cancellation reasons. */
 @Tag("DDB-4")
 @ExtendWith(SharedServer.class)
 class TransactionsIT {
@@ -97,9 +97,9 @@ class TransactionsIT {
   }
 
   @Test
-  void allActionsHappenTogetherInTwoTables() {
-    TestTable one = TestTable.keyed(client, "transactions-all-1");
-    TestTable two = TestTable.keyed(client, "transactions-all-2");
+  void appliesAllActionsAcrossTwoTables() {
+    TestTable one = TestTable.withHashKey(client, "transactions-all-1");
+    TestTable two = TestTable.withHashKey(client, "transactions-all-2");
     one.put(item("gone", 1));
     two.put(item("sum", 40));
     client.transactWriteItems(
@@ -121,12 +121,12 @@ class TransactionsIT {
   }
 
   @Test
-  void aCancelledTransactionWritesNothingAndGivesItsReasonsInOrder() {
-    TestTable one = TestTable.keyed(client, "transactions-reasons-1");
-    TestTable two = TestTable.keyed(client, "transactions-reasons-2");
+  void canceledTransactionWritesNothingAndListsReasonsInOrder() {
+    TestTable one = TestTable.withHashKey(client, "transactions-reasons-1");
+    TestTable two = TestTable.withHashKey(client, "transactions-reasons-2");
     one.put(item("held", 1));
     two.put(item("also", 2));
-    TransactionCanceledException cancelled =
+    TransactionCanceledException canceled =
         assertThrows(
             TransactionCanceledException.class,
             () ->
@@ -137,7 +137,7 @@ class TransactionsIT {
                             putNew(one, item("held", 9)),
                             add(two, "fine", 2),
                             absent(two, "also"))));
-    List<CancellationReason> reasons = cancelled.cancellationReasons();
+    List<CancellationReason> reasons = canceled.cancellationReasons();
     assertEquals(
         List.of("None", "ConditionalCheckFailed", "None", "ConditionalCheckFailed"),
         reasons.stream().map(CancellationReason::code).toList());
@@ -147,14 +147,14 @@ class TransactionsIT {
     assertEquals(
         "Transaction cancelled, please refer cancellation reasons for specific reasons"
             + " [None, ConditionalCheckFailed, None, ConditionalCheckFailed]",
-        cancelled.awsErrorDetails().errorMessage());
+        canceled.awsErrorDetails().errorMessage());
     assertEquals(List.of(item("held", 1)), one.scan());
     assertEquals(List.of(item("also", 2)), two.scan());
   }
 
   @Test
-  void aTokenMakesATransactionHappenOnce() {
-    TestTable table = TestTable.keyed(client, "transactions-token");
+  void tokenMakesTransactionIdempotent() {
+    TestTable table = TestTable.withHashKey(client, "transactions-token");
     for (int i = 0; i < 3; i++) {
       client.transactWriteItems(
           t -> t.clientRequestToken("once").transactItems(add(table, "sum", 5)));
@@ -171,18 +171,18 @@ class TransactionsIT {
   }
 
   @Test
-  void twoActionsOnOneItemAreRefused() {
-    TestTable table = TestTable.keyed(client, "transactions-twice");
-    DynamoDbException refused =
+  void rejectsTwoActionsOnOneItem() {
+    TestTable table = TestTable.withHashKey(client, "transactions-twice");
+    DynamoDbException error =
         assertThrows(
             DynamoDbException.class,
             () ->
                 client.transactWriteItems(
                     t -> t.transactItems(put(table, item("a", 1)), absent(table, "a"))));
-    assertEquals("ValidationException", refused.awsErrorDetails().errorCode());
+    assertEquals("ValidationException", error.awsErrorDetails().errorCode());
     assertEquals(
         "Transaction request cannot include multiple operations on one item",
-        refused.awsErrorDetails().errorMessage());
+        error.awsErrorDetails().errorMessage());
     assertEquals(List.of(), table.scan());
   }
 }

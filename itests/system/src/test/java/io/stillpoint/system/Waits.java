@@ -7,14 +7,12 @@ import java.util.function.BooleanSupplier;
 import software.amazon.awssdk.core.waiters.WaiterOverrideConfiguration;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 
-/**
- * How long the SDK's waiters wait here, and how often they look: not only after DynamoDB's 20 s.
- */
+/** Polling helpers for state that tests cannot be notified about. */
 public final class Waits {
   private Waits() {}
 
-  /** Looks every 25 ms for at most 30 s. */
-  public static WaiterOverrideConfiguration soon() {
+  /** Makes an SDK waiter poll every 25 ms, instead of every 20 s, for at most 30 s. */
+  public static WaiterOverrideConfiguration fastPolling() {
     return WaiterOverrideConfiguration.builder()
         .maxAttempts(Integer.MAX_VALUE)
         .waitTimeout(Duration.ofSeconds(30))
@@ -22,12 +20,12 @@ public final class Waits {
         .build();
   }
 
-  /** Looks again and again until something is so, for 20 seconds at most. */
-  public static void until(String what, BooleanSupplier isSo) {
+  /** Polls until the condition holds, and fails after 20 seconds. */
+  public static void until(String description, BooleanSupplier condition) {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (!isSo.getAsBoolean()) {
+    while (!condition.getAsBoolean()) {
       if (System.nanoTime() - end > 0) {
-        throw new AssertionError("waited 20 s in vain until " + what);
+        throw new AssertionError("timed out after 20 s waiting until " + description);
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }

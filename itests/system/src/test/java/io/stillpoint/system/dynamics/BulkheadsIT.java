@@ -21,102 +21,103 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
- * What a hanging backend costs the others: their throughput and their slowest hundredth, in turns
- * with and without its clients. Needs a machine of its own, so it runs in a soak only.
+ * Measures how a hanging backend affects the throughput and 99th percentile latency of a healthy
+ * one. Needs an idle machine, so it runs only in a soak.
  */
 @Tag("RT-4")
 @Tag("RT-6")
 @Tag("bulkheads")
 class BulkheadsIT {
-  private static final int TURNS = 5;
-  private static final Duration TURN = Duration.ofSeconds(8);
+  private static final int ROUNDS = 5;
+  private static final Duration PHASE = Duration.ofSeconds(8);
   private static final int CLIENTS = 32;
 
   @TempDir private Path data;
   @TempDir private Path files;
 
-  /** What the clients of the others saw in a while. */
-  private record Seen(int operations, long slowestHundredth) {
-    static Seen of(List<Entry> entries, long from, long to) {
+  /** The operation count and latency of the healthy backend during one phase. */
+  private record Sample(int operations, long p99Nanos) {
+    static Sample of(List<Entry> entries, long from, long to) {
       long[] times =
           entries.stream()
               .filter(entry -> entry.invoked() - from > 0 && to - entry.returned() > 0)
               .mapToLong(entry -> entry.returned() - entry.invoked())
               .sorted()
               .toArray();
-      return new Seen(times.length, times[times.length * 99 / 100]);
+      return new Sample(times.length, times[times.length * 99 / 100]);
     }
   }
 
   @Test
-  void othersKeepTheirThroughputAndTheirTail() throws Exception {
+  void hangingBackendDoesNotSlowOthers() throws Exception {
     try (FelixServer server =
             FelixServer.start(
                 data,
                 "local",
                 Map.of(
                     "io.stillpoint.sqlite-local.cfg",
-                    FelixServer.local("path=" + data.resolve("data/local.db")),
+                    FelixServer.localConfig("path=" + data.resolve("data/local.db")),
                     "stillpoint.cfg",
-                    List.of(UnrulyInstance.place("hanging"))));
+                    List.of(FaultyInstance.placementRule("hanging"))));
         DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Duration.ofSeconds(30), CLIENTS);
-        LoadedTable ours = LoadedTable.start(server, "ours", 8)) {
-      UnrulyInstance hanging = new UnrulyInstance(server, sdk, "hanging").serving(files);
-      turn();
-      List<long[]> turns = new ArrayList<>();
-      for (int i = 0; i < TURNS; i++) {
+        TableWorkload healthy = TableWorkload.start(server, "ours", 8)) {
+      FaultyInstance hanging = new FaultyInstance(server, sdk, "hanging").installWithTable(files);
+      waitOnePhase();
+      List<long[]> rounds = new ArrayList<>();
+      for (int i = 0; i < ROUNDS; i++) {
         long quiet = System.nanoTime();
-        turn();
-        hanging.order("hang");
+        waitOnePhase();
+        hanging.inject("hang");
         long hung = System.nanoTime();
         List<Future<?>> calls = new ArrayList<>();
         ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
         for (int client = 0; client < CLIENTS; client++) {
           calls.add(clients.submit(() -> callOnce(hanging)));
         }
-        turn();
-        turns.add(new long[] {quiet, hung, System.nanoTime()});
-        hanging.order("");
+        waitOnePhase();
+        rounds.add(new long[] {quiet, hung, System.nanoTime()});
+        hanging.inject("");
         for (Future<?> call : calls) {
           call.get();
         }
         clients.shutdown();
       }
-      ours.stop();
-      judge(ours.entries(), turns);
+      healthy.stop();
+      assertUnaffected(healthy.entries(), rounds);
     }
   }
 
-  private static void callOnce(UnrulyInstance hanging) {
+  private static void callOnce(FaultyInstance hanging) {
     try {
       hanging.get();
     } catch (SdkException e) {
-      // Refused, since as many hang as may.
+      // Expected once hanging requests occupy all of the instance's slots.
     }
   }
 
-  private static void turn() {
-    long end = System.nanoTime() + TURN.toNanos();
+  private static void waitOnePhase() {
+    long end = System.nanoTime() + PHASE.toNanos();
     while (System.nanoTime() - end < 0) {
       LockSupport.parkNanos(end - System.nanoTime());
     }
   }
 
-  private static void judge(List<Entry> entries, List<long[]> turns) {
+  private static void assertUnaffected(List<Entry> entries, List<long[]> rounds) {
     List<Double> throughput = new ArrayList<>();
     List<Double> tail = new ArrayList<>();
-    for (long[] turn : turns) {
-      Seen quiet = Seen.of(entries, turn[0], turn[1]);
-      Seen hung = Seen.of(entries, turn[1], turn[2]);
-      System.out.println("quiet " + quiet + ", while one hangs " + hung);
+    for (long[] round : rounds) {
+      Sample quiet = Sample.of(entries, round[0], round[1]);
+      Sample hung = Sample.of(entries, round[1], round[2]);
+      System.out.println("baseline " + quiet + ", with a hanging backend " + hung);
       throughput.add((double) hung.operations() / quiet.operations());
-      tail.add((double) hung.slowestHundredth() / quiet.slowestHundredth());
+      tail.add((double) hung.p99Nanos() / quiet.p99Nanos());
     }
-    double kept = median(throughput);
-    double slower = median(tail);
-    System.out.println("throughput kept: " + kept + ", slowest hundredth: " + slower + " times");
-    assertTrue(kept >= 0.9, "[throughput] kept " + kept);
-    assertTrue(slower <= 1.5, "[slowest hundredth] " + slower + " times");
+    double throughputRatio = median(throughput);
+    double latencyRatio = median(tail);
+    System.out.println(
+        "throughput ratio: " + throughputRatio + ", p99 latency: " + latencyRatio + " times");
+    assertTrue(throughputRatio >= 0.9, "[throughput] ratio " + throughputRatio);
+    assertTrue(latencyRatio <= 1.5, "[p99 latency] " + latencyRatio + " times");
   }
 
   private static double median(List<Double> values) {

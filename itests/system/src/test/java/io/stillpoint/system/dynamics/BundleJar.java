@@ -16,28 +16,27 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.zip.Deflater;
 
-/** Jars like those of the distribution, with another manifest. */
+/** Writes copies of the SQLite bundle with modified manifests. */
 final class BundleJar {
   static final String SQLITE = "bundles/2-storage/stillpoint-sqlite.jar";
 
   private BundleJar() {}
 
-  /** A jar of the distribution that these tests run. */
-  static Path built(String path) {
+  /** Resolves a path in the distribution under test. */
+  static Path inDistribution(String path) {
     return Path.of(System.getProperty("stillpoint.distribution")).resolve(path);
   }
 
-  /** The same bundle under another version. */
-  static Path version(Path to, String version) throws IOException {
-    return with(to, Map.of("Bundle-Version", version));
+  /** Writes the bundle with a different version. */
+  static Path withVersion(Path to, String version) throws IOException {
+    return withHeaders(to, Map.of("Bundle-Version", version));
   }
 
   /**
-   * The SQLite bundle as another vendor's: its own symbolic name, and configurations under that
-   * name.
+   * Writes the bundle as a third-party backend, with its own symbolic name and configuration PID.
    */
-  static Path vendor(Path to, String symbolicName) throws IOException {
-    return with(
+  static Path asVendor(Path to, String symbolicName) throws IOException {
+    return withHeaders(
         to,
         Map.of(
             "Bundle-SymbolicName",
@@ -47,14 +46,14 @@ final class BundleJar {
         component -> component.replace("\"io.stillpoint.sqlite\"", "\"" + symbolicName + "\""));
   }
 
-  /** The SQLite bundle with other headers. */
-  static Path with(Path to, Map<String, String> headers) throws IOException {
-    return with(to, headers, component -> component);
+  /** Writes the bundle with the given manifest headers replaced. */
+  static Path withHeaders(Path to, Map<String, String> headers) throws IOException {
+    return withHeaders(to, headers, component -> component);
   }
 
-  private static Path with(Path to, Map<String, String> headers, UnaryOperator<String> components)
-      throws IOException {
-    try (JarFile from = new JarFile(built(SQLITE).toFile())) {
+  private static Path withHeaders(
+      Path to, Map<String, String> headers, UnaryOperator<String> components) throws IOException {
+    try (JarFile from = new JarFile(inDistribution(SQLITE).toFile())) {
       Manifest manifest = new Manifest(from.getManifest());
       headers.forEach(
           (name, value) -> manifest.getMainAttributes().put(new Attributes.Name(name), value));

@@ -3,9 +3,9 @@ package io.stillpoint.system.dynamics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.system.FelixServer;
-import io.stillpoint.system.NamedService;
+import io.stillpoint.system.ServiceHandle;
 import io.stillpoint.system.Waits;
-import io.stillpoint.system.kill.Loads;
+import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.Outcome;
 import io.stillpoint.tck.history.check.Dump;
@@ -28,13 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
- * A bundle is stopped, started and refreshed ten times while 32 connections load the server.
+ * Repeatedly stops, starts and refreshes a bundle while 32 connections send requests. {@code
+ * -Dstillpoint.cycles=N} sets the number of cycles.
  *
- * <p>What was broken on purpose, and what noticed: groups of writes that end by ROLLBACK (the
- * history); a thread, and a file, of each start left behind (threads, open files); the component,
- * or the engine, kept in the system properties (class loaders); a close that keeps its permit
- * (permits that are taken); an engine that leaves its snapshots open, and a cursor that ends
- * quietly when its backend stops (the export's error).
+ * <p>The test detected these manually injected defects: a group commit that rolls back; a thread or
+ * file leaked on each start; a component or engine kept reachable; a snapshot that keeps its permit
+ * after close; an engine that leaves snapshots open; and a cursor that ends without an error when
+ * its backend stops.
  */
 @Tag("RT-4")
 @Tag("CONF-6")
@@ -42,12 +42,12 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 class DynamicsIT {
   private static final int CYCLES = Integer.getInteger("stillpoint.cycles", 10);
   private static final int CONNECTIONS = 32;
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** Operations that a load gets through, or is refused, before the next step. */
+  /** Number of operations to wait for between steps. */
   private static final int STEP = 200;
 
-  /** More than the snapshots' pages hold, so that an open one has not read to its end. */
+  /** More than one snapshot page, so that an open snapshot still has items to fetch. */
   private static final int ITEMS = 3_000;
 
   private static final String SQLITE = "io.stillpoint.sqlite";
@@ -55,50 +55,50 @@ class DynamicsIT {
 
   private final ProcessResources resources = new ProcessResources();
   private final History history = new History("dynamics");
-  private final AwayTimes away = new AwayTimes();
+  private final Downtime downtime = new Downtime();
   private FelixServer server;
-  private BundleUnderLoad bundle;
-  private boolean endsBareSnapshots;
+  private BundleControl bundle;
+  private boolean expiresDirectSnapshots;
   private Path exports;
   private TableModel loaded;
-  private TableModel still;
+  private TableModel idle;
 
   @Test
-  void theSqliteBundle(@TempDir Path data, @TempDir Path folder) throws Exception {
-    endsBareSnapshots = true;
-    cycles(SQLITE, data, folder);
-    // HTTP and engine stayed, so every request was answered, and every answer was certain.
+  void restartsSqliteBundleUnderLoad(@TempDir Path data, @TempDir Path folder) throws Exception {
+    expiresDirectSnapshots = true;
+    runCycles(SQLITE, data, folder);
+    // The HTTP and engine bundles kept running, so every request must have a definite outcome.
     assertEquals(
         List.of(),
         history.entries().stream()
             .filter(entry -> entry.outcome() instanceof Outcome.Unknown)
             .limit(5)
             .toList(),
-        "[certain answers] what was not known to be applied or not");
+        "[definite outcomes] operations with an unknown outcome");
   }
 
-  /** A refresh takes the HTTP bundle along, which imports from the engine's. */
+  /** Refreshing the engine also refreshes the HTTP bundle, which imports from it. */
   @Test
-  void theEngineBundle(@TempDir Path data, @TempDir Path folder) throws Exception {
-    endsBareSnapshots = false;
-    cycles(ENGINE, data, folder);
+  void restartsEngineBundleUnderLoad(@TempDir Path data, @TempDir Path folder) throws Exception {
+    expiresDirectSnapshots = false;
+    runCycles(ENGINE, data, folder);
   }
 
-  private void cycles(String symbolicName, Path data, Path folder) throws Exception {
+  private void runCycles(String symbolicName, Path data, Path folder) throws Exception {
     exports = folder;
     try (FelixServer started =
         FelixServer.startAt(
             freePort(), data, "path=" + data.resolve("data/local.db"), "readers=8")) {
       server = started;
-      bundle = new BundleUnderLoad(server, symbolicName);
+      bundle = new BundleControl(server, symbolicName);
       createTables();
-      // What the process makes at its first use is there from here on.
+      // Warm up, so that lazily created threads and files are part of the baseline.
       underLoad("first", 1);
-      away(resources::remember);
+      whileStopped(resources::recordBaseline);
       underLoad("more", CYCLES);
-      away(resources::requireAsRemembered);
-      bundle.requireReplacedLoadersAreGone();
-      away.requireOnly503s(history.entries());
+      whileStopped(resources::assertNoLeaks);
+      bundle.assertOldLoadersCollected();
+      downtime.assertOnly503s(history.entries());
       try (DynamoDbClient sdk = connect()) {
         Dump dump = SdkTable.dump(sdk, loaded);
         new HistoryChecker().check(history.entries(), List.of(dump)).assertAccepted();
@@ -113,21 +113,21 @@ class DynamicsIT {
   }
 
   private DynamoDbClient connect() {
-    return SdkClient.connect(server.endpoint(), PATIENCE, CONNECTIONS);
+    return SdkClient.connect(server.endpoint(), TIMEOUT, CONNECTIONS);
   }
 
   private void createTables() throws Exception {
     try (DynamoDbClient sdk = connect()) {
-      loaded = SdkTable.create(sdk, "load", PATIENCE);
-      still = SdkTable.create(sdk, "still", PATIENCE);
-      Loads.fill(sdk, still, new History("fill"), ITEMS);
+      loaded = SdkTable.create(sdk, "load", TIMEOUT);
+      idle = SdkTable.create(sdk, "still", TIMEOUT);
+      Workloads.preload(sdk, idle, new History("fill"), ITEMS);
     }
   }
 
-  /** Goes through cycles under load, and ends where nothing of the load is left in the server. */
+  /** Runs cycles under load, then checks that no request is left in flight. */
   private void underLoad(String process, int cycles) throws Exception {
     try (DynamoDbClient sdk = connect()) {
-      CountedClient client = new CountedClient(new SdkClient(sdk, loaded));
+      CountingClient client = new CountingClient(new SdkClient(sdk, loaded));
       try (Workload load =
           Workload.start(
               LoadPlan.underLoad(Long.MAX_VALUE).withThreads(CONNECTIONS),
@@ -139,68 +139,69 @@ class DynamicsIT {
           cycle(client, Files.createDirectories(exports.resolve(process + i)));
         }
         load.stop();
-        load.await(Loads.BOUND);
+        load.await(Workloads.TIMEOUT);
       }
     }
-    assertEquals(0, callsInFlight(), "calls that hold a place of the instance");
+    assertEquals(0, callsInFlight(), "requests that still hold a slot");
   }
 
   /**
-   * Looks while engine and backend are stopped: then no thread and no file of theirs may be there,
-   * whatever their pools have grown to.
+   * Runs a check while the engine and the backend are stopped, so that pool sizes do not affect
+   * resource counts.
    */
-  private void away(Runnable look) throws Exception {
-    BundleUnderLoad engine = new BundleUnderLoad(server, ENGINE);
-    BundleUnderLoad sqlite = new BundleUnderLoad(server, SQLITE);
+  private void whileStopped(Runnable check) throws Exception {
+    BundleControl engine = new BundleControl(server, ENGINE);
+    BundleControl sqlite = new BundleControl(server, SQLITE);
     engine.stop();
     sqlite.stop();
-    look.run();
+    check.run();
     sqlite.start();
     engine.start();
     engine.awaitServing();
   }
 
-  private void cycle(CountedClient client, Path folder) throws Exception {
+  private void cycle(CountingClient client, Path folder) throws Exception {
     awaitAcknowledged(client);
     HeldSnapshots stopped =
         HeldSnapshots.open(
-            server.context(), "local", still.name(), Files.createDirectory(folder.resolve("a")));
+            server.context(), "local", idle.name(), Files.createDirectory(folder.resolve("a")));
     bundle.stop();
     long from = System.nanoTime();
-    long ended = client.ended();
+    long ended = client.completed();
     Waits.until(
-        STEP + " operations ended while it is stopped", () -> client.ended() - ended >= STEP);
-    away.add(from, System.nanoTime());
+        STEP + " operations completed while the bundle is stopped",
+        () -> client.completed() - ended >= STEP);
+    downtime.add(from, System.nanoTime());
     bundle.start();
     bundle.awaitServing();
-    requireEnded(stopped);
+    assertSnapshotsEnded(stopped);
     awaitAcknowledged(client);
     HeldSnapshots refreshed =
         HeldSnapshots.open(
-            server.context(), "local", still.name(), Files.createDirectory(folder.resolve("b")));
+            server.context(), "local", idle.name(), Files.createDirectory(folder.resolve("b")));
     bundle.refresh();
-    requireEnded(refreshed);
+    assertSnapshotsEnded(refreshed);
     awaitAcknowledged(client);
   }
 
-  private static void awaitAcknowledged(CountedClient client) {
+  private static void awaitAcknowledged(CountingClient client) {
     long before = client.acknowledged();
     Waits.until(
         STEP + " operations were acknowledged", () -> client.acknowledged() - before >= STEP);
   }
 
-  private void requireEnded(HeldSnapshots held) throws Exception {
-    held.requireExportEnded();
-    if (endsBareSnapshots) {
-      held.requireBareEnded();
+  private void assertSnapshotsEnded(HeldSnapshots held) throws Exception {
+    held.assertExportFailed();
+    if (expiresDirectSnapshots) {
+      held.assertDirectSnapshotExpired();
     } else {
-      held.requireBareWhole(ITEMS);
+      held.assertDirectSnapshotComplete(ITEMS);
     }
   }
 
   private int callsInFlight() {
     return (int)
-        NamedService.of(server.context(), "io.stillpoint.engine.admin.Backends")
+        ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Backends")
             .callFor("io.stillpoint.engine.admin.BackendDetails", "describe", "local")
             .call("callsInFlight");
   }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.system.Exports;
-import io.stillpoint.system.NamedService;
+import io.stillpoint.system.ServiceHandle;
 import io.stillpoint.system.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,77 +22,79 @@ import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 
 /**
- * Snapshots of one table that are open while bundles go: an export, which the engine holds, and a
- * bare one of the backend's. Keeps classes of both bundles: let go of it before they are counted.
+ * Holds two snapshots open while a bundle stops: an export run by the engine, and a snapshot opened
+ * directly on the backend. Drop all references to this object before checking for class loader
+ * leaks.
  */
 final class HeldSnapshots {
   private static final String ACCOUNT = "000000000000";
   private static final String SNAPSHOTS = "io.stillpoint.engine.admin.Snapshots";
 
-  /** Slow enough that no export ends by itself, whatever the machine. */
-  private static final long ITEMS_A_SECOND = 10;
+  /** Slow enough that the export cannot finish during a test. */
+  private static final long ITEMS_PER_SECOND = 10;
 
   private final Path folder;
   private final Thread exporting;
   private final FutureTask<Object> export;
-  private final NamedService bare;
-  private final NamedService items;
-  private final NamedService storage;
+  private final ServiceHandle direct;
+  private final ServiceHandle items;
+  private final ServiceHandle storage;
 
   private HeldSnapshots(
-      Path folder, FutureTask<Object> export, NamedService bare, NamedService storage) {
+      Path folder, FutureTask<Object> export, ServiceHandle direct, ServiceHandle storage) {
     this.folder = folder;
     this.export = export;
-    this.bare = bare;
+    this.direct = direct;
     this.storage = storage;
-    items = bare.callFor("io.stillpoint.api.snapshot.EntryCursor", "items");
+    items = direct.callFor("io.stillpoint.api.snapshot.EntryCursor", "items");
     exporting = new Thread(export, "export");
     exporting.setDaemon(true);
   }
 
   /**
-   * Opens them and reads the first item of the bare one.
+   * Opens both snapshots and reads the first item of the direct one.
    *
-   * @param table has more items than a page
-   * @param instance has the table
-   * @param folder is empty; the export's
+   * @param instance the instance that stores the table
+   * @param table a table larger than one page
+   * @param folder an empty folder for the export
    */
   static HeldSnapshots open(BundleContext context, String instance, String table, Path folder) {
-    NamedService snapshots = NamedService.of(context, SNAPSHOTS);
-    Predicate<Object> goesOn = sofar -> true;
+    ServiceHandle snapshots = ServiceHandle.of(context, SNAPSHOTS);
+    Predicate<Object> shouldContinue = progress -> true;
     FutureTask<Object> export =
         new FutureTask<>(
             () -> {
-              Exports.export(snapshots, table, folder.resolve("x"), ITEMS_A_SECOND, goesOn);
+              Exports.export(
+                  snapshots, table, folder.resolve("x"), ITEMS_PER_SECOND, shouldContinue);
               return null;
             });
     HeldSnapshots held =
         new HeldSnapshots(
             folder,
             export,
-            NamedService.of(context, "io.stillpoint.api.snapshot.SnapshotEngine", instance)
+            ServiceHandle.of(context, "io.stillpoint.api.snapshot.SnapshotEngine", instance)
                 .callFor(
                     "io.stillpoint.api.snapshot.TableSnapshot",
                     "openTableSnapshot",
                     ACCOUNT,
                     table),
-            NamedService.of(context, "io.stillpoint.api.storage.StorageEngine", instance));
+            ServiceHandle.of(context, "io.stillpoint.api.storage.StorageEngine", instance));
     assertNotNull(held.items.call("next"), "the table has items");
     held.exporting.start();
     Waits.until(
         "the export's snapshot is open", () -> !((List<?>) snapshots.call("list")).isEmpty());
-    assertEquals(2, held.takenPermits(), "two snapshots hold a permit each");
+    assertEquals(2, held.permitsInUse(), "two snapshots hold a permit each");
     return held;
   }
 
-  /** Of the instance that opened the snapshots, also when it has left service. */
-  private int takenPermits() {
-    NamedService limits = storage.callFor("io.stillpoint.api.backend.Limits", "limits");
+  /** Returns the number of permits in use on the original instance, even after it has stopped. */
+  private int permitsInUse() {
+    ServiceHandle limits = storage.callFor("io.stillpoint.api.backend.Limits", "limits");
     return (int) limits.call("permits") - (int) limits.call("freePermits");
   }
 
-  /** The export ends with one error that says why, and leaves no file. */
-  void requireExportEnded() throws InterruptedException, IOException, TimeoutException {
+  /** Asserts that the export fails with an explanation and leaves no file. */
+  void assertExportFailed() throws InterruptedException, IOException, TimeoutException {
     ExecutionException failed =
         assertThrows(ExecutionException.class, () -> export.get(20, TimeUnit.SECONDS));
     Throwable error = failed.getCause();
@@ -101,22 +103,25 @@ final class HeldSnapshots {
     assertTrue(error.getMessage().contains(" was not exported: "), error::getMessage);
     exporting.join(TimeUnit.SECONDS.toMillis(20));
     try (Stream<Path> left = Files.list(folder)) {
-      assertEquals(List.of(), left.toList(), "an export that failed leaves nothing");
+      assertEquals(List.of(), left.toList(), "files left by the failed export");
     }
   }
 
-  /** The bare one ends with exactly one error, and every permit is free (CONF-6, SNAP-8). */
-  void requireBareEnded() {
-    RuntimeException error = assertThrows(RuntimeException.class, this::readOn);
+  /**
+   * Asserts that the direct snapshot throws exactly once and that all permits are free (CONF-6,
+   * SNAP-8).
+   */
+  void assertDirectSnapshotExpired() {
+    RuntimeException error = assertThrows(RuntimeException.class, this::readRemaining);
     assertEquals(
         "io.stillpoint.api.error.SnapshotExpiredException",
         error.getClass().getName(),
         error::toString);
-    assertNull(items.call("next"), "nothing follows the one error");
-    assertEquals(0, takenPermits(), "permits that are taken");
+    assertNull(items.call("next"), "the cursor is exhausted after its error");
+    assertEquals(0, permitsInUse(), "permits in use");
   }
 
-  private int readOn() {
+  private int readRemaining() {
     int read = 0;
     while (items.call("next") != null) {
       read++;
@@ -124,10 +129,12 @@ final class HeldSnapshots {
     return read;
   }
 
-  /** The bare one is none of the engine's, and streams on to its end. */
-  void requireBareWhole(int all) {
-    assertEquals(all - 1, readOn(), "items of a snapshot that nothing ended");
-    bare.call("close");
-    assertEquals(0, takenPermits(), "permits that are taken");
+  /**
+   * Asserts that the direct snapshot, which does not depend on the engine, can be read to its end.
+   */
+  void assertDirectSnapshotComplete(int all) {
+    assertEquals(all - 1, readRemaining(), "remaining items of the direct snapshot");
+    direct.call("close");
+    assertEquals(0, permitsInUse(), "permits in use");
   }
 }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.system.FelixServer;
-import io.stillpoint.system.NamedService;
-import io.stillpoint.system.kill.Loads;
+import io.stillpoint.system.ServiceHandle;
+import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.Entry;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.Outcome;
@@ -31,39 +31,39 @@ import org.osgi.framework.BundleListener;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
- * Another vendor's backend comes into a serving server, goes under load and comes again, while a
- * table on SQLite is loaded all the time.
+ * Installs, uninstalls and reinstalls a third-party backend under load. A SQLite table must be
+ * unaffected.
  */
 @Tag("RT-2")
 @Tag("RT-4")
 class InstallIT {
   private static final String VENDOR = "com.example.tables";
   private static final String CHANGE = "io.stillpoint.engine.admin.PluginChange";
-  private static final String KEPT = "deploy/" + VENDOR + ".jar";
-  private static final String STILL = "their-still";
+  private static final String DEPLOYED_JAR = "deploy/" + VENDOR + ".jar";
+  private static final String IDLE_TABLE = "their-still";
   private static final int CONNECTIONS = 8;
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** More than the snapshots' pages hold, so that an open one has not read to its end. */
+  /** More than one snapshot page, so that an open snapshot still has items to fetch. */
   private static final int ITEMS = 3_000;
 
   @TempDir private Path data;
   @TempDir private Path jars;
 
-  private final Set<String> touched = new ConcurrentSkipListSet<>();
+  private final Set<String> otherBundleEvents = new ConcurrentSkipListSet<>();
   private FelixServer server;
   private Path jar;
 
   @BeforeEach
-  void serve() throws Exception {
-    jar = BundleJar.vendor(jars.resolve("tables-1.0.jar"), VENDOR);
+  void startServer() throws Exception {
+    jar = BundleJar.asVendor(jars.resolve("tables-1.0.jar"), VENDOR);
     server =
         FelixServer.start(
             data,
             "local",
             Map.of(
                 "io.stillpoint.sqlite-local.cfg",
-                FelixServer.local("path=" + data.resolve("data/local.db")),
+                FelixServer.localConfig("path=" + data.resolve("data/local.db")),
                 VENDOR + "-second.cfg",
                 List.of("instance=second", "path=" + data.resolve("data/second.db")),
                 "stillpoint.cfg",
@@ -71,109 +71,113 @@ class InstallIT {
     BundleListener others =
         event -> {
           if (!VENDOR.equals(event.getBundle().getSymbolicName())) {
-            touched.add(event.getBundle().getSymbolicName() + " " + event.getType());
+            otherBundleEvents.add(event.getBundle().getSymbolicName() + " " + event.getType());
           }
         };
     server.context().addBundleListener(others);
   }
 
   @AfterEach
-  void end() {
+  void stopServer() {
     server.close();
   }
 
-  private NamedService changed(String method, Object... arguments) {
-    return NamedService.of(server.context(), "io.stillpoint.engine.admin.Plugins")
+  private ServiceHandle callPlugins(String method, Object... arguments) {
+    return ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Plugins")
         .callFor(CHANGE, method, arguments);
   }
 
-  private String refused(String method, Object... arguments) {
-    return assertThrows(RuntimeException.class, () -> changed(method, arguments)).getMessage();
+  private String rejectionOf(String method, Object... arguments) {
+    return assertThrows(RuntimeException.class, () -> callPlugins(method, arguments)).getMessage();
   }
 
   private void install() {
-    Duration most = secondOfItsOwn();
+    Duration limit = installTimeLimit();
     long began = System.nanoTime();
-    NamedService installed = changed("install", jar);
+    ServiceHandle installed = callPlugins("install", jar);
     Duration took = Duration.ofNanos(System.nanoTime() - began);
     assertEquals(List.of("second"), installed.call("serving"), () -> "" + installed.call("note"));
     assertTrue(
-        took.compareTo(most) <= 0,
-        () -> "installed and serving after " + took + "; at most " + most);
+        took.compareTo(limit) <= 0,
+        () -> "installed and serving after " + took + "; at most " + limit);
   }
 
-  /** A second (RT-2) on an idle machine, and longer by what others take of the processors. */
-  private static Duration secondOfItsOwn() {
+  /** Returns the one-second limit of RT-2, scaled by the machine's load average. */
+  private static Duration installTimeLimit() {
     OperatingSystemMXBean machine = ManagementFactory.getOperatingSystemMXBean();
     double others = machine.getSystemLoadAverage() / machine.getAvailableProcessors();
     return Duration.ofMillis(Math.round(1_000 * (1 + Math.max(0, others))));
   }
 
   @Test
-  void aBackendComesGoesAndComesAgain() throws Exception {
+  void reinstallsBackendUnderLoad() throws Exception {
     install();
     assertEquals(
         "A bundle "
             + VENDOR
             + " is installed already; backend:update replaces it. Nothing was changed.",
-        refused("install", jar));
-    try (DynamoDbClient sdk = SdkClient.connect(server.endpoint(), PATIENCE, 1)) {
-      Loads.fill(sdk, SdkTable.create(sdk, STILL, PATIENCE), new History("fill"), ITEMS);
+        rejectionOf("install", jar));
+    try (DynamoDbClient sdk = SdkClient.connect(server.endpoint(), TIMEOUT, 1)) {
+      Workloads.preload(sdk, SdkTable.create(sdk, IDLE_TABLE, TIMEOUT), new History("fill"), ITEMS);
     }
-    try (LoadedTable ours = LoadedTable.start(server, "ours", CONNECTIONS);
-        LoadedTable theirs = LoadedTable.start(server, "theirs", CONNECTIONS)) {
-      theirs.awaitAcknowledged();
-      goes(theirs);
+    try (TableWorkload localTable = TableWorkload.start(server, "ours", CONNECTIONS);
+        TableWorkload vendorTable = TableWorkload.start(server, "theirs", CONNECTIONS)) {
+      vendorTable.awaitAcknowledged();
+      uninstallAndCheckLoaders(vendorTable);
       install();
-      theirs.awaitAcknowledged();
-      ours.awaitAcknowledged();
-      theirs.stop();
-      ours.stop();
-      ours.requireNoError();
+      vendorTable.awaitAcknowledged();
+      localTable.awaitAcknowledged();
+      vendorTable.stop();
+      localTable.stop();
+      localTable.assertNoErrors();
       assertEquals(
           List.of(),
-          theirs.entries().stream()
+          vendorTable.entries().stream()
               .filter(entry -> entry.outcome() instanceof Outcome.Unknown)
               .limit(5)
               .toList(),
-          "[certain answers]");
-      theirs.check();
-      ours.check();
+          "[definite outcomes]");
+      vendorTable.checkHistory();
+      localTable.checkHistory();
     }
-    assertEquals(Set.of(), touched, "events of other bundles");
+    assertEquals(Set.of(), otherBundleEvents, "events of other bundles");
   }
 
-  private void goes(LoadedTable theirs) throws Exception {
-    BundleUnderLoad bundle = new BundleUnderLoad(server, VENDOR);
-    bundle.rememberLoader();
-    uninstall(theirs);
-    bundle.requireReplacedLoadersAreGone();
+  private void uninstallAndCheckLoaders(TableWorkload vendorTable) throws Exception {
+    BundleControl bundle = new BundleControl(server, VENDOR);
+    bundle.trackLoader();
+    uninstall(vendorTable);
+    bundle.assertOldLoadersCollected();
   }
 
-  /** Lets go of the snapshots that it holds, and so of the bundle's classes. */
-  private void uninstall(LoadedTable theirs) throws Exception {
+  /**
+   * Uninstalls the bundle. This is a separate method so that the snapshots become unreachable on
+   * return.
+   */
+  private void uninstall(TableWorkload vendorTable) throws Exception {
     HeldSnapshots held =
         HeldSnapshots.open(
-            server.context(), "second", STILL, Files.createDirectory(jars.resolve("x")));
-    assertTrue(Files.exists(data.resolve(KEPT)), "kept for the next start");
-    NamedService gone = changed("uninstall", "vendor", false, false);
+            server.context(), "second", IDLE_TABLE, Files.createDirectory(jars.resolve("x")));
+    assertTrue(Files.exists(data.resolve(DEPLOYED_JAR)), "the jar is saved in deploy/");
+    ServiceHandle change = callPlugins("uninstall", "vendor", false, false);
     long from = System.nanoTime();
-    assertEquals(0, gone.call("callsLeft"), "calls that the drain did not wait for");
-    assertEquals("The tables on second answer 503 until it is installed again.", gone.call("note"));
-    assertFalse(Files.exists(data.resolve(KEPT)), "its jar in deploy/");
-    theirs.awaitEnded();
-    requireNamed503s(theirs, from, System.nanoTime());
-    try (DynamoDbClient sdk = SdkClient.connect(server.endpoint(), PATIENCE, 1)) {
-      assertEquals(List.of("ours", STILL, "theirs"), sdk.listTables().tableNames());
+    assertEquals(0, change.call("callsLeft"), "calls that the drain did not wait for");
+    assertEquals(
+        "The tables on second answer 503 until it is installed again.", change.call("note"));
+    assertFalse(Files.exists(data.resolve(DEPLOYED_JAR)), "the jar is still in deploy/");
+    vendorTable.awaitCompleted();
+    assert503sNameInstance(vendorTable, from, System.nanoTime());
+    try (DynamoDbClient sdk = SdkClient.connect(server.endpoint(), TIMEOUT, 1)) {
+      assertEquals(List.of("ours", IDLE_TABLE, "theirs"), sdk.listTables().tableNames());
     }
-    held.requireExportEnded();
-    held.requireBareEnded();
+    held.assertExportFailed();
+    held.assertDirectSnapshotExpired();
   }
 
-  /** What began and ended in a time was refused, and told why. */
-  private static void requireNamed503s(LoadedTable table, long from, long to) {
+  /** Asserts that every operation within the interval received a 503 that names the instance. */
+  private static void assert503sNameInstance(TableWorkload table, long from, long to) {
     List<Entry> within = table.within(from, to);
-    assertTrue(within.size() > 50, within.size() + " operations while it was away");
+    assertTrue(within.size() > 50, within.size() + " operations while the backend was uninstalled");
     assertEquals(
         List.of(),
         within.stream()
@@ -188,15 +192,15 @@ class InstallIT {
   }
 
   @Test
-  void theHomeInstanceStaysUnlessOneInsists() {
+  void rejectsUninstallOfHomeOrUnknownBackend() {
     assertEquals(
         "'local' is the home instance, which holds the names of all tables: without its bundle no"
             + " table can be created, deleted or listed, and the server does not start again until"
             + " a jar of the bundle lies in deploy/, or io.stillpoint.sqlite.removed there is"
             + " deleted, if the distribution has the bundle; --yes does it. Nothing was changed.",
-        refused("uninstall", "sqlite", false, false));
+        rejectionOf("uninstall", "sqlite", false, false));
     assertEquals(
         "No backend 'mongodb' is installed. Nothing was changed.",
-        refused("uninstall", "mongodb", false, false));
+        rejectionOf("uninstall", "mongodb", false, false));
   }
 }

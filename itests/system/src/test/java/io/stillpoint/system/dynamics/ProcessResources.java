@@ -17,77 +17,76 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The threads and open files of this process that were not there when this object was made: other
- * tests' servers in the same process come into no count.
+ * Detects leaked threads and file descriptors in this JVM. Threads, sockets and pipes that exist at
+ * construction are ignored, because they belong to other tests.
  */
 final class ProcessResources {
   private static final Path HANDLES = Path.of("/proc/self/fd");
 
-  /** What the JVM opens and starts when it likes to. */
-  private static final Set<String> OF_THE_JVM =
+  /** Paths that the JVM may open at any time. */
+  private static final Set<String> JVM_PATHS =
       Stream.concat(
               Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1)),
               Stream.of("/proc/", System.getProperty("java.home")))
           .filter(path -> !path.isEmpty())
           .collect(Collectors.toUnmodifiableSet());
 
-  /** Pools of the JVM's and the framework's own that grow and shrink by themselves. */
+  /** JVM and framework thread pools that resize themselves. */
   private static final List<String> POOLS =
       List.of("ForkJoinPool.commonPool", "FelixResolver", "process reaper");
 
-  private final Set<Thread> othersThreads = Set.copyOf(Thread.getAllStackTraces().keySet());
-  private final Set<String> othersHandles = Set.copyOf(handles());
+  private final Set<Thread> initialThreads = Set.copyOf(Thread.getAllStackTraces().keySet());
+  private final Set<String> initialHandles = Set.copyOf(handles());
   private Map<String, Integer> threadsBefore;
   private Map<String, Integer> filesBefore;
 
   /**
-   * Remembers how many threads of each name, and how many handles of each file there are, every
-   * number in a name left out. Of the server's own threads only those of its entrances may be
-   * there; others are waited for.
+   * Waits for engine and backend threads to exit, then records the current counts. Digits in names
+   * are ignored.
    */
-  void remember() {
+  void recordBaseline() {
     Waits.until(
-        "the threads of engine and backend have ended",
-        () -> threads().keySet().stream().noneMatch(ProcessResources::isOfEngineOrBackend));
+        "the engine and backend threads have exited",
+        () -> threads().keySet().stream().noneMatch(ProcessResources::isEngineOrBackendThread));
     threadsBefore = threads();
     filesBefore = files();
   }
 
-  private static boolean isOfEngineOrBackend(String thread) {
+  private static boolean isEngineOrBackendThread(String thread) {
     return thread.startsWith("stillpoint-")
         && !thread.startsWith("stillpoint-http")
         && !thread.startsWith("stillpoint-shell");
   }
 
   /**
-   * Waits until there is nothing more than there was.
+   * Waits until no count exceeds the baseline.
    *
-   * @throws AssertionError that names what is left
+   * @throws AssertionError on timeout, listing the leaked resources
    */
-  void requireAsRemembered() {
+  void assertNoLeaks() {
     awaitNoMore("threads", threadsBefore, this::threads);
     awaitNoMore("open files", filesBefore, this::files);
   }
 
-  /** How many threads of each name. */
+  /** Counts threads by name. */
   Map<String, Integer> threads() {
-    return counted(
+    return countByName(
         Thread.getAllStackTraces().keySet().stream()
-            .filter(thread -> !othersThreads.contains(thread))
+            .filter(thread -> !initialThreads.contains(thread))
             .map(Thread::getName)
             .filter(name -> POOLS.stream().noneMatch(name::startsWith)));
   }
 
-  /** How many handles of each file, and of sockets and pipes. */
+  /** Counts file descriptors by target, including sockets and pipes. */
   Map<String, Integer> files() {
-    return counted(
+    return countByName(
         handles().stream()
-            // A socket and a pipe have a number of their own, a file has its path.
-            .filter(handle -> handle.startsWith("/") || !othersHandles.contains(handle))
-            .filter(handle -> OF_THE_JVM.stream().noneMatch(handle::startsWith)));
+            // Sockets and pipes have unique inode numbers; a path may be opened many times.
+            .filter(handle -> handle.startsWith("/") || !initialHandles.contains(handle))
+            .filter(handle -> JVM_PATHS.stream().noneMatch(handle::startsWith)));
   }
 
-  private static Map<String, Integer> counted(Stream<String> names) {
+  private static Map<String, Integer> countByName(Stream<String> names) {
     Map<String, Integer> counts = new TreeMap<>();
     names.forEach(name -> counts.merge(name.replaceAll("\\d+", "#"), 1, Integer::sum));
     return counts;
@@ -115,22 +114,23 @@ final class ProcessResources {
   private static void awaitNoMore(
       String what, Map<String, Integer> before, Supplier<Map<String, Integer>> now) {
     try {
-      Waits.until("no more " + what + " than before", () -> more(before, now.get()).isEmpty());
+      Waits.until("no more " + what + " than before", () -> excess(before, now.get()).isEmpty());
     } catch (AssertionError e) {
       throw new AssertionError(
-          "[" + what + "] more than before: " + more(before, now.get()) + " of " + now.get(), e);
+          "[" + what + "] more than before: " + excess(before, now.get()) + " of " + now.get(), e);
     }
   }
 
-  private static Map<String, Integer> more(Map<String, Integer> before, Map<String, Integer> now) {
-    Map<String, Integer> more = new TreeMap<>();
+  private static Map<String, Integer> excess(
+      Map<String, Integer> before, Map<String, Integer> now) {
+    Map<String, Integer> excess = new TreeMap<>();
     now.forEach(
         (name, count) -> {
           int added = count - before.getOrDefault(name, 0);
           if (added > 0) {
-            more.put(name, added);
+            excess.put(name, added);
           }
         });
-    return more;
+    return excess;
   }
 }

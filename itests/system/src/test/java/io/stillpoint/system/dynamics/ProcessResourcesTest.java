@@ -10,27 +10,26 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The counts see what was opened and started, and no more than that. */
 class ProcessResourcesTest {
   @Test
-  void anOpenFileIsCounted(@TempDir Path folder) throws Exception {
+  void countsOpenFile(@TempDir Path folder) throws Exception {
     Path file = Files.createFile(folder.resolve("left"));
     String name = file.toRealPath().toString().replaceAll("\\d+", "#");
     ProcessResources resources = new ProcessResources();
-    assertTrue(!resources.files().containsKey(name), "not yet");
+    assertTrue(!resources.files().containsKey(name), "counted before it was opened");
     try (InputStream first = Files.newInputStream(file);
         InputStream second = Files.newInputStream(file)) {
       assertEquals(first.read(), second.read(), "both are empty");
       assertEquals(2, resources.files().get(name), resources.files()::toString);
     }
-    assertTrue(!resources.files().containsKey(name), "no longer");
+    assertTrue(!resources.files().containsKey(name), "still counted after it was released");
   }
 
   @Test
-  void aRunningThreadIsCounted() throws Exception {
+  void countsRunningThread() throws Exception {
     CountDownLatch end = new CountDownLatch(1);
     ProcessResources resources = new ProcessResources();
-    Thread left =
+    Thread leaked =
         new Thread(
             () -> {
               try {
@@ -40,10 +39,11 @@ class ProcessResourcesTest {
               }
             },
             "left-behind-7");
-    left.start();
+    leaked.start();
     assertEquals(1, resources.threads().get("left-behind-#"), resources.threads()::toString);
     end.countDown();
-    left.join(10_000);
-    assertTrue(!resources.threads().containsKey("left-behind-#"), "no longer");
+    leaked.join(10_000);
+    assertTrue(
+        !resources.threads().containsKey("left-behind-#"), "still counted after it was released");
   }
 }

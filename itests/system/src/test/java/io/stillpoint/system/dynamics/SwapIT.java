@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.system.Waits;
-import io.stillpoint.system.kill.Loads;
 import io.stillpoint.system.kill.ServerProcess;
+import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.check.HistoryChecker;
 import io.stillpoint.tck.history.check.TableModel;
@@ -27,18 +27,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
-/**
- * An operator moves a table between databases by the shell's commands, while clients write to it,
- * read it and query its indexes.
- */
+/** Swaps a table between backends with shell commands while clients write, read and query it. */
 @Tag("RT-5")
 @Tag("OPS-3")
 class SwapIT {
   private static final int CONNECTIONS = 16;
   private static final int ITEMS = 2_000;
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** Operations that the load gets through on each side. */
+  /** Number of operations to wait for between swaps. */
   private static final int STEP = 200;
 
   private final List<String> databases =
@@ -51,9 +48,11 @@ class SwapIT {
     databases.forEach(TestServer::dropDatabase);
   }
 
-  private ServerProcess serve(Path data, String home) throws IOException, InterruptedException {
+  private ServerProcess startServer(Path data, String home)
+      throws IOException, InterruptedException {
     Path etc = Files.createDirectories(data.resolve("etc"));
-    for (Map.Entry<String, List<String>> file : PostgresServers.three(home, databases).entrySet()) {
+    for (Map.Entry<String, List<String>> file :
+        PostgresServers.threeInstanceConfig(home, databases).entrySet()) {
       Files.write(etc.resolve(file.getKey()), file.getValue());
     }
     return ServerProcess.start(data);
@@ -74,7 +73,7 @@ class SwapIT {
         });
   }
 
-  private Workload load(CountedClient client, String process, String table) {
+  private Workload load(CountingClient client, String process, String table) {
     return Workload.start(
         LoadPlan.underLoad(Long.MAX_VALUE).withThreads(CONNECTIONS),
         client,
@@ -83,18 +82,18 @@ class SwapIT {
         table);
   }
 
-  private static void awaitAcknowledged(CountedClient client) {
+  private static void awaitAcknowledged(CountingClient client) {
     long before = client.acknowledged();
     Waits.until(
         STEP + " operations were acknowledged", () -> client.acknowledged() - before >= STEP);
   }
 
-  private static void move(ServerProcess server, String to) throws Exception {
+  private static void swapTo(ServerProcess server, String to) throws Exception {
     server.command("backend:swap", "load", "--to", to);
-    requireHeld(server, to);
+    assertCutOver(server, to);
   }
 
-  private static void requireHeld(ServerProcess server, String on) throws Exception {
+  private static void assertCutOver(ServerProcess server, String on) throws Exception {
     String held = server.command("swap:status", "load", "--wait", "--json");
     assertTrue(held.contains("\"on\":\"" + on + "\""), held);
     assertTrue(held.contains("\"state\":\"CUT_OVER\""), held);
@@ -108,77 +107,77 @@ class SwapIT {
     assertTrue(ended.contains("\"state\":\"ENDED\""), ended);
   }
 
-  private void judge(DynamoDbClient sdk, TableModel table) {
+  private void checkHistory(DynamoDbClient sdk, TableModel table) {
     assertEquals(
-        List.of(), LoadedTable.errors(history.entries()).limit(5).toList(), "[client errors]");
+        List.of(), TableWorkload.errors(history.entries()).limit(5).toList(), "[client errors]");
     new HistoryChecker()
         .check(history.entries(), List.of(SdkTable.dump(sdk, table)))
         .assertAccepted();
     System.out.println(
         history.entries().size()
             + " operations; the longest took "
-            + LoadedTable.longestMillis(history.entries())
+            + TableWorkload.longestMillis(history.entries())
             + " ms");
   }
 
   @Test
-  void aTableGoesFromSqliteOverPostgresAndBackWhileItServes(@TempDir Path data) throws Exception {
-    try (ServerProcess server = serve(data, "local");
-        DynamoDbClient sdk = SdkClient.connect(server.endpoint(), PATIENCE, CONNECTIONS)) {
+  void swapsFromSqliteToPostgresAndBackUnderLoad(@TempDir Path data) throws Exception {
+    try (ServerProcess server = startServer(data, "local");
+        DynamoDbClient sdk = SdkClient.connect(server.endpoint(), TIMEOUT, CONNECTIONS)) {
       awaitInstance(server, "pg");
       awaitInstance(server, "apart");
-      TableModel table = SdkTable.create(sdk, "load", PATIENCE);
-      Loads.fill(sdk, table, history, ITEMS);
-      CountedClient client = new CountedClient(new SdkClient(sdk, table));
+      TableModel table = SdkTable.create(sdk, "load", TIMEOUT);
+      Workloads.preload(sdk, table, history, ITEMS);
+      CountingClient client = new CountingClient(new SdkClient(sdk, table));
       try (Workload load = load(client, "first", table.name())) {
         awaitAcknowledged(client);
-        move(server, "pg");
+        swapTo(server, "pg");
         awaitAcknowledged(client);
         finish(server);
-        move(server, "apart");
+        swapTo(server, "apart");
         awaitAcknowledged(client);
         server.command("swap:back", "load");
-        requireHeld(server, "pg");
+        assertCutOver(server, "pg");
         finish(server);
-        move(server, "local");
+        swapTo(server, "local");
         awaitAcknowledged(client);
         load.stop();
-        load.await(Loads.BOUND);
+        load.await(Workloads.TIMEOUT);
       }
-      judge(sdk, table);
+      checkHistory(sdk, table);
     }
   }
 
-  /** The second server is told nothing: it finds the table where it is. */
+  /** The second server is not notified and must discover the table's new location. */
   @Test
   @Tag("layouts")
-  void twoServersFollowTheTable(@TempDir Path one, @TempDir Path two) throws Exception {
-    try (ServerProcess server = serve(one, "pg");
-        ServerProcess other = serve(two, "pg");
-        DynamoDbClient sdk = SdkClient.connect(server.endpoint(), PATIENCE, CONNECTIONS);
-        DynamoDbClient otherSdk = SdkClient.connect(other.endpoint(), PATIENCE, CONNECTIONS)) {
+  void secondServerFollowsSwap(@TempDir Path one, @TempDir Path two) throws Exception {
+    try (ServerProcess server = startServer(one, "pg");
+        ServerProcess other = startServer(two, "pg");
+        DynamoDbClient sdk = SdkClient.connect(server.endpoint(), TIMEOUT, CONNECTIONS);
+        DynamoDbClient otherSdk = SdkClient.connect(other.endpoint(), TIMEOUT, CONNECTIONS)) {
       awaitInstance(server, "apart");
       awaitInstance(other, "apart");
-      TableModel table = SdkTable.create(sdk, "load", PATIENCE);
-      Loads.fill(sdk, table, history, ITEMS);
-      CountedClient client = new CountedClient(new SdkClient(sdk, table));
-      CountedClient otherClient = new CountedClient(new SdkClient(otherSdk, table));
+      TableModel table = SdkTable.create(sdk, "load", TIMEOUT);
+      Workloads.preload(sdk, table, history, ITEMS);
+      CountingClient client = new CountingClient(new SdkClient(sdk, table));
+      CountingClient otherClient = new CountingClient(new SdkClient(otherSdk, table));
       try (Workload load = load(client, "first", table.name());
           Workload otherLoad = load(otherClient, "second", table.name())) {
         awaitAcknowledged(otherClient);
-        move(server, "apart");
+        swapTo(server, "apart");
         awaitAcknowledged(client);
         awaitAcknowledged(otherClient);
         other.command("swap:back", "load");
-        requireHeld(other, "pg");
+        assertCutOver(other, "pg");
         awaitAcknowledged(client);
         awaitAcknowledged(otherClient);
         load.stop();
         otherLoad.stop();
-        load.await(Loads.BOUND);
-        otherLoad.await(Loads.BOUND);
+        load.await(Workloads.TIMEOUT);
+        otherLoad.await(Workloads.TIMEOUT);
       }
-      judge(sdk, table);
+      checkHistory(sdk, table);
     }
   }
 }

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.system.FelixServer;
-import io.stillpoint.system.NamedService;
+import io.stillpoint.system.ServiceHandle;
 import io.stillpoint.system.Waits;
-import io.stillpoint.system.kill.Loads;
+import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.Entry;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.check.Dump;
@@ -30,20 +30,20 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
- * The SQLite bundle is updated while 32 connections load the server; its file is exclusive.
+ * Updates the SQLite bundle while 32 connections send requests. The old bundle must release the
+ * database file before the new one can open it.
  *
- * <p>What was broken on purpose, and what noticed: calls that are not kept back, or not looked at
- * once more after they entered (client errors); a bundle that is stopped without a drain (client
- * errors); parked calls that begin before the successor serves (client errors); a parked call that
- * is begun twice (the history); old classes that are kept (class loaders).
+ * <p>The test detected these manually injected defects: requests that are not suspended, or not
+ * rechecked after admission; a stop without a drain; suspended requests that resume too early or
+ * twice; and leaked class loaders.
  */
 @Tag("RT-3")
 class UpdateIT {
   private static final int UPDATES = Integer.getInteger("stillpoint.cycles", 10);
   private static final int CONNECTIONS = 32;
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** Operations that the load gets through before and after each update. */
+  /** Number of operations to wait for before and after each update. */
   private static final int STEP = 200;
 
   private static final String SQLITE = "io.stillpoint.sqlite";
@@ -57,39 +57,39 @@ class UpdateIT {
   private FelixServer server;
   private DynamoDbClient sdk;
   private TableModel table;
-  private int underWay;
-  private int held;
+  private int inFlight;
+  private int suspended;
 
   @BeforeEach
-  void serve() throws Exception {
+  void startServer() throws Exception {
     server = FelixServer.start(data, "path=" + data.resolve("data/local.db"), "readers=8");
-    sdk = SdkClient.connect(server.endpoint(), PATIENCE, CONNECTIONS);
-    table = SdkTable.create(sdk, "load", PATIENCE);
+    sdk = SdkClient.connect(server.endpoint(), TIMEOUT, CONNECTIONS);
+    table = SdkTable.create(sdk, "load", TIMEOUT);
   }
 
   @AfterEach
-  void end() {
+  void stopServer() {
     sdk.close();
     server.close();
   }
 
-  private NamedService update(Path jar) {
-    return NamedService.of(server.context(), "io.stillpoint.engine.admin.Plugins")
+  private ServiceHandle update(Path jar) {
+    return ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Plugins")
         .callFor(CHANGE, "update", jar, false);
   }
 
-  private String refused(Path jar) {
+  private String rejectionOf(Path jar) {
     return assertThrows(RuntimeException.class, () -> update(jar)).getMessage();
   }
 
-  /** What is done while the load runs. */
+  /** Actions to perform while the workload runs. */
   @FunctionalInterface
   private interface Steps {
-    void run(CountedClient client) throws Exception;
+    void run(CountingClient client) throws Exception;
   }
 
   private void underLoad(String process, Steps steps) throws Exception {
-    CountedClient client = new CountedClient(new SdkClient(sdk, table));
+    CountingClient client = new CountingClient(new SdkClient(sdk, table));
     try (Workload load =
         Workload.start(
             LoadPlan.underLoad(Long.MAX_VALUE).withThreads(CONNECTIONS),
@@ -101,92 +101,93 @@ class UpdateIT {
       steps.run(client);
       awaitAcknowledged(client);
       load.stop();
-      load.await(Loads.BOUND);
+      load.await(Workloads.TIMEOUT);
     }
   }
 
-  private static void awaitAcknowledged(CountedClient client) {
+  private static void awaitAcknowledged(CountingClient client) {
     long before = client.acknowledged();
     Waits.until(
         STEP + " operations were acknowledged", () -> client.acknowledged() - before >= STEP);
   }
 
   @Test
-  void noClientNoticesMoreThanAPause() throws Exception {
-    Path one = BundleJar.version(jars.resolve("one.jar"), "0.1.1");
-    Path two = BundleJar.version(jars.resolve("two.jar"), "0.1.2");
-    BundleUnderLoad sqlite = new BundleUnderLoad(server, SQLITE);
-    underLoad("first", client -> updated(sqlite, client, two, "0.1.2"));
-    away(resources::remember);
+  void updatesBundleWithoutClientErrors() throws Exception {
+    Path one = BundleJar.withVersion(jars.resolve("one.jar"), "0.1.1");
+    Path two = BundleJar.withVersion(jars.resolve("two.jar"), "0.1.2");
+    BundleControl sqlite = new BundleControl(server, SQLITE);
+    underLoad("first", client -> updateAndCheck(sqlite, client, two, "0.1.2"));
+    whileStopped(resources::recordBaseline);
     underLoad(
         "more",
         client -> {
           for (int i = 0; i < UPDATES; i++) {
-            updated(sqlite, client, i % 2 == 0 ? one : two, i % 2 == 0 ? "0.1.1" : "0.1.2");
+            updateAndCheck(sqlite, client, i % 2 == 0 ? one : two, i % 2 == 0 ? "0.1.1" : "0.1.2");
           }
         });
-    assertTrue(underWay > 0, "calls were under way when calls began to be kept back");
-    assertTrue(held > 0, "calls waited for the new bundle");
+    assertTrue(inFlight > 0, "requests were in flight when an update started");
+    assertTrue(suspended > 0, "requests waited for the new bundle");
     assertEquals(List.of(), clientErrors(), "[client errors]");
-    away(resources::requireAsRemembered);
-    sqlite.requireReplacedLoadersAreGone();
+    whileStopped(resources::assertNoLeaks);
+    sqlite.assertOldLoadersCollected();
     new HistoryChecker()
         .check(history.entries(), List.of(SdkTable.dump(sdk, table)))
         .assertAccepted();
     System.out.println(
         UPDATES
             + " updates: "
-            + underWay
-            + " calls were under way, "
-            + held
+            + inFlight
+            + " requests were in flight, "
+            + suspended
             + " waited; the longest request took "
-            + LoadedTable.longestMillis(history.entries())
+            + TableWorkload.longestMillis(history.entries())
             + " ms");
   }
 
-  private void updated(BundleUnderLoad sqlite, CountedClient client, Path jar, String version) {
+  private void updateAndCheck(
+      BundleControl sqlite, CountingClient client, Path jar, String version) {
     String before = sqlite.version();
-    sqlite.rememberLoader();
-    NamedService change = update(jar);
+    sqlite.trackLoader();
+    ServiceHandle change = update(jar);
     assertEquals(before, change.call("before"));
     assertEquals(version, change.call("after"));
     assertEquals(version, sqlite.version());
     assertEquals(List.of("local"), change.call("serving"));
     assertEquals(0, change.call("callsLeft"), "calls that the drain did not wait for");
-    underWay += (int) change.call("callsUnderWay");
-    held += (int) change.call("callsHeld");
+    inFlight += (int) change.call("callsUnderWay");
+    suspended += (int) change.call("callsHeld");
     awaitAcknowledged(client);
   }
 
   private List<Entry> clientErrors() {
-    return LoadedTable.errors(history.entries()).limit(5).toList();
+    return TableWorkload.errors(history.entries()).limit(5).toList();
   }
 
-  /** Looks while engine and backend are stopped; see {@link DynamicsIT}. */
-  private void away(Runnable look) throws Exception {
-    BundleUnderLoad engine = new BundleUnderLoad(server, "io.stillpoint.engine");
-    BundleUnderLoad sqlite = new BundleUnderLoad(server, SQLITE);
+  /** Runs a check while the engine and the backend are stopped, as {@link DynamicsIT} does. */
+  private void whileStopped(Runnable check) throws Exception {
+    BundleControl engine = new BundleControl(server, "io.stillpoint.engine");
+    BundleControl sqlite = new BundleControl(server, SQLITE);
     engine.stop();
     sqlite.stop();
-    look.run();
+    check.run();
     sqlite.start();
     engine.start();
     engine.awaitServing();
   }
 
   @Test
-  void aBundleThatDoesNotStartIsPutBackAndOneThatCannotRunIsNotTouched() throws Exception {
+  void rollsBackFailedUpdateAndRejectsIncompatibleBundle() throws Exception {
     Path broken =
-        BundleJar.with(
+        BundleJar.withHeaders(
             jars.resolve("broken.jar"),
             Map.of("Bundle-Version", "0.1.3", "Bundle-Activator", "com.example.Missing"));
-    Path lacking =
-        BundleJar.with(
+    Path unresolvable =
+        BundleJar.withHeaders(
             jars.resolve("lacking.jar"),
             Map.of(
                 "Bundle-Version", "0.1.4", "Import-Package", "com.example.util;version=\"1.2\""));
     Path older =
-        BundleJar.with(
+        BundleJar.withHeaders(
             jars.resolve("older.jar"),
             Map.of(
                 "Bundle-Version",
@@ -194,29 +195,32 @@ class UpdateIT {
                 "Import-Package",
                 "io.stillpoint.api.bytes;version=\"[0.1,1)\","
                     + "io.stillpoint.api.storage;version=\"[0.1,0.2)\""));
-    BundleUnderLoad sqlite = new BundleUnderLoad(server, SQLITE);
+    BundleControl sqlite = new BundleControl(server, SQLITE);
     String before = sqlite.version();
     underLoad(
         "broken",
         client -> {
-          String put = refused(broken);
+          String rollback = rejectionOf(broken);
           assertTrue(
-              put.startsWith(SQLITE + " 0.1.3 was not taken. The new bundle does not start"), put);
+              rollback.startsWith(SQLITE + " 0.1.3 was not taken. The new bundle does not start"),
+              rollback);
           assertTrue(
-              put.contains("com.example.Missing") && put.endsWith(before + " serves again."), put);
+              rollback.contains("com.example.Missing")
+                  && rollback.endsWith(before + " serves again."),
+              rollback);
           assertEquals(
               SQLITE
                   + " 0.1.4 cannot run in this server. It needs the package com.example.util in"
                   + " version 1.2, which no bundle of this server exports; a bundle that does must"
                   + " be there first, or the package be put into the jar. Nothing was changed.",
-              refused(lacking));
+              rejectionOf(unresolvable));
           assertEquals(
               SQLITE
                   + " 0.1.0 cannot run in this server. It was built for storage contract 0.1, this"
                   + " server speaks 1.0; install a bundle built for 1.0. Nothing was changed.",
-              refused(older));
-          String no = refused(Files.writeString(jars.resolve("no.jar"), "no jar"));
-          assertTrue(no.contains("no.jar cannot be read as a jar"), no);
+              rejectionOf(older));
+          String notAJar = rejectionOf(Files.writeString(jars.resolve("no.jar"), "no jar"));
+          assertTrue(notAJar.contains("no.jar cannot be read as a jar"), notAJar);
         });
     assertEquals(before, sqlite.version());
     assertEquals(List.of(), clientErrors(), "[client errors]");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code contract:run} on the database server of a running server's own instance. */
+/** Tests {@code contract:run} against the PostgreSQL server of a running instance. */
 @Tag("COORD-10")
 class ContractRunIT {
   private final String database = TestServer.createDatabase();
@@ -25,7 +25,7 @@ class ContractRunIT {
     TestServer.dropDatabase(database);
   }
 
-  private static String ended(int status, Path data, String line) throws Exception {
+  private static String execExpecting(int status, Path data, String line) throws Exception {
     ProcessBuilder builder =
         new ProcessBuilder(
             Path.of(System.getProperty("stillpoint.root"), "bin", "stillpoint").toString(),
@@ -35,30 +35,31 @@ class ContractRunIT {
             data.toString());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     Process process = builder.redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(status, process.waitFor(), said);
-    return said;
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(status, process.waitFor(), output);
+    return output;
   }
 
   @Test
-  void runsBesideTheServerOnDatabasesOfItsOwn(@TempDir Path folder) throws Exception {
+  void runsOnScratchDatabasesWhileServerIsUp(@TempDir Path folder) throws Exception {
     Path data = folder.resolve("d");
     Path etc = Files.createDirectories(data.resolve("etc"));
-    for (Map.Entry<String, List<String>> file : PostgresServers.atHome(database).entrySet()) {
+    for (Map.Entry<String, List<String>> file : PostgresServers.homeConfig(database).entrySet()) {
       Files.write(etc.resolve(file.getKey()), file.getValue());
     }
     Path result = folder.resolve("contract");
     try (ServerProcess server = ServerProcess.start(data)) {
-      String said =
-          ended(0, data, "contract:run " + result + " pg --rows 'COORD-2/(normal|server-kill/)'");
-      assertTrue(said.contains("MATCH COORD-2/normal/PostgreSQL"), said);
-      assertTrue(said.contains("2 of 3 rows are what they were expected to be, 1 need"), said);
+      String output =
+          execExpecting(
+              0, data, "contract:run " + result + " pg --rows 'COORD-2/(normal|server-kill/)'");
+      assertTrue(output.contains("MATCH COORD-2/normal/PostgreSQL"), output);
+      assertTrue(output.contains("2 of 3 rows are what they were expected to be, 1 need"), output);
       assertEquals(4, Files.readAllLines(result.resolve("matrix.tsv")).size());
-      said = ended(1, data, "contract:run " + result);
-      assertTrue(said.contains("is there already; name a new folder."), said);
-      said = ended(1, data, "contract:run " + result + "2 local");
-      assertTrue(said.contains("There is no PostgreSQL instance 'local'"), said);
-      assertTrue(ProcessHandle.of(server.pid()).isPresent(), "the server goes on meanwhile");
+      output = execExpecting(1, data, "contract:run " + result);
+      assertTrue(output.contains("is there already; name a new folder."), output);
+      output = execExpecting(1, data, "contract:run " + result + "2 local");
+      assertTrue(output.contains("There is no PostgreSQL instance 'local'"), output);
+      assertTrue(ProcessHandle.of(server.pid()).isPresent(), "the server is still running");
     }
   }
 }

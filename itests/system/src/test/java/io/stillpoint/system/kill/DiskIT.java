@@ -19,21 +19,19 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
- * The whole server on a disk that is full, that cannot be written, and that does not sync: what
- * fails is answered by 500 or 503 and never acknowledged, what was acknowledged stays, and the
- * server says what to do (OPS-9).
+ * Runs the server on a disk that is full, read-only or unable to sync. Failed writes must return
+ * 500 or 503, acknowledged writes must survive, and the server must explain the remedy (OPS-9).
  *
- * <p>What was broken on purpose, and noticed: a group that met a full disk and is answered as done;
- * an outcome that a failed sync leaves unknown and that is answered as done.
+ * <p>The test detected these manually injected defects: acknowledging a group commit that hit a
+ * full disk, and acknowledging a write whose sync failed.
  */
 @Tag("OPS-9")
 class DiskIT {
-  private static final Duration CREATED = Duration.ofSeconds(20);
+  private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(20);
   private static final String TABLE = "load";
 
   @Test
-  void aFullDiskIsNotAcknowledgedAndServingResumesWhenThereIsRoom(@TempDir Path data)
-      throws Exception {
+  void rejectsWritesOnFullDiskAndResumesWhenSpaceIsFreed(@TempDir Path data) throws Exception {
     assumeMounts();
     try (ServerProcess server = ServerProcess.start(data)) {
       server.stop();
@@ -42,117 +40,118 @@ class DiskIT {
     String mount = "mount -t tmpfs -o size=16m,mode=0700 none '" + files + "' && exec \"$@\"";
     try (ServerProcess server =
             ServerProcess.start(data, List.of("unshare", "-m", "sh", "-c", mount, "sh"), Map.of());
-        DynamoDbClient sdk = Loads.connect(server)) {
-      // The server's view of the small disk, which only its own mounts have.
+        DynamoDbClient sdk = Workloads.connect(server)) {
+      // The small file system exists only in the server's mount namespace.
       Path disk = Path.of("/proc/" + server.pid() + "/root" + files);
       Path ballast = disk.resolve("ballast");
       Files.write(ballast, new byte[4 << 20]);
-      SdkTable.create(sdk, TABLE, CREATED);
-      Puts puts = new Puts(sdk, TABLE);
-      puts.untilRefused(100_000);
-      assertRefused(puts);
-      Loads.await(
-          "the server says what to free",
+      SdkTable.create(sdk, TABLE, CREATE_TIMEOUT);
+      PutRecorder puts = new PutRecorder(sdk, TABLE);
+      puts.putUntilFailure(100_000);
+      assertServerErrors(puts);
+      Workloads.await(
+          "the server reports the full disk",
           () -> server.output().contains("is full: free space there"));
       Files.delete(ballast);
-      Loads.await("a put succeeds again", () -> puts.one());
-      puts.assertKept(sdk);
+      Workloads.await("a put succeeds again", () -> puts.tryPut());
+      puts.assertDurable(sdk);
     }
   }
 
   @Test
-  void aCacheThatNothingCanBeLoadedFromIsNamed(@TempDir Path data) throws Exception {
+  void reportsNoexecCacheFolder(@TempDir Path data) throws Exception {
     assumeMounts();
     Path cache = Files.createDirectory(data.resolve("cache"));
     String mount = "mount -t tmpfs -o noexec,mode=700 none '%s' && exec \"$@\"".formatted(cache);
-    AssertionError refused =
+    AssertionError failure =
         org.junit.jupiter.api.Assertions.assertThrows(
             AssertionError.class,
             () ->
                 ServerProcess.start(
                     data, List.of("unshare", "-m", "sh", "-c", mount, "sh"), Map.of()));
     assertTrue(
-        refused.getMessage().contains("cannot be loaded from " + cache)
-            && refused.getMessage().contains("noexec"),
-        refused::getMessage);
+        failure.getMessage().contains("cannot be loaded from " + cache)
+            && failure.getMessage().contains("noexec"),
+        failure::getMessage);
   }
 
   @Test
-  void aFolderOnAReadOnlyDiskIsRefusedAndKeepsWhatItHas(@TempDir Path data) throws Exception {
+  void refusesToStartOnReadOnlyDiskAndKeepsData(@TempDir Path data) throws Exception {
     assumeMounts();
     try (ServerProcess server = ServerProcess.start(data);
-        DynamoDbClient sdk = Loads.connect(server)) {
-      SdkTable.create(sdk, TABLE, CREATED);
-      Puts puts = new Puts(sdk, TABLE);
-      puts.times(20);
-      // A disk cannot be made read-only under files that are open for writing: it is when it
-      // starts.
+        DynamoDbClient sdk = Workloads.connect(server)) {
+      SdkTable.create(sdk, TABLE, CREATE_TIMEOUT);
+      PutRecorder puts = new PutRecorder(sdk, TABLE);
+      puts.put(20);
+      // A file system with files open for writing cannot be remounted read-only, so restart the
+      // server.
       server.kill();
       String remount =
           "mount --bind '%1$s' '%1$s' && mount -o remount,bind,ro '%1$s' && exec \"$@\""
               .formatted(data);
-      AssertionError refused =
+      AssertionError failure =
           org.junit.jupiter.api.Assertions.assertThrows(
               AssertionError.class,
               () ->
                   ServerProcess.start(
                       data, List.of("unshare", "-m", "sh", "-c", remount, "sh"), Map.of()));
-      assertTrue(refused.getMessage().contains(data.toString()), refused::getMessage);
-      assertTrue(refused.getMessage().contains("ended with status"), refused::getMessage);
-      assertFalse(refused.getMessage().contains("\tat "), refused::getMessage);
+      assertTrue(failure.getMessage().contains(data.toString()), failure::getMessage);
+      assertTrue(failure.getMessage().contains("ended with status"), failure::getMessage);
+      assertFalse(failure.getMessage().contains("\tat "), failure::getMessage);
       server.start();
-      try (DynamoDbClient next = Loads.connect(server)) {
-        puts.assertKept(next);
+      try (DynamoDbClient next = Workloads.connect(server)) {
+        puts.assertDurable(next);
       }
     }
   }
 
   @Test
-  void aFailedSyncIsNotAcknowledged(@TempDir Path data, @TempDir Path scratch) throws Exception {
+  void doesNotAcknowledgeFailedSync(@TempDir Path data, @TempDir Path scratch) throws Exception {
     Path source =
         Path.of(System.getProperty("stillpoint.root"), "sqlite-bundle/src/test/c/failing-sync.c");
     Path library = scratch.resolve("failing-sync.so");
     assumeTrue(
-        runs("cc", "-shared", "-fPIC", "-o", library.toString(), source.toString(), "-ldl"),
+        succeeds("cc", "-shared", "-fPIC", "-o", library.toString(), source.toString(), "-ldl"),
         "not run: needs a C compiler as cc");
     Path fail = scratch.resolve("fail");
     Map<String, String> environment =
         Map.of("LD_PRELOAD", library.toString(), "FAIL_SYNC", fail.toString());
     try (ServerProcess server = ServerProcess.start(data, List.of(), environment);
-        DynamoDbClient sdk = Loads.connect(server)) {
-      SdkTable.create(sdk, TABLE, CREATED);
-      Puts puts = new Puts(sdk, TABLE);
-      puts.times(20);
+        DynamoDbClient sdk = Workloads.connect(server)) {
+      SdkTable.create(sdk, TABLE, CREATE_TIMEOUT);
+      PutRecorder puts = new PutRecorder(sdk, TABLE);
+      puts.put(20);
       Files.createFile(fail);
-      puts.untilRefused(1);
-      assertRefused(puts);
-      assertFalse(puts.one(), "a server whose disk does not sync acknowledges nothing");
-      Loads.await("the server says what failed", () -> server.output().contains("The disk of "));
+      puts.putUntilFailure(1);
+      assertServerErrors(puts);
+      assertFalse(puts.tryPut(), "a write was acknowledged although syncs fail");
+      Workloads.await(
+          "the server reports the disk failure", () -> server.output().contains("The disk of "));
       Files.delete(fail);
-      Loads.await("a put succeeds again", () -> puts.one());
-      puts.assertKept(sdk);
+      Workloads.await("a put succeeds again", () -> puts.tryPut());
+      puts.assertDurable(sdk);
       server.kill();
       server.start();
-      try (DynamoDbClient next = Loads.connect(server)) {
-        puts.assertKept(next);
+      try (DynamoDbClient next = Workloads.connect(server)) {
+        puts.assertDurable(next);
       }
     }
   }
 
-  private static void assertRefused(Puts puts) {
-    assertFalse(puts.refused().isEmpty(), "nothing was refused");
-    for (int status : puts.refused()) {
-      assertTrue(status == 500 || status == 503, () -> "answers " + puts.refused());
+  private static void assertServerErrors(PutRecorder puts) {
+    assertFalse(puts.failures().isEmpty(), "no put failed");
+    for (int status : puts.failures()) {
+      assertTrue(status == 500 || status == 503, () -> "statuses " + puts.failures());
     }
   }
 
   private static void assumeMounts() {
     assumeTrue(
-        runs("unshare", "-m", "mount", "-t", "tmpfs", "none", "/mnt"),
-        "not run: needs unshare -m and mount, so root");
+        succeeds("unshare", "-m", "mount", "-t", "tmpfs", "none", "/mnt"),
+        "not run: needs root for unshare -m and mount");
   }
 
-  private static boolean runs(String... command) {
+  private static boolean succeeds(String... command) {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       process.getInputStream().transferTo(OutputStream.nullOutputStream());

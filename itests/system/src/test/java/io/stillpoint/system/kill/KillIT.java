@@ -26,68 +26,67 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
- * kill -9 in the middle of a load: what was acknowledged is there, indexes agree with their table.
- * {@code -Dstillpoint.kills=N} kills more often; {@code -Dstillpoint.seed=N} repeats a run's
- * moments.
+ * Kills the server with SIGKILL under load. Acknowledged writes must survive and indexes must match
+ * their table. {@code -Dstillpoint.kills=N} sets the number of kills; {@code -Dstillpoint.seed=N}
+ * replays a run.
  *
- * <p>What was broken on purpose, and noticed within three kills: writes that are answered before
- * their commit.
+ * <p>Within three kills, the test detected a manually injected acknowledgment before commit.
  */
 @Tag("DDB-5")
 @Tag("DDB-12")
 class KillIT {
-  private final long seed = Loads.seed("KillIT");
+  private final long seed = Workloads.seed("KillIT");
   private final Random random = new Random(seed);
 
   @Test
   @Tag("kills")
-  void nothingAcknowledgedIsLost(@TempDir Path data) throws Exception {
+  void acknowledgedWritesSurviveKill(@TempDir Path data) throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
-        DynamoDbClient sdk = Loads.connect(server)) {
+        DynamoDbClient sdk = Workloads.connect(server)) {
       TableModel table = SdkTable.create(sdk, "load", Duration.ofSeconds(20));
       History history = new History("kill");
-      try (Workload load = Loads.start(sdk, table, history, seed)) {
-        for (int i = 0; i < Loads.KILLS; i++) {
-          Loads.awaitStarted(load, load.started() + 300 + random.nextInt(1500));
+      try (Workload load = Workloads.start(sdk, table, history, seed)) {
+        for (int i = 0; i < Workloads.KILLS; i++) {
+          Workloads.awaitStarted(load, load.started() + 300 + random.nextInt(1500));
           server.kill();
           server.start();
         }
-        Loads.awaitStarted(load, load.started() + 300);
+        Workloads.awaitStarted(load, load.started() + 300);
         load.stop();
-        load.await(Loads.BOUND);
+        load.await(Workloads.TIMEOUT);
       }
-      Dump dump = Loads.dump(server, table);
+      Dump dump = Workloads.dump(server, table);
       new HistoryChecker().check(history.entries(), List.of(dump)).assertAccepted();
     }
   }
 
   /**
-   * The check can fail: the same history is accepted of the file as the load left it, and refused
-   * of one that went back in time, as a loss and nothing else.
+   * Negative control: after an old copy of the database is restored, the checker must report lost
+   * writes and nothing else.
    */
   @Test
-  void aLostWriteIsSeen(@TempDir Path data, @TempDir Path copy) throws Exception {
+  void checkerDetectsLostWrites(@TempDir Path data, @TempDir Path copy) throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
-        DynamoDbClient sdk = Loads.connect(server)) {
+        DynamoDbClient sdk = Workloads.connect(server)) {
       TableModel table = SdkTable.create(sdk, "load", Duration.ofSeconds(20));
       server.kill();
       Path files = data.resolve("data");
       copyAll(files, copy);
       server.start();
       History history = new History("kill");
-      try (Workload load = Loads.start(sdk, table, history, seed)) {
-        Loads.awaitStarted(load, 500);
+      try (Workload load = Workloads.start(sdk, table, history, seed)) {
+        Workloads.awaitStarted(load, 500);
         load.stop();
-        load.await(Loads.BOUND);
+        load.await(Workloads.TIMEOUT);
       }
-      Dump whole = Loads.dump(server, table);
-      new HistoryChecker().check(history.entries(), List.of(whole)).assertAccepted();
+      Dump complete = Workloads.dump(server, table);
+      new HistoryChecker().check(history.entries(), List.of(complete)).assertAccepted();
       server.kill();
       copyAll(copy, files);
       server.start();
-      Dump rewound = Loads.dump(server, table);
-      assertEquals(List.of(), rewound.items(), "the file is as it was before the load");
-      Report report = new HistoryChecker().check(history.entries(), List.of(rewound));
+      Dump restored = Workloads.dump(server, table);
+      assertEquals(List.of(), restored.items(), "the restored table is empty");
+      Report report = new HistoryChecker().check(history.entries(), List.of(restored));
       assertEquals(
           EnumSet.of(Finding.Kind.NOT_LINEARIZABLE),
           report.findings().stream()

@@ -27,20 +27,18 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
 
 /**
- * kill -9 of a server that owns an index build, while it stands in a named step: the next one ends
- * the build, and the index became ACTIVE once. That is counted by a trigger, outside the job's row.
- * The steps are met in turn, from one on that the seed chooses; {@code -Dstillpoint.workerKills=N}
- * kills more often.
+ * Kills the server at specific steps of an index backfill. The restarted server must finish the job
+ * and activate the index exactly once, as counted by a database trigger. The seed selects the first
+ * step; {@code -Dstillpoint.workerKills=N} sets the number of kills.
  *
- * <p>What was broken on purpose, and noticed: a server that takes a build over and does not look
- * whether the index is ACTIVE already, so that it became so twice.
+ * <p>The test detected a manually injected takeover that activates an already ACTIVE index.
  */
 @Tag("kills")
 @Tag("COORD-5")
 class KillJobIT {
   private static final int KILLS = Integer.getInteger("stillpoint.workerKills", 3);
 
-  /** More than a page, so that progress is written before the end. */
+  /** More than one page, so that the job saves progress before it completes. */
   private static final int ITEMS = 450;
 
   private static final String GATE = "3107";
@@ -49,7 +47,7 @@ class KillJobIT {
       "convert_from(OLD.document, 'UTF8') LIKE '%\"CREATING\"%'"
           + " AND convert_from(NEW.document, 'UTF8') NOT LIKE '%\"CREATING\"%'";
 
-  /** What the server is about to write, or has written and is about to commit. */
+  /** A point at which a trigger blocks the server: before an update, or before its commit. */
   private enum Step {
     CLAIM(false, "jobs", "NEW.generation > OLD.generation"),
     ACTIVATION_COMMIT(true, "tables", ACTIVATED),
@@ -92,7 +90,7 @@ class KillJobIT {
     TestServer.execute(database, sql);
   }
 
-  private long number(String sql) throws SQLException {
+  private long queryLong(String sql) throws SQLException {
     try (Connection connection = TestServer.connect(database);
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(sql)) {
@@ -101,51 +99,52 @@ class KillJobIT {
     }
   }
 
-  private long standing() throws SQLException {
-    return number(
+  private long blockedSessions() throws SQLException {
+    return queryLong(
         "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted AND objid = "
             + GATE);
   }
 
   @Test
-  void theIndexBecomesActiveOnce(@TempDir Path data) throws Exception {
+  void activatesIndexExactlyOnceAfterKill(@TempDir Path data) throws Exception {
     Path etc = Files.createDirectories(data.resolve("etc"));
-    for (Map.Entry<String, List<String>> file : PostgresServers.atHome(database).entrySet()) {
+    for (Map.Entry<String, List<String>> file : PostgresServers.homeConfig(database).entrySet()) {
       Files.write(etc.resolve(file.getKey()), file.getValue());
     }
     try (ServerProcess server = ServerProcess.start(data)) {
       TableModel table;
-      try (DynamoDbClient sdk = Loads.connect(server)) {
+      try (DynamoDbClient sdk = Workloads.connect(server)) {
         table = SdkTable.create(sdk, "load", Duration.ofSeconds(20));
-        Loads.fill(sdk, table, new History("fill"), ITEMS);
+        Workloads.preload(sdk, table, new History("fill"), ITEMS);
       }
-      count();
+      installTriggers();
       long seed = Long.getLong("stillpoint.seed", System.nanoTime());
       System.out.println("KillJobIT: -Dstillpoint.seed=" + seed);
       int first = new Random(seed).nextInt(Step.values().length);
       for (int i = 0; i < KILLS; i++) {
         Step step = Step.values()[(first + i) % Step.values().length];
         String index = "late" + i;
-        killAt(step, server, () -> LateIndex.add(server, table, index));
+        killAt(step, server, () -> OnlineIndex.add(server, table, index));
         server.start();
-        LateIndex.awaitTable(server, "load", t -> LateIndex.status(t, index) == IndexStatus.ACTIVE);
-        Dump dump = Loads.dump(server, LateIndex.with(table, index));
+        OnlineIndex.awaitTable(
+            server, "load", t -> OnlineIndex.status(t, index) == IndexStatus.ACTIVE);
+        Dump dump = Workloads.dump(server, OnlineIndex.with(table, index));
         assertEquals(ITEMS, dump.indexes().get(index).size(), "every item has an entry");
         assertEquals(List.of(), IndexChecker.check(dump));
-        Loads.await(
-            "the end of the job after a kill at " + step,
-            () -> number("SELECT count(*) FROM stillpoint.jobs WHERE state <> 'DONE'") == 0);
+        Workloads.await(
+            "the job completes after a kill at " + step,
+            () -> queryLong("SELECT count(*) FROM stillpoint.jobs WHERE state <> 'DONE'") == 0);
         assertEquals(
             i + 1,
-            number("SELECT count(*) FROM public.ledger"),
+            queryLong("SELECT count(*) FROM public.ledger"),
             "after a kill at " + step + " the index became ACTIVE once");
-        LateIndex.drop(server, table, index);
+        OnlineIndex.drop(server, table, index);
       }
     }
   }
 
-  /** The ledger, and the function of the gates. */
-  private void count() {
+  /** Creates the trigger that records activations and the function that blocks a step. */
+  private void installTriggers() {
     execute("CREATE TABLE public.ledger (at timestamptz)");
     execute(
         "CREATE FUNCTION public.activated() RETURNS trigger LANGUAGE plpgsql AS"
@@ -161,22 +160,20 @@ class KillJobIT {
             + "); RETURN NEW; END'");
   }
 
-  /**
-   * Kills the server while it stands in the step; what it was committing may still be committed.
-   */
+  /** Kills the server while it is blocked at the step. A commit in progress may still succeed. */
   private void killAt(Step step, ServerProcess server, Runnable build) throws Exception {
     execute(step.trigger());
     try (Connection gate = TestServer.connect(database);
         Statement statement = gate.createStatement()) {
       statement.execute("SELECT pg_advisory_lock(" + GATE + ")");
       build.run();
-      Loads.await("the server stands at " + step, () -> standing() > 0);
+      Workloads.await("the server is blocked at " + step, () -> blockedSessions() > 0);
       server.kill();
       if (!step.atCommit) {
-        Loads.await("the database notices that the server is gone", () -> standing() == 0);
+        Workloads.await("the database detects the closed connection", () -> blockedSessions() == 0);
       }
     }
-    Loads.await("nobody stands at " + step, () -> standing() == 0);
+    Workloads.await("no session is blocked at " + step, () -> blockedSessions() == 0);
     execute("DROP TRIGGER gate ON stillpoint." + step.table);
   }
 }

@@ -23,17 +23,15 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
- * Everything is on PostgreSQL, and in the middle of a load the server is killed, the database ends
- * every session, or the database crashes: what was acknowledged is there, indexes agree with their
- * table, and the same server goes on by itself.
+ * Kills the server, terminates its sessions or crashes PostgreSQL under load. Acknowledged writes
+ * must survive, indexes must match their table, and the server must reconnect without help.
  *
- * <p>What was broken on purpose, and noticed when the database crashes: an unknown outcome that is
- * answered as done.
+ * <p>The crash test detected a manually injected acknowledgment of an unknown outcome.
  */
 @Tag("DDB-5")
 @Tag("DDB-12")
 class KillPostgresIT {
-  private final long seed = Loads.seed("KillPostgresIT");
+  private final long seed = Workloads.seed("KillPostgresIT");
   private final Random random = new Random(seed);
   private final String database = TestServer.createDatabase();
 
@@ -42,34 +40,33 @@ class KillPostgresIT {
     TestServer.dropDatabase(database);
   }
 
-  /** What goes wrong, once. */
   private interface Fault {
-    void happens(ServerProcess server) throws Exception;
+    void inject(ServerProcess server) throws Exception;
   }
 
-  private void requireNothingLost(Path data, Fault fault) throws Exception {
-    try (ServerProcess server = ServerProcess.start(data, PostgresServers.atHome(database));
-        DynamoDbClient sdk = Loads.connect(server)) {
+  private void assertNothingLost(Path data, Fault fault) throws Exception {
+    try (ServerProcess server = ServerProcess.start(data, PostgresServers.homeConfig(database));
+        DynamoDbClient sdk = Workloads.connect(server)) {
       TableModel table = SdkTable.create(sdk, "load", Duration.ofSeconds(20));
       History history = new History("kill");
-      try (Workload load = Loads.start(sdk, table, history, seed)) {
-        for (int i = 0; i < Loads.KILLS; i++) {
-          Loads.awaitStarted(load, load.started() + 300 + random.nextInt(1500));
-          fault.happens(server);
+      try (Workload load = Workloads.start(sdk, table, history, seed)) {
+        for (int i = 0; i < Workloads.KILLS; i++) {
+          Workloads.awaitStarted(load, load.started() + 300 + random.nextInt(1500));
+          fault.inject(server);
         }
-        Loads.awaitStarted(load, load.started() + 300);
+        Workloads.awaitStarted(load, load.started() + 300);
         load.stop();
-        load.await(Loads.BOUND);
+        load.await(Workloads.TIMEOUT);
       }
-      Dump dump = Loads.dump(server, table);
+      Dump dump = Workloads.dump(server, table);
       new HistoryChecker().check(history.entries(), List.of(dump)).assertAccepted();
     }
   }
 
   @Test
   @Tag("kills")
-  void nothingIsLostWhenTheServerIsKilled(@TempDir Path data) throws Exception {
-    requireNothingLost(
+  void writesSurviveServerKill(@TempDir Path data) throws Exception {
+    assertNothingLost(
         data,
         server -> {
           server.kill();
@@ -79,8 +76,8 @@ class KillPostgresIT {
 
   @Test
   @Tag("kills")
-  void nothingIsLostWhenTheDatabaseEndsEverySession(@TempDir Path data) throws Exception {
-    requireNothingLost(
+  void writesSurviveSessionTermination(@TempDir Path data) throws Exception {
+    assertNothingLost(
         data,
         server ->
             TestServer.execute(
@@ -90,20 +87,22 @@ class KillPostgresIT {
                     + "'"));
   }
 
-  /** PostgreSQL answers a killed process of its own by ending all others and recovering. */
+  /**
+   * When one of its processes is killed, PostgreSQL terminates the others and runs crash recovery.
+   */
   @Test
   @Tag("kills")
-  void nothingIsLostWhenTheDatabaseCrashes(@TempDir Path data) throws Exception {
-    requireNothingLost(
+  void writesSurviveDatabaseCrash(@TempDir Path data) throws Exception {
+    assertNothingLost(
         data,
         server -> {
-          ProcessHandle.of(session()).orElseThrow().destroyForcibly();
-          Loads.await("the database has recovered", this::isUp);
+          ProcessHandle.of(sessionPid()).orElseThrow().destroyForcibly();
+          Workloads.await("the database has recovered", this::isUp);
         });
   }
 
-  /** The process of one of the server's sessions. */
-  private long session() throws SQLException {
+  /** Returns the PostgreSQL process ID of one of the server's sessions. */
+  private long sessionPid() throws SQLException {
     try (Connection connection = TestServer.connect("postgres");
         Statement statement = connection.createStatement();
         ResultSet rows =

@@ -31,132 +31,137 @@ import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /**
- * kill -9 while tables are created and deleted and while an index is filled: after the next start
- * what was begun is done, or was never begun. {@code -Dstillpoint.kills=N} kills more often.
+ * Kills the server during CreateTable, DeleteTable and index backfill. After a restart, each
+ * operation must either complete or leave no trace. {@code -Dstillpoint.kills=N} sets the number of
+ * kills.
  *
- * <p>What was broken on purpose, and noticed within three kills, by a test each: a start that goes
- * on with no index build; one that settles no creation; one that settles no deletion of an earlier
- * process.
+ * <p>Within three kills, the tests detected manually injected failures to resume a backfill, a
+ * creation and a deletion.
  */
 @Tag("kills")
 class KillTablesIT {
-  private static final Duration CREATED = Duration.ofSeconds(20);
+  private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(20);
 
-  /** So many that filling an index takes many times as long as the longest wait for the kill. */
-  private static final int BUILT = 10_000;
+  /** Large enough that the backfill far outlasts the delay before the kill. */
+  private static final int BACKFILL_ITEMS = 10_000;
 
-  /** So many that the server deletes them in pieces. */
-  private static final int DELETED = 4_000;
+  /** Large enough that the server deletes the items in several batches. */
+  private static final int DELETED_ITEMS = 4_000;
 
-  private final long seed = Loads.seed("KillTablesIT");
+  private final long seed = Workloads.seed("KillTablesIT");
   private final Random random = new Random(seed);
 
   @Test
   @Tag("DDB-5")
   @Tag("DDB-12")
-  void anIndexBuildGoesOnAndItsIndexAgreesWithTheTable(@TempDir Path data) throws Exception {
+  void resumesBackfillAfterKill(@TempDir Path data) throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
-        DynamoDbClient sdk = Loads.connect(server)) {
-      TableModel table = SdkTable.create(sdk, "load", CREATED);
+        DynamoDbClient sdk = Workloads.connect(server)) {
+      TableModel table = SdkTable.create(sdk, "load", CREATE_TIMEOUT);
       History history = new History("kill");
-      Loads.fill(sdk, table, history, BUILT);
-      try (Workload load = Loads.start(sdk, table, history, seed)) {
-        Loads.awaitStarted(load, 300);
-        for (int i = 0; i < Loads.KILLS; i++) {
+      Workloads.preload(sdk, table, history, BACKFILL_ITEMS);
+      try (Workload load = Workloads.start(sdk, table, history, seed)) {
+        Workloads.awaitStarted(load, 300);
+        for (int i = 0; i < Workloads.KILLS; i++) {
           String index = "late" + i;
-          LateIndex.add(server, table, index);
-          Loads.awaitStarted(load, load.started() + random.nextInt(100));
+          OnlineIndex.add(server, table, index);
+          Workloads.awaitStarted(load, load.started() + random.nextInt(100));
           server.kill();
           assertEquals(
               Set.of("load/" + index),
               DatabaseFile.of(data).building(),
-              "the build was under way at the kill");
+              "the backfill was running at the kill");
           server.start();
-          LateIndex.awaitTable(
-              server, "load", t -> LateIndex.status(t, index) == IndexStatus.ACTIVE);
-          load.pause(Loads.BOUND);
-          Dump dump = Loads.dump(server, LateIndex.with(table, index));
-          assertTrue(dump.indexes().get(index).size() >= BUILT, "every filled item has an entry");
+          OnlineIndex.awaitTable(
+              server, "load", t -> OnlineIndex.status(t, index) == IndexStatus.ACTIVE);
+          load.pause(Workloads.TIMEOUT);
+          Dump dump = Workloads.dump(server, OnlineIndex.with(table, index));
+          assertTrue(
+              dump.indexes().get(index).size() >= BACKFILL_ITEMS,
+              "every preloaded item has an index entry");
           assertEquals(List.of(), IndexChecker.check(dump));
           load.resume();
-          LateIndex.drop(server, table, index);
+          OnlineIndex.drop(server, table, index);
         }
         load.stop();
-        load.await(Loads.BOUND);
+        load.await(Workloads.TIMEOUT);
       }
-      Dump dump = Loads.dump(server, table);
+      Dump dump = Workloads.dump(server, table);
       new HistoryChecker().check(history.entries(), List.of(dump)).assertAccepted();
     }
   }
 
   @Test
   @Tag("RT-11")
-  void aDeletionGoesOnUntilNothingIsLeft(@TempDir Path data) throws Exception {
-    int halfway = 0;
+  void resumesDeletionAfterKill(@TempDir Path data) throws Exception {
+    int interrupted = 0;
     try (ServerProcess server = ServerProcess.start(data)) {
-      for (int i = 0; i < Loads.KILLS; i++) {
-        boolean answered;
-        try (DynamoDbClient sdk = Loads.connect(server)) {
-          TableModel table = SdkTable.create(sdk, "gone", CREATED);
+      for (int i = 0; i < Workloads.KILLS; i++) {
+        boolean acknowledged;
+        try (DynamoDbClient sdk = Workloads.connect(server)) {
+          TableModel table = SdkTable.create(sdk, "gone", CREATE_TIMEOUT);
           assertEquals(List.of(), SdkTable.dump(sdk, table).items(), "a new table is empty");
-          Loads.fill(sdk, table, new History("fill"), DELETED);
+          Workloads.preload(sdk, table, new History("fill"), DELETED_ITEMS);
           CompletableFuture<Boolean> deletion = CompletableFuture.supplyAsync(() -> delete(sdk));
           if (i % 3 < 2) {
-            assertTrue(deletion.get(Loads.BOUND.toSeconds(), TimeUnit.SECONDS));
+            assertTrue(deletion.get(Workloads.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
           }
-          requests(sdk, i == 0 ? 0 : random.nextInt(8));
+          delayByRequests(sdk, i == 0 ? 0 : random.nextInt(8));
           server.kill();
-          answered = deletion.get(Loads.BOUND.toSeconds(), TimeUnit.SECONDS);
+          acknowledged = deletion.get(Workloads.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
         DatabaseFile killed = DatabaseFile.of(data);
-        halfway += killed.reclaiming().isEmpty() ? 0 : 1;
+        interrupted += killed.reclaiming().isEmpty() ? 0 : 1;
         server.start();
-        try (DynamoDbClient sdk = Loads.connect(server)) {
-          if (!answered) {
+        try (DynamoDbClient sdk = Workloads.connect(server)) {
+          if (!acknowledged) {
             delete(sdk);
           }
-          Loads.await("DescribeTable does not find the deleted table", () -> isGone(sdk, "gone"));
+          Workloads.await(
+              "DescribeTable does not find the deleted table", () -> isDeleted(sdk, "gone"));
           assertEquals(List.of(), sdk.listTables().tableNames());
-          Loads.await("the file holds nothing of it", () -> DatabaseFile.of(data).isSettled());
+          Workloads.await(
+              "the table's storage is reclaimed", () -> DatabaseFile.of(data).isSettled());
           assertEquals(Set.of(), DatabaseFile.of(data).catalog());
           DatabaseFile.of(data).assertSettled();
         }
       }
     }
-    System.out.println(halfway + " of " + Loads.KILLS + " kills met a deletion halfway");
-    assertTrue(halfway > 0, "no kill met a deletion halfway");
+    System.out.println(interrupted + " of " + Workloads.KILLS + " kills interrupted a deletion");
+    assertTrue(interrupted > 0, "no kill interrupted a deletion");
   }
 
   @Test
   @Tag("RT-11")
-  void everyTableIsListedAndThereOrNeither(@TempDir Path data) throws Exception {
-    int underWay = 0;
+  void registryMatchesCatalogAfterKill(@TempDir Path data) throws Exception {
+    int interrupted = 0;
     try (ServerProcess server = ServerProcess.start(data)) {
-      // As many kills as asked for, and more until one has met what it is to meet.
-      for (int i = 0; i < Loads.KILLS || (underWay == 0 && i < 20 * Loads.KILLS); i++) {
+      // Continue past the requested count until a kill has interrupted an operation.
+      for (int i = 0; i < Workloads.KILLS || (interrupted == 0 && i < 20 * Workloads.KILLS); i++) {
         TableChurn churn;
-        try (DynamoDbClient sdk = Loads.connect(server)) {
+        try (DynamoDbClient sdk = Workloads.connect(server)) {
           churn = TableChurn.start(sdk, "round" + i, seed + i);
           churn.awaitCreated(1 + random.nextInt(12));
           server.kill();
           churn.awaitEnd();
         }
-        underWay += DatabaseFile.of(data).intents();
+        interrupted += DatabaseFile.of(data).intents();
         server.start();
-        Loads.await("creations and deletions end", () -> DatabaseFile.of(data).isSettled());
+        Workloads.await(
+            "creations and deletions complete", () -> DatabaseFile.of(data).isSettled());
         DatabaseFile.of(data).assertSettled();
-        try (DynamoDbClient sdk = Loads.connect(server)) {
+        try (DynamoDbClient sdk = Workloads.connect(server)) {
           List<String> listed = new ArrayList<>();
           sdk.listTablesPaginator().tableNames().forEach(listed::add);
-          churn.assertKept(listed);
+          churn.assertDurable(listed);
           for (String name : listed) {
             assertServes(sdk, name);
           }
         }
       }
     }
-    System.out.println(underWay + " creations and deletions were under way at the kills");
-    assertTrue(underWay > 0, "no kill met a creation or deletion");
+    System.out.println(interrupted + " creations and deletions were interrupted");
+    assertTrue(interrupted > 0, "no kill interrupted a creation or deletion");
   }
 
   private static void assertServes(DynamoDbClient sdk, String name) {
@@ -168,7 +173,7 @@ class KillTablesIT {
         item, sdk.getItem(g -> g.tableName(name).key(item).consistentRead(true)).item(), name);
   }
 
-  /** Whether DeleteTable answered that it deletes the table, or had before. */
+  /** Returns whether the server accepted this DeleteTable or an earlier one. */
   private static boolean delete(DynamoDbClient sdk) {
     try {
       sdk.deleteTable(d -> d.tableName("gone"));
@@ -180,14 +185,14 @@ class KillTablesIT {
     }
   }
 
-  /** Lets a little time pass, counted in requests. */
-  private static void requests(DynamoDbClient sdk, int count) {
+  /** Delays by a number of round trips, which scales with the machine's speed. */
+  private static void delayByRequests(DynamoDbClient sdk, int count) {
     for (int i = 0; i < count; i++) {
       sdk.listTables();
     }
   }
 
-  private static boolean isGone(DynamoDbClient sdk, String table) {
+  private static boolean isDeleted(DynamoDbClient sdk, String table) {
     try {
       sdk.describeTable(d -> d.tableName(table));
       return false;

@@ -23,52 +23,52 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
- * The database that has everything is stopped in the middle of a load, and started again on its
- * port: what was refused was not applied, what was acknowledged is there, the shell says meanwhile
- * what is the matter, and the server serves again by itself. {@code -Dstillpoint.outage=60} keeps
- * the database away for so many seconds.
+ * Stops and restarts PostgreSQL under load. Rejected writes must not be applied, acknowledged
+ * writes must survive, the shell must report the outage, and the server must reconnect. {@code
+ * -Dstillpoint.outage=N} extends the outage to N seconds.
  */
 @Tag("DDB-12")
 class OutageIT {
   private static final Duration OUTAGE =
       Duration.ofSeconds(Integer.getInteger("stillpoint.outage", 0));
 
-  private final long seed = Loads.seed("OutageIT");
+  private final long seed = Workloads.seed("OutageIT");
 
   @Test
-  void nothingIsLostWhenTheDatabaseIsStoppedForAWhile(@TempDir Path data) throws Exception {
+  void writesSurviveDatabaseOutage(@TempDir Path data) throws Exception {
     try (OwnServer database = OwnServer.start(TestServer.folder());
         ServerProcess server =
-            ServerProcess.start(data, PostgresServers.atHome(database.port(), "postgres"));
-        DynamoDbClient sdk = Loads.connect(server)) {
+            ServerProcess.start(data, PostgresServers.homeConfig(database.port(), "postgres"));
+        DynamoDbClient sdk = Workloads.connect(server)) {
       TableModel table = SdkTable.create(sdk, "load", Duration.ofSeconds(20));
       History history = new History("outage");
-      try (Workload load = Loads.start(sdk, table, history, seed)) {
-        Loads.awaitStarted(load, 500);
+      try (Workload load = Workloads.start(sdk, table, history, seed)) {
+        Workloads.awaitStarted(load, 500);
         database.stop();
         Deadline outage = Deadline.after(OUTAGE);
-        Loads.await(
-            "backend:list says that the database is away",
+        Workloads.await(
+            "backend:list reports CONNECTING",
             () -> server.shell("backend:list").contains("CONNECTING"));
         String health = server.shell("health:check");
         assertTrue(health.contains("is not reached") && health.startsWith("1\n"), health);
-        String why = server.shell("backend:diag", "pg");
-        assertTrue(why.contains("start it or mend the way to it"), why);
+        String diagnosis = server.shell("backend:diag", "pg");
+        assertTrue(diagnosis.contains("start it or mend the way to it"), diagnosis);
         while (!outage.hasPassed()) {
-          Loads.awaitStarted(load, load.started() + 10);
+          Workloads.awaitStarted(load, load.started() + 10);
         }
         database.start();
-        Loads.await(
-            "backend:list says that it serves",
-            () -> server.shell("backend:list").contains("SERVING"));
-        Loads.awaitStarted(load, load.started() + 500);
+        Workloads.await(
+            "backend:list reports SERVING", () -> server.shell("backend:list").contains("SERVING"));
+        Workloads.awaitStarted(load, load.started() + 500);
         load.stop();
-        load.await(Loads.BOUND);
+        load.await(Workloads.TIMEOUT);
       }
       String log = Files.readString(data.resolve("log/stillpoint.log"));
       assertTrue(log.contains("Instance pg is CONNECTING"), log);
-      assertFalse(log.contains("maxLifetime"), "advice on a setting that no operator has");
-      Dump dump = Loads.dump(server, table);
+      assertFalse(
+          log.contains("maxLifetime"),
+          "the log mentions a pool setting that operators cannot change");
+      Dump dump = Workloads.dump(server, table);
       new HistoryChecker().check(history.entries(), List.of(dump)).assertAccepted();
     }
   }

@@ -21,27 +21,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A server started by bin/stillpoint as a process of its own, on one port through all its lives, so
- * that clients find it again. The script becomes the JVM (exec), so a kill meets the server itself.
+ * Runs {@code bin/stillpoint} as a child process that keeps its port across restarts. The script
+ * execs the JVM, so signals reach the server directly.
  */
 public final class ServerProcess implements AutoCloseable {
-  /** Longer than the server's own bound, after which it says itself what it waits for. */
+  /** Longer than the server's own startup timeout, so that its diagnosis is captured. */
   private static final long START_SECONDS = 60;
 
   private static final long STOP_SECONDS = 20;
-  private static final long THREADS_SECONDS = 5;
+  private static final long DUMP_SECONDS = 5;
 
-  /** How the banner's line begins that says where the server listens. */
-  private static final String SERVING = "  endpoint  ";
+  /** Prefix of the banner line that shows the endpoint. */
+  private static final String BANNER_PREFIX = "  endpoint  ";
 
-  /** How the last line of a JVM's thread dump begins. */
-  private static final String DUMPED = "JNI global refs";
+  /** Prefix of the last line of a thread dump. */
+  private static final String DUMP_END_PREFIX = "JNI global refs";
 
   private final Path data;
   private final int port;
   private final List<String> prefix;
   private final Map<String, String> environment;
-  private final List<String> said = new CopyOnWriteArrayList<>();
+  private final List<String> outputLines = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> dumped = new CompletableFuture<>();
   private Process process;
 
@@ -52,15 +52,15 @@ public final class ServerProcess implements AutoCloseable {
     this.environment = Map.copyOf(environment);
   }
 
-  /** Starts a server on a free port and waits until its banner says that it serves. */
+  /** Starts a server on a free port and waits for its startup banner. */
   public static ServerProcess start(Path data) throws IOException, InterruptedException {
     return start(data, List.of(), Map.of());
   }
 
   /**
-   * Starts a server with a configuration of the test's own.
+   * Starts a server with a custom configuration.
    *
-   * @param files the lines of each file in {@code etc/}, by its name
+   * @param files the lines of each file in {@code etc/}, keyed by file name
    */
   static ServerProcess start(Path data, Map<String, List<String>> files)
       throws IOException, InterruptedException {
@@ -72,10 +72,10 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Starts a server behind another program.
+   * Starts a server through a wrapper command.
    *
-   * @param prefix words of a command that becomes (exec) the command line after them
-   * @param environment variables that the server gets besides this process's own
+   * @param prefix a command that execs its remaining arguments
+   * @param environment additional environment variables
    */
   public static ServerProcess start(Path data, List<String> prefix, Map<String, String> environment)
       throws IOException, InterruptedException {
@@ -92,20 +92,20 @@ public final class ServerProcess implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + port);
   }
 
-  /** What it printed in all its lives. */
+  /** Returns the output of all runs so far. */
   String output() {
-    return String.join("\n", said);
+    return String.join("\n", outputLines);
   }
 
-  /** The process's id in its present life. */
+  /** Returns the ID of the current process. */
   long pid() {
     return process.pid();
   }
 
   /**
-   * Starts it again on the same folder and port.
+   * Starts or restarts the server on the same folder and port.
    *
-   * @throws AssertionError as soon as it ends, or with its threads if it does not serve in time
+   * @throws AssertionError if it exits, or with a thread dump if it does not start in time
    */
   void start() throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(prefix);
@@ -129,12 +129,12 @@ public final class ServerProcess implements AutoCloseable {
       dumpThreads();
       close();
       throw new AssertionError(
-          "no banner of the server within " + START_SECONDS + " s; it said: " + output(), e);
+          "the server did not start within " + START_SECONDS + " s; output: " + output(), e);
     }
     if (!serves) {
       int status = awaitExit();
       throw new AssertionError(
-          "the server ended with status " + status + " before its banner; it said: " + output());
+          "the server ended with status " + status + " during startup; output: " + output());
     }
   }
 
@@ -142,51 +142,50 @@ public final class ServerProcess implements AutoCloseable {
     try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(from.getInputStream(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        said.add(line);
-        if (line.startsWith(SERVING)) {
+        outputLines.add(line);
+        if (line.startsWith(BANNER_PREFIX)) {
           serving.complete(true);
-        } else if (line.startsWith(DUMPED)) {
+        } else if (line.startsWith(DUMP_END_PREFIX)) {
           dumped.complete(null);
         }
       }
     } catch (IOException e) {
-      // A killed process's stream is closed under the reader.
-      said.add(e.toString());
+      // Killing the process closes the stream during a read.
+      outputLines.add(e.toString());
     } finally {
       serving.complete(false);
     }
   }
 
-  /** Has the JVM print its threads, so that a start that hangs says where. */
+  /** Requests a thread dump, to show where startup is stuck. */
   private void dumpThreads() throws IOException, InterruptedException {
     signal("QUIT");
-    dumped.completeOnTimeout(null, THREADS_SECONDS, TimeUnit.SECONDS).join();
+    dumped.completeOnTimeout(null, DUMP_SECONDS, TimeUnit.SECONDS).join();
   }
 
-  /** Sends the process a signal: STOP and CONT have it pause and go on. */
+  /** Sends a signal, such as STOP or CONT. */
   void signal(String name) throws IOException, InterruptedException {
     new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
   }
 
-  /** Sends a command to the server's shell; the exit status, and on the next lines the answer. */
+  /** Runs a shell command and returns its exit status on the first line, followed by its output. */
   String shell(String... words) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(script());
     command.addAll(List.of(words));
     Process shell = builder(command).start();
-    String answer = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return shell.waitFor() + "\n" + answer;
+    String result = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return shell.waitFor() + "\n" + result;
   }
 
   /**
-   * Has an operator's command done.
+   * Runs a shell command and returns its output.
    *
-   * @return what it printed
-   * @throws AssertionError with what it said, if it was not done
+   * @throws AssertionError if the command fails
    */
   public String command(String... words) throws IOException, InterruptedException {
-    String answer = shell(words);
-    assertTrue(answer.startsWith("0\n"), () -> String.join(" ", words) + ": " + answer);
-    return answer.substring(2);
+    String result = shell(words);
+    assertTrue(result.startsWith("0\n"), () -> String.join(" ", words) + ": " + result);
+    return result.substring(2);
   }
 
   private List<String> script() {
@@ -202,13 +201,13 @@ public final class ServerProcess implements AutoCloseable {
     return builder;
   }
 
-  /** kill -9, and waits until the process is gone. */
+  /** Sends SIGKILL and waits for the process to exit. */
   void kill() throws InterruptedException {
     process.destroyForcibly();
     awaitExit();
   }
 
-  /** SIGTERM, and waits until the process has ended; its exit status. */
+  /** Sends SIGTERM and returns the exit status. */
   int stop() throws InterruptedException {
     process.destroy();
     return awaitExit();
@@ -217,7 +216,7 @@ public final class ServerProcess implements AutoCloseable {
   private int awaitExit() throws InterruptedException {
     assertTrue(
         process.waitFor(STOP_SECONDS, TimeUnit.SECONDS),
-        () -> "the server has not ended within " + STOP_SECONDS + " s; it said: " + output());
+        () -> "the server did not exit within " + STOP_SECONDS + " s; output: " + output());
     return process.exitValue();
   }
 

@@ -32,11 +32,9 @@ import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /**
- * Several servers have one PostgreSQL as their home instance, and a load is spread over all. In its
- * middle one fills an index and waits to drop a table that somebody reads, and is killed: the
- * others end both, nothing that was acknowledged is lost, and indexes agree with their table.
- * {@code -Dstillpoint.kills=N} kills N / 3, one after the other, {@code -Dstillpoint.servers=N}
- * starts more.
+ * Spreads a workload over servers that share a PostgreSQL home instance, then kills one that has a
+ * running backfill and a deferred drop. The remaining servers must finish both without losing
+ * writes. {@code -Dstillpoint.servers=N} sets the number of servers.
  */
 @Tag("kills")
 @Tag("COORD-5")
@@ -44,16 +42,16 @@ import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 @Tag("DDB-12")
 @Tag("RT-11")
 class ServersIT {
-  /** A third of the other tests': a takeover waits for the lease of what was taken over. */
-  private static final int KILLS = Math.max(1, Loads.KILLS / 3);
+  /** A third of {@code -Dstillpoint.kills}, because each takeover waits for a lease to expire. */
+  private static final int KILLS = Math.max(1, Workloads.KILLS / 3);
 
   private static final int SERVERS = Integer.getInteger("stillpoint.servers", 2);
-  private static final Duration CREATED = Duration.ofSeconds(20);
+  private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(20);
 
-  /** So many that filling an index takes many times as long as the kill. */
-  private static final int BUILT = 4_000;
+  /** Large enough that the backfill is still running at the kill. */
+  private static final int BACKFILL_ITEMS = 4_000;
 
-  private final long seed = Loads.seed("ServersIT");
+  private final long seed = Workloads.seed("ServersIT");
   private final String database = TestServer.createDatabase();
   private final List<ServerProcess> servers = new ArrayList<>();
 
@@ -64,65 +62,66 @@ class ServersIT {
   }
 
   @Test
-  void whatAKilledServerBeganIsEndedByTheOthersAndNothingIsLost(@TempDir Path folder)
-      throws Exception {
+  void remainingServersResumeWorkOfKilledServer(@TempDir Path folder) throws Exception {
     for (int i = 0; i < SERVERS; i++) {
       servers.add(
-          ServerProcess.start(folder.resolve("server" + i), PostgresServers.atHome(database)));
+          ServerProcess.start(folder.resolve("server" + i), PostgresServers.homeConfig(database)));
     }
     History history = new History("servers");
     TableModel table;
-    try (DynamoDbClient sdk = Loads.connect(servers.get(0))) {
-      table = SdkTable.create(sdk, "load", CREATED);
-      Loads.fill(sdk, table, history, BUILT);
+    try (DynamoDbClient sdk = Workloads.connect(servers.get(0))) {
+      table = SdkTable.create(sdk, "load", CREATE_TIMEOUT);
+      Workloads.preload(sdk, table, history, BACKFILL_ITEMS);
     }
     List<Client> clients = new ArrayList<>();
     for (ServerProcess server : servers) {
-      clients.add(new SdkClient(Loads.connect(server), table));
+      clients.add(new SdkClient(Workloads.connect(server), table));
     }
-    try (Client spread = SpreadClient.over(clients);
-        Workload load = Loads.start(spread, table, history, seed)) {
+    try (Client spread = RoundRobinClient.over(clients);
+        Workload load = Workloads.start(spread, table, history, seed)) {
       for (int i = 0; i < KILLS; i++) {
-        Loads.awaitStarted(load, load.started() + 300);
-        ServerProcess doomed = killAtWork(table, i);
-        ServerProcess survivor = another(doomed);
-        LateIndex.awaitTable(
-            survivor, "load", t -> LateIndex.status(t, "late") == IndexStatus.ACTIVE);
+        Workloads.awaitStarted(load, load.started() + 300);
+        ServerProcess victim = killDuringBackfill(table, i);
+        ServerProcess survivor = nextServer(victim);
+        OnlineIndex.awaitTable(
+            survivor, "load", t -> OnlineIndex.status(t, "late") == IndexStatus.ACTIVE);
         assertTrue(
-            number(
+            queryLong(
                     "SELECT count(*) FROM stillpoint.jobs"
                         + " WHERE queue = 'index-build' AND generation > 1")
                 > i,
-            "the build was taken over");
-        load.pause(Loads.BOUND);
-        Dump dump = Loads.dump(survivor, LateIndex.with(table, "late"));
-        assertTrue(dump.indexes().get("late").size() >= BUILT, "every filled item has an entry");
+            "another server took over the backfill");
+        load.pause(Workloads.TIMEOUT);
+        Dump dump = Workloads.dump(survivor, OnlineIndex.with(table, "late"));
+        assertTrue(
+            dump.indexes().get("late").size() >= BACKFILL_ITEMS,
+            "every preloaded item has an index entry");
         assertEquals(List.of(), IndexChecker.check(dump));
         load.resume();
-        doomed.start();
-        LateIndex.drop(doomed, table, "late");
+        victim.start();
+        OnlineIndex.drop(victim, table, "late");
       }
-      Loads.awaitStarted(load, load.started() + 300);
+      Workloads.awaitStarted(load, load.started() + 300);
       load.stop();
-      load.await(Loads.BOUND);
+      load.await(Workloads.TIMEOUT);
     }
     for (ServerProcess server : servers) {
       new HistoryChecker()
-          .check(history.entries(), List.of(Loads.dump(server, table)))
+          .check(history.entries(), List.of(Workloads.dump(server, table)))
           .assertAccepted();
     }
   }
 
-  private ServerProcess another(ServerProcess server) {
+  private ServerProcess nextServer(ServerProcess server) {
     return servers.get((servers.indexOf(server) + 1) % SERVERS);
   }
 
   /**
-   * Kills the server that fills an index. It has also deleted a table which is read until then, as
-   * has every other: any of them may get the index.
+   * Kills the server that runs the backfill. Any server may claim that job, so each first deletes a
+   * table whose drop is blocked by a reader.
    */
-  private ServerProcess killAtWork(TableModel table, int round) throws Exception {
-    ServerProcess doomed;
+  private ServerProcess killDuringBackfill(TableModel table, int round) throws Exception {
+    ServerProcess victim;
     List<String> held = new ArrayList<>();
     try (Connection reader = TestServer.connect(database);
         Statement statement = reader.createStatement()) {
@@ -130,8 +129,8 @@ class ServersIT {
       for (ServerProcess server : servers) {
         String name = "held" + round + "-" + servers.indexOf(server);
         held.add(name);
-        try (DynamoDbClient sdk = Loads.connect(server)) {
-          SdkTable.create(sdk, name, CREATED);
+        try (DynamoDbClient sdk = Workloads.connect(server)) {
+          SdkTable.create(sdk, name, CREATE_TIMEOUT);
           statement.execute("SELECT FROM stillpoint.t_" + id(name) + "_items");
           sdk.deleteTable(d -> d.tableName(name));
           assertEquals(
@@ -139,46 +138,49 @@ class ServersIT {
               sdk.describeTable(d -> d.tableName(name)).table().tableStatus());
         }
       }
-      LateIndex.add(servers.get(round % SERVERS), table, "late");
-      doomed = awaitBuilder();
-      doomed.kill();
+      OnlineIndex.add(servers.get(round % SERVERS), table, "late");
+      victim = awaitBackfillOwner();
+      victim.kill();
       reader.rollback();
     }
-    try (DynamoDbClient sdk = Loads.connect(another(doomed))) {
-      Loads.await(
-          "the held tables are gone",
+    try (DynamoDbClient sdk = Workloads.connect(nextServer(victim))) {
+      Workloads.await(
+          "the deferred drops complete",
           () -> Collections.disjoint(sdk.listTables().tableNames(), held));
     }
     assertEquals(
         0,
-        number("SELECT count(*) FROM stillpoint.tables WHERE name LIKE 'held%'"),
-        "nothing of them is left");
-    return doomed;
+        queryLong("SELECT count(*) FROM stillpoint.tables WHERE name LIKE 'held%'"),
+        "catalog rows of the dropped tables");
+    return victim;
   }
 
   private String id(String table) throws SQLException {
-    return text(
+    return queryString(
         "SELECT replace(id::text, '-', '') FROM stillpoint.tables WHERE name = '" + table + "'");
   }
 
-  /** The server that fills the index, once one does: its process is in the owner's name. */
-  private ServerProcess awaitBuilder() throws Exception {
+  /**
+   * Waits until a server claims the backfill, and identifies it by the process ID in the owner
+   * name.
+   */
+  private ServerProcess awaitBackfillOwner() throws Exception {
     String owners =
         "SELECT coalesce(max(split_part(owner, ' ', 2)), '0') FROM stillpoint.jobs"
             + " WHERE queue = 'index-build' AND state = 'CLAIMED'";
-    Loads.await("a server fills the index", () -> number(owners) > 0);
-    long process = number(owners);
+    Workloads.await("a server claims the backfill", () -> queryLong(owners) > 0);
+    long process = queryLong(owners);
     return servers.stream()
         .filter(server -> server.pid() == process)
         .findAny()
-        .orElseThrow(() -> new AssertionError("the index was filled before the kill"));
+        .orElseThrow(() -> new AssertionError("the backfill finished before the kill"));
   }
 
-  private long number(String select) throws SQLException {
-    return Long.parseLong(text(select));
+  private long queryLong(String select) throws SQLException {
+    return Long.parseLong(queryString(select));
   }
 
-  private String text(String select) throws SQLException {
+  private String queryString(String select) throws SQLException {
     try (Connection connection = TestServer.connect(database);
         Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(select)) {

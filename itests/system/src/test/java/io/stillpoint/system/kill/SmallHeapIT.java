@@ -29,16 +29,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A server with a small heap and clients who send or ask for more than it holds: whatever they do
- * is answered or cut off, others are served meanwhile, and the server lives on (DDB-10).
+ * Sends and requests more data than fits in the server's heap. The server must respond to or
+ * disconnect those clients, keep serving others, and stay up (DDB-10).
  */
 @Tag("DDB-10")
 class SmallHeapIT {
   private static final String HEAP = "-Xmx192m";
   private static final Set<Integer> EXPECTED = Set.of(200, 400, 413, 503);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /** Items of nearly the largest size; a batch of all of them is an answer of 16 MB. */
+  /** Number of near-maximum items needed for a 16 MB batch response. */
   private static final int ITEMS = 42;
 
   private static final String TEXT = "x".repeat(390_000);
@@ -62,7 +62,7 @@ class SmallHeapIT {
              "AttributeDefinitions":[{"AttributeName":"h","AttributeType":"S"}],
              "KeySchema":[{"AttributeName":"h","KeyType":"HASH"}]}\
             """));
-    Loads.await("the table", () -> send("PutItem", put("i0", TEXT)) == 200);
+    Workloads.await("the table accepts writes", () -> send("PutItem", put("i0", TEXT)) == 200);
     for (int i = 1; i < ITEMS; i++) {
       assertEquals(200, send("PutItem", put("i" + i, TEXT)));
     }
@@ -77,15 +77,15 @@ class SmallHeapIT {
   }
 
   @AfterEach
-  void itServes() throws Exception {
-    Loads.await("the memory to be free", () -> send("PutItem", put("after", TEXT)) == 200);
-    Loads.await("a large answer", () -> send("BatchGetItem", getAll()) == 200);
+  void assertStillServing() throws Exception {
+    Workloads.await("the memory is released", () -> send("PutItem", put("after", TEXT)) == 200);
+    Workloads.await("a large response succeeds", () -> send("BatchGetItem", getAll()) == 200);
   }
 
   private static int send(String operation, String body) throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(server.endpoint())
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .header("Content-Type", "application/x-amz-json-1.0")
             .header("X-Amz-Target", "DynamoDB_20120810." + operation)
             .POST(HttpRequest.BodyPublishers.ofString(body))
@@ -107,8 +107,11 @@ class SmallHeapIT {
         .collect(Collectors.joining(",", "{\"RequestItems\":{\"big\":{\"Keys\":[", "]}}}"));
   }
 
-  /** Lets clients loose and a neighbour of theirs send small requests until they have ended. */
-  private static Set<Integer> attack(List<Callable<Set<Integer>>> clients) throws Exception {
+  /**
+   * Runs the clients while checking that small requests still get through. Returns the statuses
+   * that the clients received.
+   */
+  private static Set<Integer> overload(List<Callable<Set<Integer>>> clients) throws Exception {
     List<Future<Set<Integer>>> running = new ArrayList<>();
     clients.forEach(client -> running.add(THREADS.submit(client)));
     int served = 0;
@@ -117,21 +120,21 @@ class SmallHeapIT {
       long began = System.nanoTime();
       int status = send("PutItem", put("small", "x"));
       longest = Math.max(longest, System.nanoTime() - began);
-      assertTrue(status == 200 || status == 503, "a small put is answered " + status);
+      assertTrue(status == 200 || status == 503, "a small put returned " + status);
       served += status == 200 ? 1 : 0;
     }
     System.out.printf(
-        "SmallHeapIT: %d small puts meanwhile, the longest %d ms%n",
+        "SmallHeapIT: %d concurrent small puts, the slowest took %d ms%n",
         served, TimeUnit.NANOSECONDS.toMillis(longest));
     assertTrue(
         longest < TimeUnit.SECONDS.toNanos(20),
         "a small put took " + TimeUnit.NANOSECONDS.toMillis(longest) + " ms");
     Set<Integer> statuses = new TreeSet<>();
     for (Future<Set<Integer>> client : running) {
-      statuses.addAll(client.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+      statuses.addAll(client.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     }
-    System.out.println("SmallHeapIT: answers " + statuses);
-    assertTrue(EXPECTED.containsAll(statuses), () -> "answers " + statuses + server.output());
+    System.out.println("SmallHeapIT: statuses " + statuses);
+    assertTrue(EXPECTED.containsAll(statuses), () -> "statuses " + statuses + server.output());
     return statuses;
   }
 
@@ -146,16 +149,17 @@ class SmallHeapIT {
   }
 
   @Test
-  void aMillionTinyValuesAreRefused() throws Exception {
+  void rejectsMillionTinyValues() throws Exception {
     String values = "{\"N\":\"1\"},".repeat(1_400_000) + "{\"N\":\"1\"}";
     String body =
         "{\"TableName\":\"big\",\"Item\":{\"h\":{\"S\":\"tiny\"},\"l\":{\"L\":[" + values + "]}}}";
-    Set<Integer> statuses = attack(List.of(sender(3, "PutItem", body), sender(3, "PutItem", body)));
-    assertTrue(!statuses.contains(200), () -> "answers " + statuses);
+    Set<Integer> statuses =
+        overload(List.of(sender(3, "PutItem", body), sender(3, "PutItem", body)));
+    assertTrue(!statuses.contains(200), () -> "statuses " + statuses);
   }
 
   @Test
-  void manyLargeBatchesShareTheMemory() throws Exception {
+  void largeBatchesShareMemoryBudget() throws Exception {
     List<Callable<Set<Integer>>> clients = new ArrayList<>();
     for (int c = 0; c < 16; c++) {
       int client = c;
@@ -169,29 +173,30 @@ class SmallHeapIT {
               .collect(Collectors.joining(",", "{\"RequestItems\":{\"big\":[", "]}}"));
       clients.add(sender(2, "BatchWriteItem", body));
     }
-    Set<Integer> statuses = attack(clients);
-    assertTrue(statuses.contains(200), () -> "answers " + statuses);
+    Set<Integer> statuses = overload(clients);
+    assertTrue(statuses.contains(200), () -> "statuses " + statuses);
   }
 
   @Test
-  void answersThatNobodyReadsAreBounded() throws Exception {
+  void boundsMemoryOfUnreadResponses() throws Exception {
     List<Callable<Set<Integer>>> clients = new ArrayList<>();
-    List<DeafClient> deaf = new ArrayList<>();
+    List<NonReadingClient> nonReading = new ArrayList<>();
     for (int c = 0; c < 40; c++) {
-      DeafClient client = new DeafClient(server.endpoint());
-      deaf.add(client);
+      NonReadingClient client = new NonReadingClient(server.endpoint());
+      nonReading.add(client);
       clients.add(
           () -> {
-            client.ask(64, "BatchGetItem", getAll());
-            Loads.await(
-                "the first to be cut off", () -> server.output().contains("does not read its"));
+            client.send(64, "BatchGetItem", getAll());
+            Workloads.await(
+                "the server disconnects a client",
+                () -> server.output().contains("does not read its"));
             return client.statuses();
           });
     }
     try {
-      attack(clients);
+      overload(clients);
     } finally {
-      for (DeafClient client : deaf) {
+      for (NonReadingClient client : nonReading) {
         client.close();
       }
     }

@@ -21,12 +21,12 @@ import software.amazon.awssdk.services.dynamodb.model.ResourceInUseException;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 
 /**
- * Threads that create tables, and delete some of them at once, until the server goes away. What was
- * acknowledged is remembered.
+ * Creates and deletes tables from several threads until the server dies, and records the
+ * acknowledged operations.
  */
 final class TableChurn {
   private static final int THREADS = 4;
-  private static final int MOST = 500;
+  private static final int MAX_TABLES = 500;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final DynamoDbClient sdk;
@@ -43,8 +43,8 @@ final class TableChurn {
   /**
    * Starts the threads.
    *
-   * @param prefix how the names of these tables begin, and of no others
-   * @param seed decides which tables are deleted
+   * @param prefix a unique prefix for the table names
+   * @param seed selects the tables to delete
    */
   static TableChurn start(DynamoDbClient sdk, String prefix, long seed) {
     TableChurn churn = new TableChurn(sdk);
@@ -60,7 +60,7 @@ final class TableChurn {
 
   private void run(String prefix, Random random) {
     try {
-      for (int i = 0; i < MOST; i++) {
+      for (int i = 0; i < MAX_TABLES; i++) {
         String name = prefix + "-" + i;
         create(name);
         created.add(name);
@@ -71,7 +71,7 @@ final class TableChurn {
         }
       }
     } catch (SdkClientException e) {
-      // The server is gone.
+      // The server was killed.
     } catch (RuntimeException e) {
       failure.set(e);
     } finally {
@@ -79,7 +79,7 @@ final class TableChurn {
     }
   }
 
-  /** As soon as it can be deleted: a table that is CREATING is in use. */
+  /** Deletes a table, retrying while it is still CREATING. */
   private void delete(String name) {
     while (true) {
       try {
@@ -105,30 +105,29 @@ final class TableChurn {
                     KeySchemaElement.builder().attributeName("pk").keyType(KeyType.HASH).build()));
   }
 
-  /** Waits until so many creations were acknowledged. */
+  /** Waits until the given number of creations has been acknowledged. */
   void awaitCreated(int tables) throws Exception {
-    Loads.await(
+    Workloads.await(
         tables + " created tables", () -> created.size() >= tables || ended.getCount() == 0);
-    assertTrue(ended.getCount() > 0, () -> "the churn ended by itself: " + failure.get());
+    assertTrue(ended.getCount() > 0, () -> "the churn stopped early: " + failure.get());
   }
 
-  /** Waits until every thread has met the end of the server. */
+  /** Waits for all threads to exit after the server was killed. */
   void awaitEnd() throws InterruptedException {
     assertTrue(
-        ended.await(Loads.BOUND.toSeconds(), TimeUnit.SECONDS), "the churn's threads have ended");
-    assertTrue(failure.get() == null, () -> "the churn met: " + failure.get());
+        ended.await(Workloads.TIMEOUT.toSeconds(), TimeUnit.SECONDS),
+        "the churn's threads have ended");
+    assertTrue(failure.get() == null, () -> "the churn failed: " + failure.get());
   }
 
-  /**
-   * Fails if a table whose creation was acknowledged is missing, or one that was deleted is not.
-   */
-  void assertKept(List<String> listed) {
+  /** Asserts that the listing reflects every acknowledged creation and deletion. */
+  void assertDurable(List<String> listed) {
     Set<String> missing = new TreeSet<>(created);
     missing.removeAll(deleting);
     listed.forEach(missing::remove);
     assertTrue(missing.isEmpty(), () -> "acknowledged tables are missing: " + missing);
-    Set<String> back = new TreeSet<>(deleted);
-    back.retainAll(listed);
-    assertTrue(back.isEmpty(), () -> "deleted tables are listed: " + back);
+    Set<String> resurrected = new TreeSet<>(deleted);
+    resurrected.retainAll(listed);
+    assertTrue(resurrected.isEmpty(), () -> "deleted tables are listed: " + resurrected);
   }
 }

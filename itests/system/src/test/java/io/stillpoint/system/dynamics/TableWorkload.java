@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.Waits;
-import io.stillpoint.system.kill.Loads;
+import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.Entry;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.Outcome;
@@ -20,24 +20,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
-/** A table of a server under a load that runs until it is stopped, and what its clients saw. */
-final class LoadedTable implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+/** Runs a continuous workload on one table and records its history. */
+final class TableWorkload implements AutoCloseable {
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** Operations that the load gets through between two steps of a test. */
+  /** Number of operations to wait for between the steps of a test. */
   private static final int STEP = 200;
 
   private final DynamoDbClient sdk;
   private final TableModel table;
   private final History history;
-  private final CountedClient client;
+  private final CountingClient client;
   private final Workload load;
 
-  private LoadedTable(DynamoDbClient sdk, TableModel table, int connections) {
+  private TableWorkload(DynamoDbClient sdk, TableModel table, int connections) {
     this.sdk = sdk;
     this.table = table;
     history = new History(table.name());
-    client = new CountedClient(new SdkClient(sdk, table));
+    client = new CountingClient(new SdkClient(sdk, table));
     load =
         Workload.start(
             LoadPlan.underLoad(Long.MAX_VALUE).withThreads(connections),
@@ -47,13 +47,13 @@ final class LoadedTable implements AutoCloseable {
             table.name());
   }
 
-  /** Makes a table and loads it. */
-  static LoadedTable start(FelixServer server, String name, int connections) {
-    DynamoDbClient sdk = SdkClient.connect(server.endpoint(), PATIENCE, connections);
-    return new LoadedTable(sdk, SdkTable.create(sdk, name, PATIENCE), connections);
+  /** Creates the table and starts the workload. */
+  static TableWorkload start(FelixServer server, String name, int connections) {
+    DynamoDbClient sdk = SdkClient.connect(server.endpoint(), TIMEOUT, connections);
+    return new TableWorkload(sdk, SdkTable.create(sdk, name, TIMEOUT), connections);
   }
 
-  /** Waits until clients were told of so many more successes. */
+  /** Waits for another {@link #STEP} successful operations. */
   void awaitAcknowledged() {
     long before = client.acknowledged();
     Waits.until(
@@ -61,25 +61,26 @@ final class LoadedTable implements AutoCloseable {
         () -> client.acknowledged() - before >= STEP);
   }
 
-  /** Waits until so many more operations have ended, however. */
-  void awaitEnded() {
-    long before = client.ended();
+  /** Waits for another {@link #STEP} operations with any outcome. */
+  void awaitCompleted() {
+    long before = client.completed();
     Waits.until(
-        STEP + " operations on " + table.name() + " ended", () -> client.ended() - before >= STEP);
+        STEP + " operations on " + table.name() + " ended",
+        () -> client.completed() - before >= STEP);
   }
 
   List<Entry> entries() {
     return history.entries();
   }
 
-  /** What began after one moment and had ended before another, both of {@link System#nanoTime}. */
+  /** Returns the operations that ran entirely between two {@link System#nanoTime} readings. */
   List<Entry> within(long from, long to) {
     return history.entries().stream()
         .filter(entry -> entry.invoked() - from > 0 && to - entry.returned() > 0)
         .toList();
   }
 
-  /** Errors that a client has no part in: it may lose to another writer. */
+  /** Returns the failed operations, excluding those that lost a conflict with another writer. */
   static Stream<Entry> errors(List<Entry> entries) {
     return entries.stream().filter(entry -> isError(entry.outcome()));
   }
@@ -91,24 +92,23 @@ final class LoadedTable implements AutoCloseable {
     return outcome instanceof Outcome.Unknown;
   }
 
-  /** How long the longest operation took; 0 if there was none. */
+  /** Returns the duration of the slowest operation, or 0 if there are none. */
   static long longestMillis(List<Entry> entries) {
     return TimeUnit.NANOSECONDS.toMillis(
         entries.stream().mapToLong(entry -> entry.returned() - entry.invoked()).max().orElse(0));
   }
 
-  /** Nobody who used the table has noticed anything. */
-  void requireNoError() {
+  void assertNoErrors() {
     assertEquals(List.of(), errors(entries()).limit(5).toList(), "[client errors] " + table.name());
   }
 
   void stop() throws Exception {
     load.stop();
-    load.await(Loads.BOUND);
+    load.await(Workloads.TIMEOUT);
   }
 
-  /** Judges the history against what is there; the load has stopped. */
-  void check() throws Exception {
+  /** Checks the history against the table's contents. Stop the workload first. */
+  void checkHistory() throws Exception {
     new HistoryChecker()
         .check(history.entries(), List.of(SdkTable.dump(sdk, table)))
         .assertAccepted();

@@ -29,34 +29,34 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
-/** What kill tests have in common: their number and moments, the load, the judgement. */
-public final class Loads {
-  /** How often a test kills: {@code -Dstillpoint.kills=N}. */
+/** Workload helpers and settings shared by the fault tests. */
+public final class Workloads {
+  /** Number of kills per test, set by {@code -Dstillpoint.kills=N}. */
   static final int KILLS = Integer.getInteger("stillpoint.kills", 3);
 
-  /** Every wait of a kill test. */
-  public static final Duration BOUND = Duration.ofSeconds(60);
+  /** Timeout for each wait in a fault test. */
+  public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /** More than the server takes to answer anything: a killed one ends a call at once. */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  /** Longer than any response takes. Requests to a killed server fail immediately. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
   private static final long OPERATIONS = 10_000_000;
   private static final int BATCH = 25;
   private static final int THREADS = 8;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private Loads() {}
+  private Workloads() {}
 
-  /** A fresh seed, or the one that {@code -Dstillpoint.seed=N} gives; printed for the replay. */
+  /** Returns {@code -Dstillpoint.seed} or a random seed, and prints it for replay. */
   static long seed(String test) {
     long seed = Long.getLong(LoadPlan.SEED, System.nanoTime() & 0xFFFFFFF);
     System.out.println(test + ": -D" + LoadPlan.SEED + "=" + seed + ", " + KILLS + " kills");
     return seed;
   }
 
-  /** A client for one life of the server: one that outlives it holds dead connections. */
+  /** Creates a client. Its pooled connections become stale when the server restarts. */
   static DynamoDbClient connect(ServerProcess server) {
-    return SdkClient.connect(server.endpoint(), PATIENCE, THREADS);
+    return SdkClient.connect(server.endpoint(), REQUEST_TIMEOUT, THREADS);
   }
 
   static Workload start(DynamoDbClient sdk, TableModel table, History history, long seed) {
@@ -72,38 +72,44 @@ public final class Loads {
         table.name());
   }
 
-  /** Waits until the load has begun so many requests. */
+  /** Waits until the workload has started the given total number of operations. */
   static void awaitStarted(Workload load, long operations) throws Exception {
-    long end = System.nanoTime() + BOUND.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (load.started() < operations) {
       try {
         load.await(Duration.ofMillis(5));
-        throw new AssertionError("the load ended after " + load.started() + " operations");
+        throw new AssertionError("the workload ended after " + load.started() + " operations");
       } catch (TimeoutException e) {
         if (System.nanoTime() - end > 0) {
           throw new AssertionError(
-              "the load began " + load.started() + " of " + operations + " within " + BOUND, e);
+              "the workload started only "
+                  + load.started()
+                  + " of "
+                  + operations
+                  + " within "
+                  + TIMEOUT,
+              e);
         }
       }
     }
   }
 
-  /** Waits for a state that is only seen by asking. */
+  /** Polls until the condition holds, and fails on timeout. */
   static void await(String what, Callable<Boolean> state) throws Exception {
-    long end = System.nanoTime() + BOUND.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!state.call()) {
       if (System.nanoTime() - end > 0) {
-        throw new AssertionError("waited " + BOUND + " for: " + what);
+        throw new AssertionError("waited " + TIMEOUT + " for: " + what);
       }
       LockSupport.parkNanos(POLL_NANOS);
     }
   }
 
   /**
-   * Puts items under hash keys of their own, {@code f0} and so on, and records that. Each has an
-   * entry in every index of the load's table.
+   * Preloads items in partitions {@code f0}, {@code f1} and so on, and records the writes in the
+   * history. Each item appears in every index.
    */
-  public static void fill(DynamoDbClient sdk, TableModel table, History history, int items)
+  public static void preload(DynamoDbClient sdk, TableModel table, History history, int items)
       throws Exception {
     Client client = new SdkClient(sdk, table);
     ExecutorService pool = Executors.newFixedThreadPool(THREADS);
@@ -117,7 +123,7 @@ public final class Loads {
         batches.add(pool.submit(() -> write(client, history, batch)));
       }
       for (Future<?> batch : batches) {
-        batch.get(BOUND.toSeconds(), TimeUnit.SECONDS);
+        batch.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       }
     } finally {
       pool.shutdownNow();
@@ -132,26 +138,28 @@ public final class Loads {
             Shape.LOCAL_RANGE, Values.n(i)));
   }
 
-  /** Until all are applied: a busy server leaves some of a batch unprocessed. */
+  /** Writes a batch, retrying the items that a busy server leaves unprocessed. */
   private static void write(Client client, History history, List<Write> batch) {
-    List<Write> left = batch;
-    while (!left.isEmpty()) {
-      List<History.Call> calls = left.stream().map(history::invoke).toList();
-      List<Outcome> outcomes = client.batchWrite(left);
-      List<Write> again = new ArrayList<>();
+    List<Write> remaining = batch;
+    while (!remaining.isEmpty()) {
+      List<History.Call> calls = remaining.stream().map(history::invoke).toList();
+      List<Outcome> outcomes = client.batchWrite(remaining);
+      List<Write> unprocessed = new ArrayList<>();
       for (int i = 0; i < calls.size(); i++) {
         calls.get(i).complete(outcomes.get(i));
         if (outcomes.get(i) instanceof Outcome.NotApplied) {
-          again.add(left.get(i));
+          unprocessed.add(remaining.get(i));
         } else {
           assertEquals(Outcome.DONE, outcomes.get(i));
         }
       }
-      left = again;
+      remaining = unprocessed;
     }
   }
 
-  /** By a client of its own: the load's has connections to servers that were killed. */
+  /**
+   * Dumps the table with a new client, because the workload's client may hold stale connections.
+   */
   static Dump dump(ServerProcess server, TableModel table) {
     try (DynamoDbClient sdk = connect(server)) {
       return SdkTable.dump(sdk, table);

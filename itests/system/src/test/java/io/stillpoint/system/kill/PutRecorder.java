@@ -19,8 +19,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 
-/** Items of 4 KB, put once each under a key of its own, and what the server answered. */
-final class Puts {
+/** Puts 4 KB items under unique keys and records the outcome of each put. */
+final class PutRecorder {
   private static final int THREADS = 8;
   private static final String TEXT = "x".repeat(4000);
 
@@ -29,16 +29,18 @@ final class Puts {
   private final AtomicInteger numbers = new AtomicInteger();
   private final Set<Integer> acknowledged = ConcurrentHashMap.newKeySet();
 
-  /** Number to status; 503 says surely not written. */
-  private final Map<Integer, Integer> refused = new ConcurrentHashMap<>();
+  /**
+   * The HTTP status of each failed put, by item number. A 503 guarantees that it was not applied.
+   */
+  private final Map<Integer, Integer> failures = new ConcurrentHashMap<>();
 
-  Puts(DynamoDbClient sdk, String table) {
+  PutRecorder(DynamoDbClient sdk, String table) {
     this.sdk = sdk;
     this.table = table;
   }
 
-  /** Puts one item; whether it was acknowledged. */
-  boolean one() {
+  /** Puts one item and returns whether the put was acknowledged. */
+  boolean tryPut() {
     int number = numbers.incrementAndGet();
     Map<String, AttributeValue> item =
         Map.of(
@@ -55,20 +57,23 @@ final class Puts {
       acknowledged.add(number);
       return true;
     } catch (DynamoDbException e) {
-      refused.put(number, e.statusCode());
+      failures.put(number, e.statusCode());
       return false;
     }
   }
 
   /** Puts items, which must succeed. */
-  void times(int count) {
+  void put(int count) {
     for (int i = 0; i < count; i++) {
-      assertTrue(one(), () -> "a put was refused: " + refused);
+      assertTrue(tryPut(), () -> "a put failed: " + failures);
     }
   }
 
-  /** Puts from several threads until each has been refused once; fails after so many puts. */
-  void untilRefused(int most) throws Exception {
+  /**
+   * Puts from several threads until each has seen an error. Fails if a thread reaches the limit
+   * first.
+   */
+  void putUntilFailure(int limit) throws Exception {
     ExecutorService pool = Executors.newFixedThreadPool(THREADS);
     try {
       List<Future<Boolean>> threads = new ArrayList<>();
@@ -76,8 +81,8 @@ final class Puts {
         threads.add(
             pool.submit(
                 () -> {
-                  for (int i = 0; i < most; i++) {
-                    if (!one()) {
+                  for (int i = 0; i < limit; i++) {
+                    if (!tryPut()) {
                       return true;
                     }
                   }
@@ -86,36 +91,36 @@ final class Puts {
       }
       for (Future<Boolean> thread : threads) {
         assertTrue(
-            thread.get(Loads.BOUND.toSeconds(), TimeUnit.SECONDS),
-            () -> "nothing was refused in " + numbers + " puts");
+            thread.get(Workloads.TIMEOUT.toSeconds(), TimeUnit.SECONDS),
+            () -> "no failure in " + numbers + " puts");
       }
     } finally {
       pool.shutdownNow();
     }
   }
 
-  /** The statuses of the refusals so far. */
-  Set<Integer> refused() {
-    return new TreeSet<>(refused.values());
+  /** Returns the distinct HTTP statuses of the failed puts. */
+  Set<Integer> failures() {
+    return new TreeSet<>(failures.values());
   }
 
-  /** Fails unless each acknowledged item is there and none that was refused with 503 is. */
-  void assertKept(DynamoDbClient reader) {
+  /** Asserts that every acknowledged item exists and that no item rejected with 503 does. */
+  void assertDurable(DynamoDbClient reader) {
     Set<String> lost = new TreeSet<>();
     Set<String> appeared = new TreeSet<>();
     for (int number = 1; number <= numbers.get(); number++) {
       Map<String, AttributeValue> item = item(reader, number);
       if (acknowledged.contains(number) && item.isEmpty()) {
         lost.add("p" + number);
-      } else if (Integer.valueOf(503).equals(refused.get(number)) && !item.isEmpty()) {
+      } else if (Integer.valueOf(503).equals(failures.get(number)) && !item.isEmpty()) {
         appeared.add("p" + number);
       }
       if (!item.isEmpty()) {
         assertEquals(AttributeValue.fromS("v" + number), item.get(Shape.VALUE));
       }
     }
-    assertEquals(Set.of(), lost, "acknowledged and lost");
-    assertEquals(Set.of(), appeared, "refused with 503 and there");
+    assertEquals(Set.of(), lost, "acknowledged but missing");
+    assertEquals(Set.of(), appeared, "rejected with 503 but present");
   }
 
   private Map<String, AttributeValue> item(DynamoDbClient reader, int number) {

@@ -1,4 +1,4 @@
-package io.stillpoint.system.unruly;
+package io.stillpoint.system.faulty;
 
 import io.stillpoint.vendor.MemoryStorage;
 import java.io.IOException;
@@ -16,27 +16,27 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 
-/** Packs the classes of the unruly backend, and of the vendor's that it is made of. */
-public final class UnrulyJar {
-  /** The symbolic name of a bundle, before its instance's name. */
+/** Packages the faulty backend, and the example backend that it wraps, as a bundle. */
+public final class FaultyJar {
+  /** The prefix of the symbolic name, which ends with the instance name. */
   public static final String NAME = "com.example.";
 
-  private UnrulyJar() {}
+  private FaultyJar() {}
 
   /**
    * Writes a bundle.
    *
-   * @param instance the one that it registers
-   * @param habit what it does at its start or stop; empty for nothing
+   * @param instance the name of the instance that it registers
+   * @param lifecycleFault the fault to inject on start or stop, or an empty string
    */
-  public static Path write(Path to, String instance, String habit) throws IOException {
+  public static Path write(Path to, String instance, String lifecycleFault) throws IOException {
     Manifest manifest = new Manifest();
     Attributes headers = manifest.getMainAttributes();
     headers.put(Attributes.Name.MANIFEST_VERSION, "1.0");
     headers.putValue("Bundle-ManifestVersion", "2");
     headers.putValue("Bundle-SymbolicName", NAME + instance);
     headers.putValue("Bundle-Version", "1.0.0");
-    headers.putValue("Bundle-Activator", Unruly.class.getName());
+    headers.putValue("Bundle-Activator", FaultyBackend.class.getName());
     headers.putValue("Provide-Capability", "stillpoint.backend;stillpoint.backend=" + instance);
     headers.putValue(
         "Import-Package",
@@ -44,28 +44,28 @@ public final class UnrulyJar {
                 .map(name -> "io.stillpoint.api." + name + ",")
                 .reduce("", String::concat)
             + "io.stillpoint.api.storage,org.osgi.framework,org.slf4j");
-    headers.putValue(Unruly.INSTANCE, instance);
-    headers.putValue(Unruly.HABIT, habit);
+    headers.putValue(FaultyBackend.INSTANCE, instance);
+    headers.putValue(FaultyBackend.LIFECYCLE_FAULT, lifecycleFault);
     try (OutputStream file = Files.newOutputStream(to);
         JarOutputStream jar = new JarOutputStream(file, manifest)) {
-      for (Class<?> each : List.of(Unruly.class, MemoryStorage.class)) {
-        addPackage(jar, each, habit);
+      for (Class<?> each : List.of(FaultyBackend.class, MemoryStorage.class)) {
+        addPackage(jar, each, lifecycleFault);
       }
     }
     return to;
   }
 
-  /** Every class beside one that a habit needs, from a folder of classes or from a jar. */
-  private static void addPackage(JarOutputStream jar, Class<?> one, String habit)
+  /** Copies the classes of a package from a class folder or a jar. */
+  private static void addPackage(JarOutputStream jar, Class<?> member, String lifecycleFault)
       throws IOException {
-    String folder = one.getPackageName().replace('.', '/');
+    String folder = member.getPackageName().replace('.', '/');
     try {
-      URI source = one.getProtectionDomain().getCodeSource().getLocation().toURI();
+      URI source = member.getProtectionDomain().getCodeSource().getLocation().toURI();
       if (Files.isDirectory(Path.of(source))) {
-        add(jar, folder, Path.of(source).resolve(folder), habit);
+        add(jar, folder, Path.of(source).resolve(folder), lifecycleFault);
       } else {
         try (FileSystem files = FileSystems.newFileSystem(Path.of(source))) {
-          add(jar, folder, files.getPath(folder), habit);
+          add(jar, folder, files.getPath(folder), lifecycleFault);
         }
       }
     } catch (URISyntaxException e) {
@@ -73,14 +73,14 @@ public final class UnrulyJar {
     }
   }
 
-  private static void add(JarOutputStream jar, String folder, Path from, String habit)
+  private static void add(JarOutputStream jar, String folder, Path from, String lifecycleFault)
       throws IOException {
-    String staying = StayingThread.class.getSimpleName() + ".class";
+    String leakedThread = LeakedThread.class.getSimpleName() + ".class";
     try (Stream<Path> classes = Files.list(from)) {
       for (Path each : classes.sorted().toList()) {
         String name = each.getFileName().toString();
         if (name.endsWith(".class")
-            && (!name.equals(staying) || habit.equals(Unruly.KEEPS_A_THREAD))) {
+            && (!name.equals(leakedThread) || lifecycleFault.equals(FaultyBackend.LEAKS_THREAD))) {
           jar.putNextEntry(new ZipEntry(folder + "/" + name));
           Files.copy(each, jar);
         }

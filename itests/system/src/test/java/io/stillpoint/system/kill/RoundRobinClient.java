@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Sends each operation to the next of several servers. */
-record SpreadClient(List<Client> servers, AtomicInteger next) implements Client {
-  static SpreadClient over(List<Client> servers) {
-    return new SpreadClient(servers, new AtomicInteger());
+record RoundRobinClient(List<Client> servers, AtomicInteger next) implements Client {
+  static RoundRobinClient over(List<Client> servers) {
+    return new RoundRobinClient(servers, new AtomicInteger());
   }
 
   private Client server() {

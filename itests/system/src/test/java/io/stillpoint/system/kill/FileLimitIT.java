@@ -18,36 +18,39 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients who open more connections than the process may open files (DDB-10). */
+/** Opens more connections than the server's file descriptor limit allows (DDB-10). */
 @Tag("DDB-10")
-class FewFilesIT {
-  private static final int FILES = 300;
-  private static final Path QUEUE = Path.of("/proc/sys/net/core/somaxconn");
+class FileLimitIT {
+  private static final int FILE_LIMIT = 300;
+  private static final Path BACKLOG_LIMIT = Path.of("/proc/sys/net/core/somaxconn");
   private static final byte[] REQUEST =
       "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
   @Test
-  void connections_leave_files_to_the_databases_and_the_shell(@TempDir Path data) throws Exception {
-    int queue = Integer.parseInt(Files.readString(QUEUE).strip());
-    assumeTrue(queue >= 2 * FILES, "not run: the system lets " + queue + " connections wait");
-    List<String> fewFiles = List.of("sh", "-c", "ulimit -n " + FILES + "; exec \"$@\"", "sh");
+  void reservesFileDescriptorsForDatabasesAndShell(@TempDir Path data) throws Exception {
+    int queue = Integer.parseInt(Files.readString(BACKLOG_LIMIT).strip());
+    assumeTrue(
+        queue >= 2 * FILE_LIMIT,
+        "not run: the listen backlog is limited to " + queue + " connections");
+    List<String> fewFiles = List.of("sh", "-c", "ulimit -n " + FILE_LIMIT + "; exec \"$@\"", "sh");
     List<Socket> clients = new ArrayList<>();
     try (ServerProcess server = ServerProcess.start(data, fewFiles, Map.of())) {
       URI endpoint = server.endpoint();
-      // It finds them all at once: those above the bound hold a file each until they are refused.
+      // Pause the server so that all connections arrive together. Each excess connection uses a
+      // descriptor until it is rejected.
       server.signal("STOP");
-      for (int i = 0; i < 2 * FILES; i++) {
+      for (int i = 0; i < 2 * FILE_LIMIT; i++) {
         clients.add(new Socket(InetAddress.getLoopbackAddress(), endpoint.getPort()));
       }
       server.signal("CONT");
-      for (Socket client : clients.subList(FILES / 2, clients.size())) {
+      for (Socket client : clients.subList(FILE_LIMIT / 2, clients.size())) {
         client.setSoTimeout(10_000);
         assertTrue(client.getInputStream().readAllBytes().length > 0, "refused");
       }
-      for (Socket client : clients.subList(0, FILES / 2)) {
+      for (Socket client : clients.subList(0, FILE_LIMIT / 2)) {
         client.setSoTimeout(10_000);
         client.getOutputStream().write(REQUEST);
-        assertEquals('H', client.getInputStream().read(), "taken and answered");
+        assertEquals('H', client.getInputStream().read(), "an accepted connection gets a response");
       }
       String health = server.command("health:check");
       assertFalse(health.contains("WRONG"), health);

@@ -16,18 +16,18 @@ import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.wiring.BundleWiring;
 import org.osgi.framework.wiring.FrameworkWiring;
 
-/** A bundle of a server that is stopped, started and refreshed. */
-final class BundleUnderLoad {
+/** Stops, starts and refreshes one bundle, and tracks its old class loaders to detect leaks. */
+final class BundleControl {
   private static final String INSTANCE = "local";
-  private static final long BOUND_SECONDS = 30;
+  private static final long TIMEOUT_SECONDS = 30;
 
   private final FelixServer server;
   private final Bundle bundle;
 
-  /** By what they loaded, and when. */
+  /** Old class loaders, keyed by bundle name and the event that replaced them. */
   private final Map<String, WeakReference<ClassLoader>> replaced = new LinkedHashMap<>();
 
-  BundleUnderLoad(FelixServer server, String symbolicName) {
+  BundleControl(FelixServer server, String symbolicName) {
     this.server = server;
     bundle =
         Arrays.stream(server.context().getBundles())
@@ -40,8 +40,8 @@ final class BundleUnderLoad {
     return bundle.getVersion().toString();
   }
 
-  /** Its class loader is about to be replaced. */
-  void rememberLoader() {
+  /** Tracks the current class loader. Call before an update or uninstall. */
+  void trackLoader() {
     replaced.put(
         bundle.getSymbolicName() + ", update " + replaced.size(),
         new WeakReference<>(bundle.adapt(BundleWiring.class).getClassLoader()));
@@ -51,19 +51,18 @@ final class BundleUnderLoad {
     bundle.stop();
   }
 
-  /** Returns when the bundle has started; {@link #awaitServing} when its server serves. */
+  /** Starts the bundle. Use {@link #awaitServing} to wait until it accepts requests. */
   void start() throws BundleException {
     bundle.start();
   }
 
-  /** Waits until the server serves. */
   void awaitServing() {
     server.awaitServing(INSTANCE);
   }
 
   /**
-   * Replaces the class loaders of the bundle and of all that import from it; returns when the
-   * server serves again.
+   * Replaces the class loaders of the bundle and its dependents, and waits until the server is
+   * serving.
    */
   void refresh() throws InterruptedException {
     FrameworkWiring framework = server.context().getBundle(0).adapt(FrameworkWiring.class);
@@ -81,25 +80,28 @@ final class BundleUnderLoad {
             refreshed.countDown();
           }
         });
-    assertTrue(refreshed.await(BOUND_SECONDS, TimeUnit.SECONDS), "the refresh ends");
+    assertTrue(refreshed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS), "the refresh completes");
     awaitServing();
   }
 
-  /** Nothing refers to a class of the bundle as it was before a refresh. */
-  void requireReplacedLoadersAreGone() {
-    assertTrue(!replaced.isEmpty(), "there were refreshes");
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(BOUND_SECONDS);
-    while (!left().isEmpty()) {
+  /** Asserts that every tracked class loader can be garbage collected. */
+  void assertOldLoadersCollected() {
+    assertTrue(!replaced.isEmpty(), "at least one class loader was replaced");
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+    while (!reachableLoaders().isEmpty()) {
       if (System.nanoTime() - end > 0) {
         throw new AssertionError(
-            "[class loaders] still reachable " + BOUND_SECONDS + " s after a refresh: " + left());
+            "[class loaders] still reachable "
+                + TIMEOUT_SECONDS
+                + " s after a refresh: "
+                + reachableLoaders());
       }
       System.gc();
       Thread.onSpinWait();
     }
   }
 
-  private List<String> left() {
+  private List<String> reachableLoaders() {
     return replaced.entrySet().stream()
         .filter(one -> one.getValue().get() != null)
         .map(Map.Entry::getKey)

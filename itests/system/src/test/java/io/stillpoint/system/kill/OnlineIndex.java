@@ -21,18 +21,18 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
-/** Global indexes that are added to the load's table while it is used. */
-final class LateIndex {
-  private LateIndex() {}
+/** Adds and drops global indexes on a workload's table. */
+final class OnlineIndex {
+  private OnlineIndex() {}
 
-  /** The table as it is with such an index. */
+  /** Returns the table model extended by the index. */
   static TableModel with(TableModel table, String index) {
     List<IndexModel> indexes = new ArrayList<>(table.indexes());
     indexes.add(new IndexModel(index, Map.of(Shape.GLOBAL_HASH, "S"), null));
     return new TableModel(table.name(), table.hash(), table.range(), indexes);
   }
 
-  /** Adds an index to a table that has items. */
+  /** Adds an index without waiting for its backfill. */
   static void add(ServerProcess server, TableModel table, String index) {
     CreateGlobalSecondaryIndexAction create =
         CreateGlobalSecondaryIndexAction.builder()
@@ -52,7 +52,7 @@ final class LateIndex {
     update(server, table, hash, GlobalSecondaryIndexUpdate.builder().create(create).build());
   }
 
-  /** Removes it, and waits until it is gone. */
+  /** Drops an index and waits until the table is ACTIVE without it. */
   static void drop(ServerProcess server, TableModel table, String index) throws Exception {
     DeleteGlobalSecondaryIndexAction delete =
         DeleteGlobalSecondaryIndexAction.builder().indexName(index).build();
@@ -68,7 +68,7 @@ final class LateIndex {
       TableModel table,
       AttributeDefinition attribute,
       GlobalSecondaryIndexUpdate change) {
-    try (DynamoDbClient sdk = Loads.connect(server)) {
+    try (DynamoDbClient sdk = Workloads.connect(server)) {
       sdk.updateTable(
           u -> {
             u.tableName(table.name()).globalSecondaryIndexUpdates(change);
@@ -79,7 +79,7 @@ final class LateIndex {
     }
   }
 
-  /** The index's status; null if there is no such index. */
+  /** Returns the index's status, or null if it does not exist. */
   static IndexStatus status(TableDescription table, String index) {
     return table.globalSecondaryIndexes().stream()
         .filter(i -> i.indexName().equals(index))
@@ -88,12 +88,12 @@ final class LateIndex {
         .orElse(null);
   }
 
-  /** Waits for what DescribeTable says. */
+  /** Polls DescribeTable until the predicate holds. */
   static void awaitTable(ServerProcess server, String table, Predicate<TableDescription> state)
       throws Exception {
-    try (DynamoDbClient sdk = Loads.connect(server)) {
-      Loads.await(
-          "a state of table " + table,
+    try (DynamoDbClient sdk = Workloads.connect(server)) {
+      Workloads.await(
+          "the expected state of table " + table,
           () -> state.test(sdk.describeTable(d -> d.tableName(table)).table()));
     }
   }

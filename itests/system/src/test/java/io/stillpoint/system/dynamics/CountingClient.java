@@ -7,40 +7,40 @@ import io.stillpoint.tck.history.load.Client;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A load's client that counts what it is told, so that a test can wait for it. */
-final class CountedClient implements Client {
+/** Counts a workload's outcomes, so that a test can wait for progress. */
+final class CountingClient implements Client {
   private final Client client;
   private final AtomicLong acknowledged = new AtomicLong();
-  private final AtomicLong ended = new AtomicLong();
+  private final AtomicLong completed = new AtomicLong();
 
-  CountedClient(Client client) {
+  CountingClient(Client client) {
     this.client = client;
   }
 
-  /** Operations that were acknowledged. */
+  /** Returns the number of successful operations. */
   long acknowledged() {
     return acknowledged.get();
   }
 
-  /** Operations that ended, however. */
-  long ended() {
-    return ended.get();
+  /** Returns the number of completed operations, whatever their outcome. */
+  long completed() {
+    return completed.get();
   }
 
   @Override
   public Outcome execute(Operation operation) {
-    return counted(client.execute(operation));
+    return count(client.execute(operation));
   }
 
   @Override
   public List<Outcome> batchWrite(List<Write> writes) {
     List<Outcome> outcomes = client.batchWrite(writes);
-    outcomes.forEach(this::counted);
+    outcomes.forEach(this::count);
     return outcomes;
   }
 
-  private Outcome counted(Outcome outcome) {
-    ended.incrementAndGet();
+  private Outcome count(Outcome outcome) {
+    completed.incrementAndGet();
     if (outcome instanceof Outcome.Ok) {
       acknowledged.incrementAndGet();
     }

@@ -3,9 +3,9 @@ package io.stillpoint.system.dynamics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.system.FelixServer;
-import io.stillpoint.system.NamedService;
+import io.stillpoint.system.ServiceHandle;
 import io.stillpoint.system.Waits;
-import io.stillpoint.system.unruly.UnrulyJar;
+import io.stillpoint.system.faulty.FaultyJar;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,27 +19,24 @@ import software.amazon.awssdk.services.dynamodb.model.KeyType;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.waiters.DynamoDbWaiter;
 
-/**
- * An unruly backend in a server, with a table of two items; bundle, instance and table share a
- * name.
- */
-record UnrulyInstance(FelixServer server, DynamoDbClient sdk, String name) {
-  /** Where its tables go; a line of {@code stillpoint.cfg}. */
-  static String place(String name) {
+/** Controls one instance of the faulty backend. Its bundle, instance and table share a name. */
+record FaultyInstance(FelixServer server, DynamoDbClient sdk, String name) {
+  /** Returns the {@code stillpoint.cfg} line that places the table on the instance. */
+  static String placementRule(String name) {
     return "place." + name + "=" + name;
   }
 
-  /** Installs its bundle, and returns the server's PluginChange. */
-  NamedService install(Path folder, String habit) throws IOException {
-    return NamedService.of(server.context(), "io.stillpoint.engine.admin.Plugins")
+  /** Installs the bundle and returns the server's description of the change. */
+  ServiceHandle install(Path folder, String lifecycleFault) throws IOException {
+    return ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Plugins")
         .callFor(
             "io.stillpoint.engine.admin.PluginChange",
             "install",
-            UnrulyJar.write(folder.resolve(name + ".jar"), name, habit));
+            FaultyJar.write(folder.resolve(name + ".jar"), name, lifecycleFault));
   }
 
-  /** Installs it and makes the table. */
-  UnrulyInstance serving(Path folder) throws IOException {
+  /** Installs the bundle and creates a table with two items. */
+  FaultyInstance installWithTable(Path folder) throws IOException {
     assertEquals(List.of(name), install(folder, "").call("serving"));
     sdk.createTable(
         r ->
@@ -53,7 +50,7 @@ record UnrulyInstance(FelixServer server, DynamoDbClient sdk, String name) {
                         .attributeType(ScalarAttributeType.S)
                         .build()));
     try (DynamoDbWaiter waiter =
-        DynamoDbWaiter.builder().client(sdk).overrideConfiguration(Waits.soon()).build()) {
+        DynamoDbWaiter.builder().client(sdk).overrideConfiguration(Waits.fastPolling()).build()) {
       waiter.waitUntilTableExists(r -> r.tableName(name));
     }
     for (String key : List.of("a", "b")) {
@@ -72,8 +69,8 @@ record UnrulyInstance(FelixServer server, DynamoDbClient sdk, String name) {
         key("a"), sdk.getItem(r -> r.tableName(name).key(key("a")).consistentRead(true)).item());
   }
 
-  /** What it does from now on; nothing bad if that is empty. */
-  void order(String order) {
-    NamedService.of(server.context(), "java.util.function.Consumer", name).call("accept", order);
+  /** Sets the fault for subsequent calls. An empty string restores normal behavior. */
+  void inject(String fault) {
+    ServiceHandle.of(server.context(), "java.util.function.Consumer", name).call("accept", fault);
   }
 }

@@ -7,53 +7,51 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 
 /**
- * A service of the server's bundles, called by name: they share no class with the test's class
- * path. It keeps the object, and so its bundle's classes.
+ * Calls an object inside the OSGi framework by reflection, because bundles share no classes with
+ * tests. A handle keeps the object's class loader reachable.
  */
-public final class NamedService {
+public final class ServiceHandle {
   private final Object service;
   private final String type;
 
-  /** An object of the server's that something else gave. */
-  public NamedService(Object service, String type) {
+  /** Wraps an object that the server returned, given the full name of its public type. */
+  public ServiceHandle(Object service, String type) {
     this.service = service;
     this.type = type;
   }
 
   /**
-   * The service of a type.
+   * Looks up a service by interface name.
    *
-   * @throws IllegalStateException if there is none
+   * @throws IllegalStateException if none is registered
    */
-  public static NamedService of(BundleContext context, String type) {
-    return filtered(context, type, null);
+  public static ServiceHandle of(BundleContext context, String type) {
+    return lookUp(context, type, null);
   }
 
   /**
-   * The service of a type that a backend instance registered.
+   * Looks up a service of one backend instance.
    *
-   * @throws IllegalStateException if there is none
+   * @throws IllegalStateException if none is registered
    */
-  public static NamedService of(BundleContext context, String type, String instance) {
-    return filtered(context, type, "(stillpoint.instance=" + instance + ")");
+  public static ServiceHandle of(BundleContext context, String type, String instance) {
+    return lookUp(context, type, "(stillpoint.instance=" + instance + ")");
   }
 
-  private static NamedService filtered(BundleContext context, String type, String filter) {
+  private static ServiceHandle lookUp(BundleContext context, String type, String filter) {
     try {
       ServiceReference<?>[] found = context.getAllServiceReferences(type, filter);
       if (found == null) {
         throw new IllegalStateException("no service " + type);
       }
-      return new NamedService(context.getService(found[0]), type);
+      return new ServiceHandle(context.getService(found[0]), type);
     } catch (InvalidSyntaxException e) {
       throw new IllegalStateException(e);
     }
   }
 
   /**
-   * Calls the method of that name.
-   *
-   * @throws RuntimeException as the method throws it
+   * Calls the method with this name and number of arguments. Its unchecked exceptions propagate.
    */
   public Object call(String name, Object... arguments) {
     try {
@@ -74,8 +72,8 @@ public final class NamedService {
     }
   }
 
-  /** Makes an object of a record's type, which the service's classes know, from its components. */
-  public Object make(String record, Object... components) {
+  /** Instantiates a record class that is visible to the service's class loader. */
+  public Object newRecord(String record, Object... components) {
     try {
       return Class.forName(record, true, service.getClass().getClassLoader())
           .getConstructors()[0]
@@ -85,12 +83,8 @@ public final class NamedService {
     }
   }
 
-  /**
-   * Calls the method of that name and keeps what it answers.
-   *
-   * @param answered the answer's type
-   */
-  public NamedService callFor(String answered, String method, Object... arguments) {
-    return new NamedService(call(method, arguments), answered);
+  /** Calls a method and wraps its result in a handle of the given type. */
+  public ServiceHandle callFor(String resultType, String method, Object... arguments) {
+    return new ServiceHandle(call(method, arguments), resultType);
   }
 }

@@ -1,0 +1,65 @@
+package io.stillpoint.system.faulty;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.snapshot.EntryCursor;
+import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+
+/** Wraps backend services in proxies that inject the currently selected fault. */
+final class Faults {
+  private volatile String fault = "";
+  private volatile CountDownLatch released = new CountDownLatch(1);
+
+  /** Selects the fault for subsequent calls and releases any hanging calls. */
+  void inject(String next) {
+    fault = next;
+    released.countDown();
+    released = new CountDownLatch(1);
+  }
+
+  <T> T wrap(Class<T> type, T target) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            Faults.class.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) -> call(target, method, arguments)));
+  }
+
+  private Object call(Object target, Method method, Object[] arguments) throws Throwable {
+    switch (fault + ": " + method.getName()) {
+      case "hang: read", "hang: commit" -> released.await();
+      case "throw an Error: read" -> throw new StackOverflowError("injected fault");
+      // Open an extra snapshot that is never closed.
+      case "leak snapshots: openTableSnapshot" -> method.invoke(target, arguments);
+      case "throw in next: next" -> throw new IndexOutOfBoundsException("injected fault");
+      default -> {}
+    }
+    Object result;
+    try {
+      result = method.invoke(target, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+    return switch (fault + ": " + method.getName()) {
+      case "return wrong key: read" -> List.of(withWrongKey(((List<?>) result).get(0)));
+      case "send out of order: next" -> result == null ? null : withWrongKey(result);
+      default ->
+          result instanceof TableSnapshot snapshot
+              ? wrap(TableSnapshot.class, snapshot)
+              : result instanceof EntryCursor cursor ? wrap(EntryCursor.class, cursor) : result;
+    };
+  }
+
+  /** Returns the entry under a key that sorts before all others. */
+  private static Entry withWrongKey(Object original) {
+    Entry entry = (Entry) Objects.requireNonNull(original, "the item must exist");
+    return new Entry(new EntryKey(Bytes.EMPTY, Bytes.EMPTY), entry.writeId(), entry.value());
+  }
+}
