@@ -3,8 +3,8 @@ package io.stillpoint.bench.lease;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.directory.BackendDirectory;
-import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
 import java.util.Map;
@@ -48,15 +48,17 @@ public class LeaseBench {
       throw new IllegalStateException("SQLite does not serve after 20 s");
     }
     directory = new BackendDirectory(true);
-    directory.addStorage(
-        instance.storage(),
-        Map.of(
-            BackendProperties.INSTANCE,
-            INSTANCE,
-            BackendProperties.BACKEND,
-            "sqlite",
-            BackendProperties.CONTRACT,
-            BackendProperties.CONTRACT_VERSION));
+    directory
+        .services()
+        .addStorage(
+            instance.storage(),
+            Map.of(
+                BackendProperties.INSTANCE,
+                INSTANCE,
+                BackendProperties.BACKEND,
+                "sqlite",
+                BackendProperties.CONTRACT,
+                BackendProperties.CONTRACT_VERSION));
   }
 
   @TearDown

@@ -9,10 +9,10 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Bulkhead;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.directory.BackendDirectory;
-import io.stillpoint.engine.directory.Bulkhead;
-import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
@@ -160,8 +160,7 @@ final class BackfillJobHandler implements JobHandler {
   }
 
   /** Returns a value that changes whenever the instance may have lost commits. */
-  private String readEpoch() {
-    if (!checkEpoch || !backends.coordinates(payload.instance())) {
+private String readEpoch() { if(! checkEpoch || ! backends.hasCoordinationStore(payload.instance())) {
       return "";
     }
     try (Lease<CoordinationStore> lease = backends.leaseCoordination(payload.instance())) {

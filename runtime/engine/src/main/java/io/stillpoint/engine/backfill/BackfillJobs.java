@@ -2,9 +2,9 @@ package io.stillpoint.engine.backfill;
 
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobRunner;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.stillpoint.engine.catalog;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.directory.BackendDirectory;
-import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,7 +60,6 @@ public final class ClusterIdentity {
   private Lease<StorageEngine> lease(String name) {
     // Fail before joining if the instance has no coordination store and so cannot be the home.
     backends.leaseCoordination(name).close();
-    Lease<StorageEngine> unadmitted = backends.leaseForAdmission(name);
-    return unadmitted == null ? backends.lease(name) : unadmitted;
+Lease < StorageEngine > unadmitted = backends.admission().lease(name); return unadmitted == null ? backends.lease(name) : unadmitted;
   }
 }

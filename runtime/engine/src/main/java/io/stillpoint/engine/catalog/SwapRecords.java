@@ -4,7 +4,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.backend.Lease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

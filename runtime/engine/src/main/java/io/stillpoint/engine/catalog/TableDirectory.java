@@ -4,7 +4,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.format.table.TableDefinition;

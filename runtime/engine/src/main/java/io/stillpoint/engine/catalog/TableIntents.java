@@ -4,7 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Intents;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.backend.Lease;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
-import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;

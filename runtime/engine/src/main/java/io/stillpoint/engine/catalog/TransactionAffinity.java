@@ -8,7 +8,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.error.ServiceException;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -5,7 +5,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.coordination.JobQueue.ClaimStatus;
 import io.stillpoint.api.error.StorageException;
-import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.error.ServiceException;
 import java.time.Duration;
 import org.slf4j.Logger;

@@ -3,14 +3,14 @@ package io.stillpoint.engine.lifecycle;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backfill.BackfillJobs;
 import io.stillpoint.engine.catalog.ClusterIdentity;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
-import io.stillpoint.engine.directory.BackendDirectory;
-import io.stillpoint.engine.directory.InstanceState;
-import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Clock;
@@ -117,7 +117,7 @@ public final class ControlPlane implements AutoCloseable {
     this.sizes = new TableSizes(backends, sizeExecutor);
     lifecycle.onDeferred(() -> wake("table"));
     lifecycle.onCreated(transitions::watch);
-    backends.onChange(listener);
+backends.services().addListener(listener);
     // The future is not needed: the task logs its own failures.
     Future<?> unused =
         passExecutor.scheduleWithFixedDelay(
@@ -147,8 +147,7 @@ public final class ControlPlane implements AutoCloseable {
   @Deactivate
   @Override
   public void close() {
-    backends.removeListener(listener);
-    passExecutor.shutdownNow();
+backends.services().removeListener(listener); passExecutor.shutdownNow();
     workers.shutdownNow();
     sizeExecutor.shutdownNow();
     backfills.close();
@@ -209,7 +208,7 @@ public final class ControlPlane implements AutoCloseable {
     // Clear the flag first, so that a change during this pass triggers another.
     passRequested.set(false);
     for (InstanceState instance : backends.instances()) {
-      if (instance.refused()) {
+      if (instance.rejected()) {
         continue;
       }
       String name = instance.name();
@@ -226,28 +225,15 @@ public final class ControlPlane implements AutoCloseable {
   }
 
   /** Admits an instance if it belongs to this cluster or to none, and rejects it otherwise. */
-  private void admit(String instance) {
-    admitting.remove(instance);
-    try (Lease<StorageEngine> lease = backends.leaseForAdmission(instance)) {
+private void admit(String instance) { admitting.remove(instance); try(Lease < StorageEngine > lease = backends.admission().lease(instance)) {
       if (lease == null) {
         return;
       }
       Deadline deadline = Deadline.after(TIMEOUT);
       String id = cluster.id(deadline);
-      String instanceCluster = lease.service().join(id, deadline);
-      if (instanceCluster.equals(id)) {
-        backends.admit(lease);
+String instanceCluster = lease.service().join(id, deadline); if(instanceCluster.equals(id)) { backends.admission().admit(lease);
       } else {
-        backends.refuse(
-            lease,
-            "Backend instance '"
-                + instance
-                + "' belongs to cluster "
-                + instanceCluster
-                + ", but this server belongs to cluster "
-                + id
-                + ". Give the instance its own database or, if it is the home instance of other "
-                + "servers, make it this server's home instance too.");
+backends.admission().reject(lease, "Backend instance '" + instance + "' belongs to cluster " + instanceCluster + ", but this server belongs to cluster " + id + ". Give the instance its own database or, if it is the home instance of other " + "servers, make it this server's home instance too.");
       }
     } catch (ServiceException e) {
       // The home instance is unavailable. Its return triggers another pass.

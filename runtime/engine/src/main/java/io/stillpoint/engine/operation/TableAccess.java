@@ -4,10 +4,10 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
-import io.stillpoint.engine.directory.BackendDirectory;
-import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.TableRef;
@@ -169,8 +169,7 @@ public final class TableAccess {
    * @throws ServiceException SERVICE_UNAVAILABLE if the table's instance is away
    */
   public <T> CompletionStage<T> begin(String account, TableRef ref, BeginOnTable<T> call) {
-    TableHandle table = isOf(account, ref) ? tables.cached(account, ref.name()) : null;
-    if (table == null || backends.holds().of(table.instance()) != null) {
+TableHandle table = isOf(account, ref) ? tables.cached(account, ref.name()) : null; if(table == null || backends.suspensions().find(table.instance()) != null) {
       return null;
     }
     Lease<StorageEngine> lease = leaseOrNull(table);

@@ -2,9 +2,9 @@ package io.stillpoint.engine.plugin;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.PluginChange;
-import io.stillpoint.engine.directory.BackendDirectory;
-import io.stillpoint.engine.directory.Hold;
-import io.stillpoint.engine.directory.InstanceState;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.backend.RequestSuspension;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,7 +101,7 @@ final class BundleSwitch {
   /** The instances of a bundle that keep their tables in memory, in quarantine too. */
   List<String> inMemory(Bundle bundle) {
     return directory.instances().stream()
-        .filter(one -> !one.refused() && one.properties().bundleId() == bundle.getBundleId())
+        .filter(one -> !one.rejected() && one.properties().bundleId() == bundle.getBundleId())
         .filter(one -> !one.properties().durable())
         .map(InstanceState::name)
         .toList();
@@ -175,7 +175,7 @@ final class BundleSwitch {
     Deadline deadline = Deadline.after(most);
     Semaphore changes = new Semaphore(0);
     Consumer<String> listener = instance -> changes.release();
-    directory.onChange(listener);
+    directory.services().addListener(listener);
     try {
       while (!serving(bundle).containsAll(instances)) {
         if (!changes.tryAcquire(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS)) {
@@ -185,7 +185,7 @@ final class BundleSwitch {
       }
       return "";
     } finally {
-      directory.removeListener(listener);
+      directory.services().removeListener(listener);
     }
   }
 
@@ -210,7 +210,7 @@ final class BundleSwitch {
   private final class Held implements AutoCloseable {
     private final List<String> instances;
     private final long began;
-    private final List<Hold> holds = new ArrayList<>();
+    private final List<RequestSuspension> holds = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private Set<String> classes;
     private int underWay;
@@ -222,8 +222,8 @@ final class BundleSwitch {
       began = System.nanoTime();
       try {
         for (String instance : instances) {
-          holds.add(directory.hold(instance));
-          underWay += directory.bulkhead(instance).inside();
+          holds.add(directory.suspensions().suspend(instance, RequestSuspensions.DEFAULT_TIMEOUT));
+          underWay += directory.bulkhead(instance).inFlight();
         }
       } catch (RuntimeException e) {
         close();
@@ -234,7 +234,7 @@ final class BundleSwitch {
     void drain() throws InterruptedException {
       Deadline deadline = Deadline.after(DRAIN);
       for (String instance : instances) {
-        int late = directory.drain(instance, deadline);
+        int late = directory.suspensions().drain(instance, deadline);
         if (late > 0) {
           LOG.warn(
               "{} calls for the backend instance '{}' have not ended within {} s; its bundle is"
@@ -248,7 +248,7 @@ final class BundleSwitch {
     }
 
     Switched switched(String problem, String lost) {
-      int held = holds.stream().mapToInt(Hold::everParked).sum();
+      int held = holds.stream().mapToInt(RequestSuspension::totalParked).sum();
       Duration pause =
           holds.isEmpty() ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - began);
       return new Switched(instances, underWay, left, held, pause, problem, lost, threads);
@@ -256,7 +256,7 @@ final class BundleSwitch {
 
     @Override
     public void close() {
-      holds.forEach(Hold::close);
+      holds.forEach(RequestSuspension::close);
     }
   }
 }

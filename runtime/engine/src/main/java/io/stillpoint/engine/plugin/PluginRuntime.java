@@ -9,7 +9,7 @@ import io.stillpoint.engine.admin.PluginChange;
 import io.stillpoint.engine.admin.Plugins;
 import io.stillpoint.engine.admin.RefusedFile;
 import io.stillpoint.engine.admin.Unattended;
-import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.settings.SettingsSource;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.stillpoint.engine.service;
 
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.batch.BatchGetItemOperation;
 import io.stillpoint.engine.batch.BatchWriteItemOperation;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TransactionAffinity;
-import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.expression.ExpressionCache;
 import io.stillpoint.engine.item.CollectionSizes;
 import io.stillpoint.engine.item.DeleteItemOperation;

@@ -2,9 +2,9 @@ package io.stillpoint.engine.service;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.error.ServiceException;

@@ -1,9 +1,9 @@
 package io.stillpoint.engine.service;
 
-import io.stillpoint.engine.directory.BackendDirectory;
-import io.stillpoint.engine.directory.Bulkhead;
-import io.stillpoint.engine.directory.Gate;
-import io.stillpoint.engine.directory.Hold;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Bulkhead;
+import io.stillpoint.engine.backend.Gate;
+import io.stillpoint.engine.backend.RequestSuspension;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.operation.Call;
 import io.stillpoint.engine.operation.TableAccess;
@@ -49,14 +49,15 @@ final class Entrance {
    * @param later begins the call again
    * @return what the caller owes a {@link #leave}; null if it is parked, since calls of one of them
    *     are kept back
-   * @throws io.stillpoint.engine.directory.OverloadException if there is no place
+   * @throws io.stillpoint.engine.backend.OverloadException if there is no place
    * @throws io.stillpoint.engine.error.ServiceException SERVICE_UNAVAILABLE if the engine is
    *     stopping
    */
-  List<Bulkhead> enter(String account, Call call, long size, Hold.Parked later) {
+  List<Bulkhead> enter(
+      String account, Call call, long size, RequestSuspension.ParkedRequest later) {
     SortedSet<String> instances = instances(account, call);
     while (true) {
-      Hold hold = holdOf(instances);
+      RequestSuspension hold = holdOf(instances);
       if (hold == null) {
         List<Bulkhead> entered = enter(instances);
         // Once more: whoever keeps calls back counts those inside after the hold has begun.
@@ -72,9 +73,9 @@ final class Entrance {
     }
   }
 
-  private Hold holdOf(SortedSet<String> instances) {
+  private RequestSuspension holdOf(SortedSet<String> instances) {
     for (String instance : instances) {
-      Hold hold = backends.holds().of(instance);
+      RequestSuspension hold = backends.suspensions().find(instance);
       if (hold != null) {
         return hold;
       }

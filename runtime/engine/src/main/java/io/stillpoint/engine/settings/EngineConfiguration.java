@@ -3,38 +3,42 @@ package io.stillpoint.engine.settings;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
-/** Describes {@code etc/stillpoint.cfg} to tools; {@link EngineSettings#of} reads and judges it. */
+/**
+ * Metatype description of {@code etc/stillpoint.cfg}. {@link EngineSettings#of} parses and
+ * validates the values.
+ */
 @ObjectClassDefinition(
     name = "Stillpoint",
     description =
-        "The server's tables. Beside the keys below, place.<table name pattern>=<instance> places"
-            + " the tables whose name matches ('*' stands for any characters; the most specific"
-            + " pattern counts); group.<name>=<table name pattern>,... names tables that"
-            + " backend:swap --group moves together.")
+        "Server-wide settings. In addition to the keys below, place.<table name "
+            + "pattern>=<instance> selects the instance for new tables ('*' matches any "
+            + "characters; the most specific pattern wins), and group.<name>=<table name "
+            + "pattern>,... defines tables that backend:swap --group moves together.")
 @interface EngineConfiguration {
   @AttributeDefinition(
       name = "Home instance",
-      description = "The backend instance that holds the names of all tables.",
+      description = "The backend instance that holds the metadata store.",
       required = false)
   String home() default "local";
 
   @AttributeDefinition(
       name = "Region",
-      description = "The AWS region that table ARNs name.",
+      description = "The AWS region used in table ARNs.",
       required = false)
   String region() default "us-east-1";
 
   @AttributeDefinition(
       name = "Endpoint",
       description =
-          "The host and port of this server that DescribeEndpoints answers; if it is not set, those"
-              + " that the client used.",
+          "The host and port that DescribeEndpoints returns. Defaults to those the client used.",
       required = false)
   String endpoint() default "";
 
   @AttributeDefinition(
       name = "Default instance",
-      description = "The backend instance for tables that no place.<pattern> matches; empty: home.",
+      description =
+          "The backend instance for tables that match no place.<pattern>. Defaults to the"
+              + " home instance.",
       required = false)
   String default$();
 }

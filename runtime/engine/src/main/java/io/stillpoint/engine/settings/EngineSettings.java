@@ -12,15 +12,15 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * The engine's settings.
+ * The validated contents of {@code etc/stillpoint.cfg}.
  *
- * @param home the instance that holds the name registry and the control plane's records
- * @param region the region that ARNs name
- * @param endpoint host and port that DescribeEndpoints answers; empty for those that the client
+ * @param home the instance that holds the metadata store
+ * @param region the region used in ARNs
+ * @param endpoint the host and port that DescribeEndpoints returns; empty to echo those the client
  *     used
- * @param defaultInstance where a table goes that no placement matches
- * @param placements the most specific pattern first
- * @param groups the groups of tables that are swapped together, by name: patterns of their names
+ * @param defaultInstance the instance for tables that match no placement
+ * @param placements the placement rules, most specific first
+ * @param groups the table name patterns of each swap group, by group name
  */
 public record EngineSettings(
     String home,
@@ -29,14 +29,13 @@ public record EngineSettings(
     String defaultInstance,
     List<Placement> placements,
     Map<String, List<Placement>> groups) {
-  /** What holds where nothing is configured. */
   public static final EngineSettings DEFAULT =
       new EngineSettings("local", "us-east-1", "", "local", List.of(), Map.of());
 
   private static final String PLACE = "place.";
   private static final String GROUP = "group.";
 
-  /** Those of trust are read where jars are judged. */
+  /** Known keys. The plugins bundle reads the trust keys. */
   private static final Set<String> KEYS =
       Set.of(
           "home", "region", "endpoint", "default", "trust", "trust.sha256", "trust.certificates");
@@ -56,9 +55,9 @@ public record EngineSettings(
   }
 
   /**
-   * Whether a table belongs to a group.
+   * Returns whether a table belongs to a swap group.
    *
-   * @throws IllegalArgumentException if there is no such group, naming those that there are
+   * @throws IllegalArgumentException if the group is not defined
    */
   public boolean isInGroup(String group, String table) {
     List<Placement> patterns = groups.get(group);
@@ -66,16 +65,16 @@ public record EngineSettings(
       throw new IllegalArgumentException(
           "There is no group '"
               + group
-              + "'; group."
+              + "'. To define it, set group."
               + group
-              + "=<table name pattern> in etc/stillpoint.cfg makes one. There are: "
+              + "=<table name pattern> in etc/stillpoint.cfg. Defined groups: "
               + (groups.isEmpty() ? "none" : String.join(", ", new TreeSet<>(groups.keySet())))
               + ".");
     }
     return patterns.stream().anyMatch(pattern -> pattern.matches(table));
   }
 
-  /** The instance that a new table goes to. */
+  /** Returns the instance on which to create a table. */
   public String instanceFor(String table) {
     return placements.stream()
         .filter(placement -> placement.matches(table))
@@ -85,10 +84,10 @@ public record EngineSettings(
   }
 
   /**
-   * Reads a configuration; keys that are absent have their default.
+   * Parses a configuration, using defaults for absent keys.
    *
-   * @throws IllegalArgumentException with a sentence for each bad value: the key, what is wrong,
-   *     the allowed form
+   * @throws IllegalArgumentException listing each invalid value with its key and the expected
+   *     syntax
    */
   public static EngineSettings of(Map<String, ?> configuration) {
     List<String> problems = new ArrayList<>();
@@ -96,7 +95,7 @@ public record EngineSettings(
     String home = reader.value("home", DEFAULT.home(), INSTANCE, "an instance name");
     String region = reader.value("region", DEFAULT.region(), REGION, "a region such as us-east-1");
     String endpoint = reader.value("endpoint", DEFAULT.endpoint(), ENDPOINT, "a host and port");
-    String otherwise = reader.value("default", home, INSTANCE, "an instance name");
+    String fallback = reader.value("default", home, INSTANCE, "an instance name");
     List<Placement> placements = new ArrayList<>();
     Map<String, List<Placement>> groups = new TreeMap<>();
     for (String key : reader.configuration().keySet()) {
@@ -108,17 +107,18 @@ public record EngineSettings(
         for (String pattern : reader.configuration().get(key).toString().split(",", -1)) {
           reader
               .pattern(key, pattern.trim(), "")
-              .ifPresent(one -> groups.computeIfAbsent(group, g -> new ArrayList<>()).add(one));
+              .ifPresent(
+                  member -> groups.computeIfAbsent(group, g -> new ArrayList<>()).add(member));
         }
       }
     }
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(String.join(" ", problems));
     }
-    return new EngineSettings(home, region, endpoint, otherwise, placements, groups);
+    return new EngineSettings(home, region, endpoint, fallback, placements, groups);
   }
 
-  /** The keys of a configuration that mean nothing, sorted: most likely misspelt. */
+  /** Returns the unrecognized keys, sorted. */
   public static List<String> unknownKeys(Map<String, ?> configuration) {
     return InstanceConfiguration.unknown(configuration, KEYS).stream()
         .filter(key -> !key.startsWith(PLACE) && !key.startsWith(GROUP))
@@ -126,7 +126,7 @@ public record EngineSettings(
   }
 
   private record Reader(Map<String, Object> configuration, List<String> problems) {
-    /** Empty if it is none, which is a problem. */
+    /** Parses a pattern. If it is invalid, records a problem and returns empty. */
     Optional<Placement> pattern(String key, String pattern, String instance) {
       if (TABLES.matcher(pattern).matches()) {
         return Optional.of(new Placement(pattern, instance));
@@ -135,20 +135,26 @@ public record EngineSettings(
           key
               + ": '"
               + pattern
-              + "' is not a table name pattern; allowed are letters, digits, '_', '-', '.' and"
-              + " '*'.");
+              + "' is not a table name pattern; use only letters, digits, '_', '-', '.' and '*'.");
       return Optional.empty();
     }
 
-    String value(String key, String otherwise, Pattern form, String allowed) {
+    String value(String key, String fallback, Pattern syntax, String expected) {
       Object value = configuration.get(key);
       if (value == null) {
-        return otherwise;
+        return fallback;
       }
       String text = value.toString().trim();
-      if (!form.matcher(text).matches()) {
+      if (!syntax.matcher(text).matches()) {
         problems.add(
-            key + ": '" + text + "' is not " + allowed + "; it must match " + form.pattern() + ".");
+            key
+                + ": '"
+                + text
+                + "' is not "
+                + expected
+                + "; it must match "
+                + syntax.pattern()
+                + ".");
       }
       return text;
     }

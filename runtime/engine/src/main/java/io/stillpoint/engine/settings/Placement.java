@@ -5,14 +5,14 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * Places tables whose name matches a pattern on an instance.
+ * A rule that assigns new tables to an instance by name.
  *
- * @param pattern a table name in which {@code *} stands for any characters
+ * @param pattern a table name in which {@code *} matches any characters
  */
 public record Placement(String pattern, String instance) {
   /**
-   * A configuration has no order of its keys, so "the first that matches" is the most specific: the
-   * one with the most fixed characters; of equal ones the lesser pattern.
+   * Orders rules by descending number of literal characters, then alphabetically. File order cannot
+   * be used, because configuration keys are unordered.
    */
   static final Comparator<Placement> MOST_SPECIFIC_FIRST =
       Comparator.comparingInt((Placement placement) -> -placement.fixedCharacters())

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The settings as they are now. A configuration with a bad value is refused as a whole and
- * reported; the last good one, at first {@link EngineSettings#DEFAULT}, stays. Thread safe.
+ * Provides the current {@link EngineSettings}. An invalid configuration is logged and rejected as a
+ * whole; the last valid one, initially {@link EngineSettings#DEFAULT}, stays in effect. Thread
+ * safe.
  */
 @Component(service = SettingsSource.class, configurationPid = "stillpoint")
 @Designate(ocd = EngineConfiguration.class)
@@ -21,13 +22,12 @@ public final class SettingsSource {
 
   private volatile EngineSettings current = EngineSettings.DEFAULT;
 
-  /** Starts with what is configured. */
   @Activate
   public SettingsSource(Map<String, ?> configuration) {
     configure(configuration);
   }
 
-  /** Starts with given settings, without a framework. */
+  /** Creates a source with fixed settings, for use without OSGi. */
   public SettingsSource(EngineSettings settings) {
     current = Objects.requireNonNull(settings, "settings");
   }
@@ -41,17 +41,17 @@ public final class SettingsSource {
     List<String> unknown = EngineSettings.unknownKeys(configuration);
     if (!unknown.isEmpty()) {
       LOG.warn(
-          "etc/stillpoint.cfg: {} not known and ignored. Keys are home, default, region, endpoint,"
-              + " trust, trust.sha256, trust.certificates, place.<table name pattern> and"
-              + " group.<name>.",
+          "etc/stillpoint.cfg: {} unknown and ignored. Valid keys are home, default, "
+              + "region, endpoint, trust, trust.sha256, trust.certificates, place.<table name "
+              + "pattern> and group.<name>.",
           String.join(", ", unknown) + (unknown.size() == 1 ? " is" : " are"));
     }
     try {
       current = EngineSettings.of(configuration);
     } catch (IllegalArgumentException e) {
       LOG.error(
-          "etc/stillpoint.cfg is refused: {} The settings stay as they were: home={}, default={},"
-              + " region={}, {} placements.",
+          "etc/stillpoint.cfg was rejected: {} The previous settings stay in effect: "
+              + "home={}, default={}, region={}, {} placements.",
           e.getMessage(),
           current.home(),
           current.defaultInstance(),

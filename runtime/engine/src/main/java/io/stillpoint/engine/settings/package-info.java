@@ -1,4 +1,5 @@
 /**
- * What an operator sets in {@code etc/stillpoint.cfg}: home instance, placement, region (OPS-5).
+ * Server-wide settings from {@code etc/stillpoint.cfg}: home instance, table placement and region
+ * (OPS-5).
  */
 package io.stillpoint.engine.settings;

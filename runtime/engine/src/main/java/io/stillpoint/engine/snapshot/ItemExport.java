@@ -24,27 +24,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Writes a snapshot's items to a file, line by line. The file gets its name when it is whole and
- * synced; until then it has another one, and is removed if anything fails.
+ * Writes the items of a snapshot to a file as JSON lines. The data goes to a temporary file, which
+ * is synced and renamed on success and deleted on failure.
  */
 final class ItemExport {
-  private static final byte[] BEFORE = "{\"Item\":".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] AFTER = "}\n".getBytes(StandardCharsets.US_ASCII);
-  private static final int BUFFER = 256 << 10;
+  private static final byte[] LINE_PREFIX = "{\"Item\":".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] LINE_SUFFIX = "}\n".getBytes(StandardCharsets.US_ASCII);
+  private static final int BUFFER_BYTES = 256 << 10;
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A paced export looks up this often, so that closing it is noticed. */
-  private static final long LONGEST_SLEEP_MILLIS = 100;
+  /** Keeps a throttled export responsive to cancellation. */
+  private static final long MAX_SLEEP_MILLIS = 100;
 
   private final OpenSnapshot snapshot;
 
-  /** Null to read all and keep nothing. */
   private final Path file;
 
   private final long itemsPerSecond;
   private final Predicate<ExportSummary> progress;
   private long bytes;
-  private long shown;
+  private long lastReportNanos;
 
   ItemExport(OpenSnapshot snapshot, ExportRequest request, Predicate<ExportSummary> progress) {
     this.snapshot = snapshot;
@@ -54,58 +53,60 @@ final class ItemExport {
   }
 
   /**
-   * Does it.
+   * Runs the export and returns the number of bytes written.
    *
-   * @throws AdminException if it was cancelled
-   * @throws io.stillpoint.api.error.StorageException if the stream ended early
+   * @throws CancellationException if the progress callback returns false or the thread is
+   *     interrupted
+   * @throws io.stillpoint.api.error.StorageException if the snapshot ends early
    */
   ExportSummary run() throws IOException {
     if (file == null) {
       write(OutputStream.nullOutputStream());
       return summary();
     }
-    Path part = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".part");
+    Path temporary = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".part");
     try {
-      // Table data: for nobody but the server's user.
+      // The file holds table data, so only the server's user may read it.
       try (FileChannel channel =
           FileChannel.open(
-              part,
+              temporary,
               Set.copyOf(EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)),
               PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-        OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER);
+        OutputStream out =
+            new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
         write(out);
         out.flush();
         channel.force(true);
       }
-      // A plain move: an atomic one would replace a file that has come there meanwhile.
-      Files.move(part, file);
+      // Not ATOMIC_MOVE, which would overwrite a file created in the meantime.
+      Files.move(temporary, file);
       try (FileChannel folder = FileChannel.open(file.toAbsolutePath().getParent())) {
         folder.force(true);
       }
       return summary();
     } finally {
-      Files.deleteIfExists(part);
+      Files.deleteIfExists(temporary);
     }
   }
 
   private void write(OutputStream out) throws IOException {
-    shown = System.nanoTime();
+    lastReportNanos = System.nanoTime();
     for (Entry entry = snapshot.next(); entry != null; entry = snapshot.next()) {
-      // Refuses what is no item, or of a newer format.
+      // Throws if the entry is not an item or has a newer format.
       EntryHeader.read(entry.value());
       ByteBuffer json = ItemEntry.json(entry.value());
-      out.write(BEFORE);
+      out.write(LINE_PREFIX);
       out.write(json.array(), json.arrayOffset() + json.position(), json.remaining());
-      out.write(AFTER);
-      bytes += BEFORE.length + json.remaining() + AFTER.length;
-      pace();
-      show();
+      out.write(LINE_SUFFIX);
+      bytes += LINE_PREFIX.length + json.remaining() + LINE_SUFFIX.length;
+      throttle();
+      reportProgress();
     }
   }
 
-  private void show() {
-    if (System.nanoTime() - shown > PROGRESS_NANOS) {
-      shown = System.nanoTime();
+  private void reportProgress() {
+    if (System.nanoTime() - lastReportNanos > PROGRESS_NANOS) {
+      lastReportNanos = System.nanoTime();
       if (!progress.test(summary())) {
         throw cancelled();
       }
@@ -116,22 +117,22 @@ final class ItemExport {
     return new AdminException("The export was cancelled; no file is left of it.");
   }
 
-  /** Waits until the items written so far are due. */
-  private void pace() {
+  /** Sleeps until the average rate has fallen to the limit. */
+  private void throttle() {
     if (itemsPerSecond == 0) {
       return;
     }
     long dueMillis = snapshot.items() * 1000 / itemsPerSecond;
-    long early = dueMillis - snapshot.age().toMillis();
-    while (early > 0) {
+    long aheadMillis = dueMillis - snapshot.age().toMillis();
+    while (aheadMillis > 0) {
       try {
-        Thread.sleep(Math.min(early, LONGEST_SLEEP_MILLIS));
+        Thread.sleep(Math.min(aheadMillis, MAX_SLEEP_MILLIS));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw cancelled();
       }
-      show();
-      early = dueMillis - snapshot.age().toMillis();
+      reportProgress();
+      aheadMillis = dueMillis - snapshot.age().toMillis();
     }
   }
 

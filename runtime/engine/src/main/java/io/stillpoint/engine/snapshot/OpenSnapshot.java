@@ -9,7 +9,10 @@ import io.stillpoint.engine.admin.SnapshotSummary;
 import java.time.Duration;
 import java.time.Instant;
 
-/** A snapshot that the engine holds, and how far it was read. */
+/**
+ * A table snapshot that the engine is reading. One thread reads; any thread may query the progress
+ * or expire the snapshot.
+ */
 final class OpenSnapshot implements AutoCloseable {
   private final long id;
   private final String account;
@@ -22,13 +25,15 @@ final class OpenSnapshot implements AutoCloseable {
   private final boolean keyOrdered;
   private final Runnable onClosed;
   private final Instant since = Instant.now();
-  private final long began = System.nanoTime();
+  private final long startNanos = System.nanoTime();
   private volatile long items;
-  private volatile String endedBecause;
+  private volatile String expiryReason;
 
   /**
-   * @param anyOrder whether its items are read in the order that is fastest, not by key
-   * @param onClosed forgets it
+   * Takes ownership of a snapshot and opens its cursor.
+   *
+   * @param anyOrder whether to read in the fastest order instead of key order
+   * @param onClosed called after each {@link #close}
    */
   OpenSnapshot(
       long id,
@@ -52,18 +57,18 @@ final class OpenSnapshot implements AutoCloseable {
     keyOrdered = !anyOrder && snapshot.keyOrdered();
   }
 
-  /** The next item as {@link EntryCursor#next} has it. One thread. */
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
+  /** Returns the next item, or null at the end; see {@link EntryCursor#next}. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
   Entry next() {
     Entry entry;
     try {
       entry = cursor.next();
     } catch (SnapshotExpiredException e) {
-      throw endedBecause == null ? e : new SnapshotExpiredException(endedBecause, e);
+      throw expiryReason == null ? e : new SnapshotExpiredException(expiryReason, e);
     }
-    if (entry != null && endedBecause != null) {
-      // The backend had read all before, and hands out what it has.
-      throw new SnapshotExpiredException(endedBecause);
+    if (entry != null && expiryReason != null) {
+      // The backend is still returning items that it buffered before the close.
+      throw new SnapshotExpiredException(expiryReason);
     }
     if (entry != null) {
       items++;
@@ -71,7 +76,7 @@ final class OpenSnapshot implements AutoCloseable {
     return entry;
   }
 
-  boolean isOf(SnapshotEngine engine) {
+  boolean wasOpenedBy(SnapshotEngine engine) {
     return openedBy == engine;
   }
 
@@ -80,10 +85,10 @@ final class OpenSnapshot implements AutoCloseable {
   }
 
   Duration age() {
-    return Duration.ofNanos(System.nanoTime() - began);
+    return Duration.ofNanos(System.nanoTime() - startNanos);
   }
 
-  /** Whether its items certainly come in key order. */
+  /** Returns whether items are guaranteed to arrive in key order. */
   boolean keyOrdered() {
     return keyOrdered;
   }
@@ -105,9 +110,9 @@ final class OpenSnapshot implements AutoCloseable {
         holder);
   }
 
-  /** Closes it, and has its reader told why. */
-  void end(String reason) {
-    endedBecause = reason;
+  /** Closes the snapshot, so that the next read fails with the given reason. */
+  void expire(String reason) {
+    expiryReason = reason;
     close();
   }
 

@@ -1,2 +1,2 @@
-/** Open snapshots, and exports of them (docs/operating/snapshots.md). */
+/** Reads table snapshots and exports them to files (docs/operating/snapshots.md). */
 package io.stillpoint.engine.snapshot;

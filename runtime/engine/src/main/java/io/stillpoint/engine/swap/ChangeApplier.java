@@ -1,7 +1,5 @@
 package io.stillpoint.engine.swap;
 
-import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
-
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
@@ -19,8 +17,8 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.index.IndexEntries;
 import io.stillpoint.engine.index.ItemImage;
 import io.stillpoint.engine.write.Commits;
@@ -33,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
 
 /**
  * Replicates dirty keys from the source to the target. For each key, the target receives the

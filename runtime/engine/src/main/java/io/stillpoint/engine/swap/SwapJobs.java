@@ -7,7 +7,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.catalog.SwapRecord;
-import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobRunner;

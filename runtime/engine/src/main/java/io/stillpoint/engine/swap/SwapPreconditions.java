@@ -1,15 +1,12 @@
 package io.stillpoint.engine.swap;
 
-import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
-
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.backend.InstanceProperties;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.SwapRecord;
-import io.stillpoint.engine.directory.InstanceProperties;
-import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
@@ -17,6 +14,7 @@ import io.stillpoint.format.table.TableStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
 
 /** Checks whether a table and the two instances allow a swap to start. */
 public final class SwapPreconditions {
@@ -140,9 +138,7 @@ public final class SwapPreconditions {
 
   private void checkSnapshotSupport(String instance, List<String> violations) {
     try {
-      context.snapshots().snapshots(instance);
-    } catch (AdminException e) {
-      violations.add(
+context.snapshots().snapshots(instance); } catch(MissingServiceException e) { violations.add(
           "'"
               + instance
               + "' does not support snapshots, which a swap needs to copy and verify the table.");

@@ -1,8 +1,5 @@
 package io.stillpoint.engine.backfill;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
@@ -11,9 +8,9 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.index.ItemImage;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.lifecycle.TestEngine;
@@ -42,6 +39,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 /** An index build on an instance whose database goes back, while its progress lies elsewhere. */
 @Tag("DDB-5")
@@ -120,13 +119,13 @@ class BackfillJobHandlerTest {
 
   private void start() {
     far = TestBackend.inFile(file());
-    backends.addStorage(far.storage(), TestEngine.properties("far"));
-    backends.addCoordination(far.coordination(), TestEngine.properties("far"));
+    backends.services().addStorage(far.storage(), TestEngine.properties("far"));
+    backends.services().addCoordination(far.coordination(), TestEngine.properties("far"));
   }
 
   private void stop() {
-    backends.removeStorage(far.storage());
-    backends.removeCoordination(far.coordination());
+    backends.services().removeStorage(far.storage());
+    backends.services().removeCoordination(far.coordination());
     far.close();
   }
 

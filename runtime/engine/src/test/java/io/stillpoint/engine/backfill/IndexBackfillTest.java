@@ -1,8 +1,5 @@
 package io.stillpoint.engine.backfill;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
@@ -22,7 +19,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.index.IndexEntries;
 import io.stillpoint.engine.index.ItemImage;
 import io.stillpoint.engine.testing.TestBackend;
@@ -55,6 +52,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Builds and drops indexes while writers change the items, in interleavings that a seed decides
@@ -159,8 +158,7 @@ class IndexBackfillTest {
               BackendProperties.INSTANCE,
               "local",
               BackendProperties.CONTRACT,
-              BackendProperties.CONTRACT_VERSION);
-      backends.addStorage(storage, properties);
+BackendProperties.CONTRACT_VERSION); backends.services().addStorage(storage, properties);
     }
 
     private Batch atCurrentRevision(Batch batch) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.testing.TestBackend;
 import java.time.Duration;
@@ -36,8 +36,8 @@ class ClusterIdentityTest {
             name,
             BackendProperties.CONTRACT,
             BackendProperties.CONTRACT_VERSION);
-    backends.addStorage(backend.storage(), properties);
-    backends.addCoordination(backend.coordination(), properties);
+    backends.services().addStorage(backend.storage(), properties);
+    backends.services().addCoordination(backend.coordination(), properties);
   }
 
   private ClusterIdentity server() {
@@ -76,8 +76,8 @@ class ClusterIdentityTest {
     add("local", local);
     ClusterIdentity running = server();
     String id = running.id(soon());
-    backends.removeStorage(local.storage());
-    backends.removeCoordination(local.coordination());
+    backends.services().removeStorage(local.storage());
+    backends.services().removeCoordination(local.coordination());
     assertEquals(id, running.id(soon()));
     assertThrows(ServiceException.class, () -> server().id(soon()));
   }

@@ -61,7 +61,7 @@ class TableSizesTest {
       assertFalse(soon.hasPassed(), "another instance is taken into service meanwhile");
 
       soon = Deadline.after(Duration.ofSeconds(5));
-      assertEquals(0, engine.backends.drain("local", soon), "no call is waited for");
+      assertEquals(0, engine.backends.suspensions().drain("local", soon), "no call is waited for");
       assertFalse(soon.hasPassed(), "so its bundle can be replaced at once");
       measured.countDown();
     }

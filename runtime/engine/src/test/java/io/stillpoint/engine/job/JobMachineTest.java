@@ -1,16 +1,12 @@
 package io.stillpoint.engine.job;
 
-import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.testing.TestBackend;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +23,9 @@ import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Machines that share a queue on SQLite: each stands for a server. */
 @Tag("COORD-5")
@@ -42,8 +41,8 @@ class JobMachineTest {
   /** As a server has it of its own. */
   private BackendDirectory directory() {
     BackendDirectory directory = new BackendDirectory(true);
-    directory.addStorage(backend.storage(), properties("SERVING"));
-    directory.addCoordination(backend.coordination(), properties("SERVING"));
+    directory.services().addStorage(backend.storage(), properties("SERVING"));
+    directory.services().addCoordination(backend.coordination(), properties("SERVING"));
     return directory;
   }
 
@@ -58,7 +57,7 @@ class JobMachineTest {
   }
 
   private void homeIs(String status) {
-    backends.updatedCoordination(backend.coordination(), properties(status));
+    backends.services().updateCoordination(backend.coordination(), properties(status));
   }
 
   @AfterEach

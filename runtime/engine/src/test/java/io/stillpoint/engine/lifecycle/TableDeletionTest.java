@@ -185,7 +185,10 @@ class TableDeletionTest {
     cutOff(
         () -> {
           try (TestEngine mover = new TestEngine(step -> {})) {
-            mover.backends.addCoordination(backend.coordination(), TestEngine.properties("local"));
+            mover
+                .backends
+                .services()
+                .addCoordination(backend.coordination(), TestEngine.properties("local"));
             TableRegistration row = mover.registry.listAll(TestEngine.deadline()).get(0);
             mover.registry.move(row, "far", TestEngine.deadline());
           }

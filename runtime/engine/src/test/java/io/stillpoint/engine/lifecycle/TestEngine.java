@@ -6,11 +6,11 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backfill.BackfillJobs;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
-import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.CreateTable;
@@ -131,8 +131,8 @@ public final class TestEngine implements AutoCloseable {
     if (shared) {
       properties.put(BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING.name());
     }
-    backends.addStorage(storage, properties);
-    backends.addCoordination(coordination, properties(instance));
+    backends.services().addStorage(storage, properties);
+    backends.services().addCoordination(coordination, properties(instance));
   }
 
   public static Map<String, Object> properties(String instance) {
@@ -152,7 +152,7 @@ public final class TestEngine implements AutoCloseable {
   public void delay(StorageEngine backend, Duration delay) {
     Map<String, Object> properties = properties("local");
     properties.put(BackendProperties.CONTROL_PLANE_DELAY, delay.toMillis());
-    backends.updatedStorage(backend, properties);
+    backends.services().updateStorage(backend, properties);
   }
 
   public Json.Obj create(String request) {

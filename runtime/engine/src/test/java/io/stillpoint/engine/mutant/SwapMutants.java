@@ -116,11 +116,11 @@ final class SwapMutants {
                 TEST + "anExportReadsTheSideThatServes",
                 "RT-5/export")
             .edit(
-                "snapshot/OpenSnapshots.java",
+                "admin/impl/SnapshotAdmin.java",
                 "return swap == null || swap.serves();",
                 "return swap == null || swap.id() != null;")
             .edit(
-                "snapshot/OpenSnapshots.java",
+                "admin/impl/SnapshotAdmin.java",
                 "placed.map(PlacedTable::instance).orElse(row.instance())",
                 "row.instance()"),
         Mutant.ofEngine(

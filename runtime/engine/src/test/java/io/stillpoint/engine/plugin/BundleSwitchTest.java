@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.directory.BackendDirectory;
+import io.stillpoint.engine.backend.BackendDirectory;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
@@ -29,17 +29,19 @@ class BundleSwitchTest {
   }
 
   private void add(String instance, String contract, boolean durable) {
-    directory.addStorage(
-        proxy(StorageEngine.class),
-        Map.of(
-            BackendProperties.INSTANCE,
-            instance,
-            BackendProperties.CONTRACT,
-            contract,
-            BackendProperties.DURABLE,
-            durable,
-            "service.bundleid",
-            ID));
+    directory
+        .services()
+        .addStorage(
+            proxy(StorageEngine.class),
+            Map.of(
+                BackendProperties.INSTANCE,
+                instance,
+                BackendProperties.CONTRACT,
+                contract,
+                BackendProperties.DURABLE,
+                durable,
+                "service.bundleid",
+                ID));
   }
 
   @Test

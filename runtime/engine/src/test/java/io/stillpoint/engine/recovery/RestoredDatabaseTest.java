@@ -49,8 +49,8 @@ class RestoredDatabaseTest {
       assertTrue(known.revision() > 1, "it was altered when it became active");
 
       StoredTable backup = lost.storage().describe(known.id(), TestEngine.deadline()).orElseThrow();
-      engine.backends.removeStorage(lost.storage());
-      engine.backends.removeCoordination(lost.coordination());
+      engine.backends.services().removeStorage(lost.storage());
+      engine.backends.services().removeCoordination(lost.coordination());
       StoredTable restored =
           older
               .storage()
@@ -84,8 +84,8 @@ class RestoredDatabaseTest {
       engine.addAndAwait("far", lost);
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
-      engine.backends.removeStorage(lost.storage());
-      engine.backends.removeCoordination(lost.coordination());
+      engine.backends.services().removeStorage(lost.storage());
+      engine.backends.services().removeCoordination(lost.coordination());
       engine.addAndAwait("far", older);
 
       ServiceException taken = assertThrows(ServiceException.class, () -> engine.create(CREATE));

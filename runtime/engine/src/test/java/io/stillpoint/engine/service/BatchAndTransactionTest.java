@@ -311,7 +311,7 @@ class BatchAndTransactionTest {
     Sqlite other = Sqlite.inMemory();
     server.addInstance("other", other.storage(), 64);
     server.create("other", other.storage(), "far", false);
-    server.backends.removeStorage(other.storage());
+    server.backends.services().removeStorage(other.storage());
     String put = "[{'PutRequest':{'Item':{'h':{'S':'a'}}}}]";
     assertEquals(
         "{'UnprocessedItems':{'far':" + put + "}}",

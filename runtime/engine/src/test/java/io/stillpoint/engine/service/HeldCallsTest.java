@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.directory.Hold;
+import io.stillpoint.engine.backend.RequestSuspension;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.engine.write.Commits;
@@ -68,10 +68,14 @@ class HeldCallsTest {
       CompletableFuture<Response> before = begin(server, "PutItem", PUT.formatted("before"));
       assertTrue(underWay.await(10, TimeUnit.SECONDS), "waited for the commit under way");
 
-      Hold hold = server.backends.hold(Server.INSTANCE);
+      RequestSuspension hold =
+          server
+              .backends
+              .suspensions()
+              .suspend(Server.INSTANCE, RequestSuspensions.DEFAULT_TIMEOUT);
       CompletableFuture<Response> after = begin(server, "PutItem", PUT.formatted("after"));
       CompletableFuture<Response> read = begin(server, "GetItem", GET.formatted("before"));
-      assertEquals(2, hold.everParked());
+      assertEquals(2, hold.totalParked());
       assertEquals(1, old.commits.get(), "what is parked has not begun");
 
       CompletableFuture<Integer> drained =
@@ -80,7 +84,7 @@ class HeldCallsTest {
       held.countDown();
       assertEquals(0, drained.get(10, TimeUnit.SECONDS), "calls left after the drain");
       assertEquals(200, status(before));
-      server.backends.removeStorage(old);
+      server.backends.services().removeStorage(old);
       first.close();
 
       try (Sqlite second = Sqlite.inFile(folder.resolve("db"))) {
@@ -92,15 +96,16 @@ class HeldCallsTest {
         assertTrue(read.get(10, TimeUnit.SECONDS).body().utf8().contains("before"));
         assertEquals(1, fresh.commits.get());
         assertEquals(1, old.commits.get());
-        assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inside(), "every place is free");
-        assertNull(server.backends.holds().of(Server.INSTANCE));
+        assertEquals(
+            0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "every place is free");
+        assertNull(server.backends.suspensions().find(Server.INSTANCE));
       }
     }
   }
 
   private static int drain(Server server, Deadline deadline) {
     try {
-      return server.backends.drain(Server.INSTANCE, deadline);
+      return server.backends.suspensions().drain(Server.INSTANCE, deadline);
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
@@ -122,13 +127,17 @@ class HeldCallsTest {
     try (Server server =
         new Server(first.storage(), Duration.ofSeconds(5), InstantSource.system(), LIMIT)) {
       server.create("Music", false);
-      Hold hold = server.backends.hold(Server.INSTANCE);
+      RequestSuspension hold =
+          server
+              .backends
+              .suspensions()
+              .suspend(Server.INSTANCE, RequestSuspensions.DEFAULT_TIMEOUT);
       List<CompletableFuture<Response>> parked = new ArrayList<>();
       for (int i = 0; i < 100; i++) {
         parked.add(begin(server, "PutItem", PUT.formatted(i)));
       }
       assertEquals(0, drain(server, soon()));
-      server.backends.removeStorage(first.storage());
+      server.backends.services().removeStorage(first.storage());
       first.close();
       try (Sqlite second = Sqlite.inFile(folder.resolve("db"))) {
         server.addInstance(Server.INSTANCE, new FaultyStorage(second.storage(), true), LIMIT);
@@ -146,13 +155,21 @@ class HeldCallsTest {
     try (Sqlite sqlite = Sqlite.inMemory();
         Server server = new Server(sqlite.storage())) {
       server.create("Music", false);
-      try (Hold hold = server.backends.hold(Server.INSTANCE)) {
+      try (RequestSuspension hold =
+          server
+              .backends
+              .suspensions()
+              .suspend(Server.INSTANCE, RequestSuspensions.DEFAULT_TIMEOUT)) {
         for (int i = 0; i < 1_000; i++) {
           assertTrue(hold.park(isLast -> true, 1));
         }
         assertRefused(server);
       }
-      try (Hold hold = server.backends.hold(Server.INSTANCE)) {
+      try (RequestSuspension hold =
+          server
+              .backends
+              .suspensions()
+              .suspend(Server.INSTANCE, RequestSuspensions.DEFAULT_TIMEOUT)) {
         assertTrue(hold.park(isLast -> true, 64 << 20));
         assertRefused(server);
       }
@@ -174,8 +191,8 @@ class HeldCallsTest {
     try (Sqlite sqlite = Sqlite.inMemory();
         Server server = new Server(sqlite.storage())) {
       server.create("Music", false);
-      server.backends.hold(Server.INSTANCE, Duration.ofMillis(50));
-      server.backends.removeStorage(server.storage);
+      server.backends.suspensions().suspend(Server.INSTANCE, Duration.ofMillis(50));
+      server.backends.services().removeStorage(server.storage);
       CompletableFuture<Response> put = begin(server, "PutItem", PUT.formatted("a"));
       Response answer = put.get(20, TimeUnit.SECONDS);
       assertEquals(503, answer.status());
@@ -193,8 +210,9 @@ class HeldCallsTest {
         Server server = new Server(home.storage())) {
       server.addInstance("other", first.storage(), LIMIT);
       server.create("other", first.storage(), "Music", false);
-      Hold hold = server.backends.hold("other");
-      assertEquals(0, server.backends.drain("other", soon()));
+      RequestSuspension hold =
+          server.backends.suspensions().suspend("other", RequestSuspensions.DEFAULT_TIMEOUT);
+      assertEquals(0, server.backends.suspensions().drain("other", soon()));
       CompletableFuture<String> lent =
           CompletableFuture.supplyAsync(
               () -> {
@@ -202,7 +220,7 @@ class HeldCallsTest {
                   return lease.properties().name();
                 }
               });
-      server.backends.removeStorage(first.storage());
+      server.backends.services().removeStorage(first.storage());
       first.close();
       assertFalse(lent.isDone(), "there is nothing to lend");
       try (Sqlite second = Sqlite.inFile(folder.resolve("other"))) {
@@ -218,7 +236,7 @@ class HeldCallsTest {
     try (Sqlite sqlite = Sqlite.inMemory()) {
       Server server = new Server(sqlite.storage());
       server.create("Music", false);
-      server.backends.hold(Server.INSTANCE);
+      server.backends.suspensions().suspend(Server.INSTANCE, RequestSuspensions.DEFAULT_TIMEOUT);
       CompletableFuture<Response> parked = begin(server, "PutItem", PUT.formatted("a"));
       server.close();
       assertEquals(503, status(parked));

@@ -67,7 +67,7 @@ class LaterOutcomesTest extends OutcomesTest {
     }
     assertEquals(200, status(update));
     assertEquals("{'Item':{'h':{'S':'a'},'v':{'N':'2'}}}", server.ok("GetItem", GET));
-    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inside(), "every place is free");
+    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "every place is free");
   }
 
   @Test
@@ -90,7 +90,7 @@ class LaterOutcomesTest extends OutcomesTest {
     for (CompletableFuture<Response> get : gets) {
       assertEquals(200, status(get));
     }
-    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inside(), "every place is free");
+    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "every place is free");
   }
 
   @Test
@@ -104,7 +104,7 @@ class LaterOutcomesTest extends OutcomesTest {
     Server hasty = new Server(storage, Duration.ofMillis(100), InstantSource.system());
     hasty.tables.update(table, Server.INSTANCE);
     assertEquals(500, status(begin(hasty, "PutItem", PUT)));
-    assertEquals(0, hasty.backends.bulkhead(Server.INSTANCE).inside(), "its place is free");
+    assertEquals(0, hasty.backends.bulkhead(Server.INSTANCE).inFlight(), "its place is free");
     held.countDown();
     hasty.close();
   }

@@ -461,7 +461,7 @@ class OutcomesTest {
         assertEquals(200, each.get(10, TimeUnit.SECONDS));
       }
       assertEquals(200, small.send("GetItem", GET).status());
-      assertEquals(0, small.backends.bulkhead(Server.INSTANCE).inside());
+      assertEquals(0, small.backends.bulkhead(Server.INSTANCE).inFlight());
     } finally {
       small.close();
     }

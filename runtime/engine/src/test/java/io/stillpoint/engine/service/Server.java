@@ -6,9 +6,9 @@ import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.memory.SharedMemory;
 import io.stillpoint.engine.request.Caller;
@@ -68,15 +68,17 @@ final class Server implements AutoCloseable {
   }
 
   void addInstance(String name, StorageEngine added, int concurrency) {
-    backends.addStorage(
-        added,
-        Map.of(
-            BackendProperties.INSTANCE,
-            name,
-            BackendProperties.CONTRACT,
-            BackendProperties.CONTRACT_VERSION,
-            BackendProperties.CONCURRENCY,
-            concurrency));
+    backends
+        .services()
+        .addStorage(
+            added,
+            Map.of(
+                BackendProperties.INSTANCE,
+                name,
+                BackendProperties.CONTRACT,
+                BackendProperties.CONTRACT_VERSION,
+                BackendProperties.CONCURRENCY,
+                concurrency));
   }
 
   Client.Answer send(String operation, String body) {

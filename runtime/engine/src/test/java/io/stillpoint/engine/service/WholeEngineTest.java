@@ -1,13 +1,10 @@
 package io.stillpoint.engine.service;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.lifecycle.ControlPlane;
@@ -25,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The engine as it is put together in a server: tables are made and items used by requests. */
 class WholeEngineTest {
@@ -75,8 +74,8 @@ class WholeEngineTest {
             1L,
             BackendProperties.SCAN_ORDER,
             "KEY");
-    backends.addStorage(sqlite.storage(), properties);
-    backends.addCoordination(sqlite.coordination(), properties);
+    backends.services().addStorage(sqlite.storage(), properties);
+    backends.services().addCoordination(sqlite.coordination(), properties);
     await("the instance serves", () -> backends.instances().get(0).isServing());
   }
 

@@ -1,15 +1,11 @@
 package io.stillpoint.engine.swap;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.testing.TestBackend;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -24,6 +20,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** How changed items come to a copy. */
 @Tag("RT-5")
@@ -95,7 +94,9 @@ class CarrierTest {
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
     server.awaitState("Music", "CUT_OVER");
     for (String side : List.of("left", "right")) {
-      backends.addStorage(watched(instances.get(side).storage()), SwapServer.properties(side));
+      backends
+          .services()
+          .addStorage(watched(instances.get(side).storage()), SwapServer.properties(side));
     }
   }
 

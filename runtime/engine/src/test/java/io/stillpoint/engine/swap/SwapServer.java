@@ -1,8 +1,5 @@
 package io.stillpoint.engine.swap;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.storage.Deadline;
@@ -18,11 +15,12 @@ import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.engine.admin.impl.SwapAdminService;
 import io.stillpoint.engine.admin.impl.TableAdminService;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableLocator;
-import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.lifecycle.ControlPlane;
@@ -31,7 +29,6 @@ import io.stillpoint.engine.service.Client;
 import io.stillpoint.engine.service.EngineService;
 import io.stillpoint.engine.settings.EngineSettings;
 import io.stillpoint.engine.settings.SettingsSource;
-import io.stillpoint.engine.snapshot.SnapshotDirectory;
 import io.stillpoint.engine.testing.TestBackend;
 import java.time.Duration;
 import java.util.HashMap;
@@ -44,6 +41,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A whole engine without a framework on backends that outlive it; several may share them. */
 final class SwapServer implements AutoCloseable {
@@ -100,10 +99,10 @@ final class SwapServer implements AutoCloseable {
     SnapshotDirectory snapshots = new SnapshotDirectory(backends);
     instances.forEach(
         (name, backend) -> {
-          backends.addStorage(backend.storage(), properties(name));
+          backends.services().addStorage(backend.storage(), properties(name));
           if (name.equals("local")) {
             // Whoever is not home needs none.
-            backends.addCoordination(backend.coordination(), properties(name));
+            backends.services().addCoordination(backend.coordination(), properties(name));
           }
           snapshots.addSnapshots(backend.snapshots(), properties(name));
         });

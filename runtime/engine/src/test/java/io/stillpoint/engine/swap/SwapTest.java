@@ -1,13 +1,5 @@
 package io.stillpoint.engine.swap;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.error.TransientException;
@@ -26,9 +18,9 @@ import io.stillpoint.engine.admin.ExportSummary;
 import io.stillpoint.engine.admin.OrphanSummary;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.admin.impl.SnapshotAdmin;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.SwapRecord;
-import io.stillpoint.engine.snapshot.OpenSnapshots;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableSwap;
@@ -63,6 +55,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Swaps between two SQLite files, as an operator and clients see them and as the catalogs have it.
@@ -391,14 +390,14 @@ class SwapTest {
   }
 
   private void uninstall(String instance) {
-    server.backends.removeStorage(instances.get(instance).storage());
+    server.backends.services().removeStorage(instances.get(instance).storage());
   }
 
   private void installAgain(String instance) {
     instances.get(instance).close();
     TestBackend again = TestBackend.inFile(folder.resolve(instance + ".db"));
     instances.put(instance, again);
-    server.backends.addStorage(again.storage(), SwapServer.properties(instance));
+    server.backends.services().addStorage(again.storage(), SwapServer.properties(instance));
     SwapServer.await(
         "every instance serves",
         () -> server.backends.instances().stream().allMatch(state -> state.isServing()));
@@ -931,7 +930,7 @@ class SwapTest {
         () -> {
           server.put("Music", 5, "since");
           ExportSummary unused =
-              new OpenSnapshots(
+              new SnapshotAdmin(
                       server.backends, server.swapping.registry(), server.swapping.snapshots())
                   .export(ExportRequest.of(SwapServer.ACCOUNT, "Music", file), sofar -> true);
         });

@@ -6,9 +6,9 @@ import io.stillpoint.api.storage.DeferredDrop;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.admin.PollerStatus;
-import io.stillpoint.engine.directory.BackendDirectory;
-import io.stillpoint.engine.directory.InstanceState;
-import io.stillpoint.engine.directory.Lease;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.error.ServiceException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ final class DeferredDropReport {
   List<PollerStatus.Drop> collect(Deadline deadline) {
     List<PollerStatus.Drop> drops = new ArrayList<>();
     for (InstanceState instance : backends.instances()) {
-      if (instance.refused()) {
+      if (instance.rejected()) {
         continue;
       }
       try (Lease<StorageEngine> lease = backends.lease(instance.name())) {

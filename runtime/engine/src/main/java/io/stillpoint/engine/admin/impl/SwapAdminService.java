@@ -1,7 +1,5 @@
 package io.stillpoint.engine.admin.impl;
 
-import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
-
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
@@ -10,16 +8,16 @@ import io.stillpoint.engine.admin.Pace;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.State;
+import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
-import io.stillpoint.engine.directory.BackendDirectory;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.settings.EngineSettings;
 import io.stillpoint.engine.settings.SettingsSource;
-import io.stillpoint.engine.snapshot.SnapshotDirectory;
 import io.stillpoint.engine.swap.ColocationPolicy;
 import io.stillpoint.engine.swap.SwapContext;
 import io.stillpoint.engine.swap.SwapJobs;
@@ -41,6 +39,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
 
 /**
  * Implements the operator's swap commands. A command validates the request, stores the new state in

@@ -7,23 +7,23 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.OrphanSummary;
 import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
-import io.stillpoint.engine.directory.BackendDirectory;
-import io.stillpoint.engine.directory.InstanceState;
-import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.lifecycle.ControlPlane;
 import io.stillpoint.engine.lifecycle.TableFinder;
 import io.stillpoint.engine.model.DescribeTable;
 import io.stillpoint.engine.model.TableRef;
-import io.stillpoint.engine.recovery.OrphanedTables;
 import io.stillpoint.engine.recovery.OrphanedTables.OrphanedTable;
+import io.stillpoint.engine.recovery.OrphanedTables;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -183,7 +183,7 @@ public final class TableAdminService implements Tables {
   public List<OrphanSummary> orphans() {
     List<OrphanSummary> rows = new ArrayList<>();
     for (InstanceState instance : backends.instances()) {
-      if (instance.refused()) {
+      if (instance.rejected()) {
         continue;
       }
       try (Lease<StorageEngine> lease = backends.lease(instance.name())) {

@@ -7,6 +7,8 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.SwapRecords;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -14,8 +16,6 @@ import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
-import io.stillpoint.engine.directory.BackendDirectory;
-import io.stillpoint.engine.directory.Lease;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.lifecycle.ControlPlane;
@@ -130,7 +130,7 @@ public final class TableOperations {
   private void checkPlacement(String table, String instance, Deadline deadline) {
     List<String> running =
         backends.instances().stream()
-            .filter(state -> !state.refused())
+            .filter(state -> !state.rejected())
             .map(state -> "'" + state.name() + "'")
             .toList();
     if (!running.contains("'" + instance + "'")) {

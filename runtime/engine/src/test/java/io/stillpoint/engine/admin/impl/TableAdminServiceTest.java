@@ -62,16 +62,16 @@ class TableAdminServiceTest {
       assertThrows(AdminException.class, () -> tables.describeJson(TestEngine.ACCOUNT, "Missing"));
 
       // The table's instance goes; that of the registry stays.
-      engine.backends.removeStorage(far.storage());
-      engine.backends.removeCoordination(far.coordination());
+      engine.backends.services().removeStorage(far.storage());
+      engine.backends.services().removeCoordination(far.coordination());
       List<TableSummary> listed = tables.list();
       assertEquals("UNAVAILABLE", listed.get(0).status());
       assertEquals(List.of("FarAway"), tables.names(), "names need no instance but the home");
       assertTrue(listed.get(0).problem().contains("'far'"), listed.get(0).problem());
       assertEquals("{\"TableNames\":[\"FarAway\"]}", engine.list("{}"));
 
-      engine.backends.removeStorage(backend.storage());
-      engine.backends.removeCoordination(backend.coordination());
+      engine.backends.services().removeStorage(backend.storage());
+      engine.backends.services().removeCoordination(backend.coordination());
       AdminException refusal = assertThrows(AdminException.class, tables::list);
       assertTrue(refusal.getMessage().contains("'local'"), refusal.getMessage());
       assertEquals(
@@ -136,11 +136,11 @@ class TableAdminServiceTest {
   /** As a backend in memory does when its bundle is replaced. */
   private static void beginAnew(TestEngine engine, TestBackend old, TestBackend fresh) {
     if (old != null) {
-      engine.backends.removeStorage(old.storage());
+      engine.backends.services().removeStorage(old.storage());
     }
     Map<String, Object> properties = TestEngine.properties("far");
     properties.put(BackendProperties.DURABLE, false);
-    engine.backends.addStorage(fresh.storage(), properties);
+    engine.backends.services().addStorage(fresh.storage(), properties);
     TestEngine.await(
         "the far instance serves",
         () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
@@ -186,15 +186,15 @@ class TableAdminServiceTest {
 
       Map<String, Object> connecting = TestEngine.properties("other");
       connecting.put(BackendProperties.STATUS, "CONNECTING");
-      engine.backends.addStorage(first.storage(), connecting);
+      engine.backends.services().addStorage(first.storage(), connecting);
       assertThrows(ServiceException.class, () -> engine.create(CREATE));
       assertThrows(ServiceException.class, () -> engine.delete("FarAway"));
-      engine.backends.updatedStorage(first.storage(), TestEngine.properties("other"));
+      engine.backends.services().updateStorage(first.storage(), TestEngine.properties("other"));
       assertThrows(ServiceException.class, () -> engine.create(CREATE));
       assertThrows(ServiceException.class, () -> engine.delete("FarAway"));
-      engine.backends.removeStorage(first.storage());
+      engine.backends.services().removeStorage(first.storage());
 
-      engine.backends.updatedStorage(second.storage(), TestEngine.properties("far"));
+      engine.backends.services().updateStorage(second.storage(), TestEngine.properties("far"));
       assertThrows(ServiceException.class, () -> engine.create(CREATE));
       assertEquals("{\"TableNames\":[\"FarAway\"]}", engine.list("{}"));
     }
@@ -228,7 +228,7 @@ class TableAdminServiceTest {
           () ->
               engine.backends.instances().stream()
                   .anyMatch(
-                      state -> state.refused() && state.problem().contains("another-cluster")));
+                      state -> state.rejected() && state.problem().contains("another-cluster")));
     }
   }
 }

@@ -1,0 +1,269 @@
+package io.stillpoint.engine.admin.impl;
+
+import io.stillpoint.api.backend.Limits;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.ExportRequest;
+import io.stillpoint.engine.admin.ExportSummary;
+import io.stillpoint.engine.admin.SnapshotCapacity;
+import io.stillpoint.engine.admin.SnapshotSummary;
+import io.stillpoint.engine.admin.Snapshots;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.SnapshotDirectory;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.snapshot.ItemExport;
+import io.stillpoint.engine.snapshot.OpenSnapshot;
+import io.stillpoint.format.table.TableSnapshots;
+import io.stillpoint.format.table.TableSwap;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Implements {@link Snapshots}: runs exports and online copies, and tracks the open snapshots. When
+ * a snapshot service is unregistered, its snapshots are expired in the background, so that readers
+ * learn the reason before the instance is aborted.
+ */
+@Component(service = Snapshots.class)
+public final class SnapshotAdmin implements Snapshots {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
+
+  private final BackendDirectory backends;
+  private final NameRegistry registry;
+  private final SnapshotDirectory directory;
+private final TableLocator locator;
+  private final Map<Long, OpenSnapshot> open = new ConcurrentSkipListMap<>();
+  private final AtomicLong ids = new AtomicLong();
+
+  /** Each export holds the read lock, which lets shutdown wait for all of them. */
+  private final ReadWriteLock exporting = new ReentrantReadWriteLock();
+
+  @Activate
+  public SnapshotAdmin(
+      @Reference BackendDirectory backends,
+      @Reference NameRegistry registry,
+      @Reference SnapshotDirectory directory) {
+    this.backends = backends;
+    this.registry = registry;
+    this.directory = directory;
+locator = new TableLocator(backends); directory.onRemoved(this :: expireSnapshotsOf);
+  }
+
+  private void expireSnapshotsOf(SnapshotEngine removed) {
+    List<OpenSnapshot> affected =
+        open.values().stream().filter(snapshot -> snapshot.wasOpenedBy(removed)).toList();
+    if (!affected.isEmpty()) {
+      Thread ending =
+          new Thread(
+              () ->
+                  affected.forEach(snapshot -> snapshot.expire("its backend instance was stopped")),
+              "stillpoint-snapshots");
+      ending.setDaemon(true);
+      ending.start();
+    }
+  }
+
+  /**
+   * Expires all snapshots at shutdown (OPS-8), and waits briefly for exports to delete their
+   * partial files.
+   */
+  @Deactivate
+  public void close() {
+    directory.onRemoved(removed -> {});
+    List.copyOf(open.values()).forEach(snapshot -> snapshot.expire("the engine stopped"));
+    try {
+      if (exporting.writeLock().tryLock(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        exporting.writeLock().unlock();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Opens a snapshot on the instance that serves a table, and lists it until it is closed.
+   *
+   * @param holder the purpose shown by {@code snapshot:list}
+   * @param anyOrder whether to read in the fastest order instead of key order
+   * @throws AdminException if the table does not exist
+   * @throws StorageException if the instance cannot open the snapshot
+   * @throws ServiceException if the instance or the metadata store is unavailable
+   */
+  OpenSnapshot open(String account, String table, String holder, boolean anyOrder) {
+    TableRegistration row =
+        registry
+            .find(account, table, Deadline.after(TIMEOUT))
+            .orElseThrow(() -> AdminException.noTable(account, table));
+    while (true) {
+      String instance = servingInstance(row);
+      SnapshotEngine engine = directory.snapshots(instance);
+      TableSnapshot opened = engine.openTableSnapshot(account, table);
+      if (isServing(TableSnapshots.definition(opened.table()).swap())) {
+        long id = ids.incrementAndGet();
+        OpenSnapshot snapshot =
+            new OpenSnapshot(
+                id,
+                account,
+                table,
+                instance,
+                holder,
+                engine,
+                opened,
+                anyOrder,
+                () -> open.remove(id));
+        open.put(id, snapshot);
+        return snapshot;
+      }
+      // A swap cut over after the table was located; locate it again.
+      opened.close();
+    }
+  }
+
+  /**
+   * Returns the instance that serves a table. The registry alone is not enough: it lags behind a
+   * cutover.
+   */
+private String servingInstance(TableRegistration row) { Optional < LocatedTable > placed = locator.find(row.instance(), row.table(), Deadline.after(TIMEOUT));
+    if (placed.isPresent() && !isServing(placed.get().swap())) {
+      throw new AdminException(
+          "Table "
+              + row.name()
+              + " has moved from '"
+              + placed.get().instance()
+              + "' but is missing on the swap target; see swap:status.");
+    }
+    return placed.map(LocatedTable::instance).orElse(row.instance());
+  }
+
+  private static boolean isServing(TableSwap swap) {
+    return swap == null || swap.serves();
+  }
+
+  @Override
+  public List<SnapshotSummary> list() {
+    return open.values().stream().map(OpenSnapshot::summary).toList();
+  }
+
+  @Override
+  public List<SnapshotCapacity> capacities() {
+    List<SnapshotCapacity> capacities = new ArrayList<>();
+    for (String instance : directory.instances()) {
+      try (Lease<StorageEngine> lease = backends.lease(instance)) {
+        Limits limits = lease.service().limits();
+        capacities.add(
+            new SnapshotCapacity(
+                instance,
+                limits.permits(),
+                limits.freePermits(),
+                lease.service().diagnostics().gauges().stream()
+                    .collect(Collectors.toMap(Gauge::name, Gauge::value))));
+      } catch (ServiceException e) {
+        // An unavailable instance has no capacity.
+        capacities.add(new SnapshotCapacity(instance, 0, 0, Map.of()));
+      }
+    }
+    return capacities;
+  }
+
+  @Override
+  public void close(long id) {
+    OpenSnapshot snapshot = open.get(id);
+    if (snapshot == null) {
+      throw new AdminException(
+          "No snapshot " + id + " is open. Run snapshot:list to see the open snapshots.");
+    }
+    snapshot.expire("it was closed by snapshot:close");
+  }
+
+  @Override
+  public ExportSummary export(ExportRequest request, Predicate<ExportSummary> progress) {
+    String table = request.table();
+    Path file = request.file();
+    if (file != null) {
+      requireNewFile(file);
+    }
+    exporting.readLock().lock();
+    try (OpenSnapshot snapshot =
+        open(
+            request.account(),
+            table,
+            file == null ? "export (output discarded)" : "export to " + file,
+            request.anyOrder())) {
+      return new ItemExport(snapshot, request, progress).run();
+    } catch (UnsupportedException e) {
+      throw new AdminException(
+          e.getMessage() + " Without snapshots the table can be neither exported nor backed up.");
+    } catch (StorageException | ServiceException e) {
+      throw new AdminException("Table " + table + " was not exported: " + e.getMessage());
+    } catch (IllegalArgumentException e) {
+      throw new AdminException("Table " + table + " contains a malformed item: " + e.getMessage());
+    } catch (FileAlreadyExistsException e) {
+      throw alreadyExists(file);
+    } catch (IOException e) {
+      throw new AdminException(file + " cannot be written: " + e);
+    } finally {
+      exporting.readLock().unlock();
+    }
+  }
+
+  @Override
+  public long copy(String instance, Path file, LongConsumer progress) {
+    requireNewFile(file);
+    try {
+      return directory.copies(instance).copyTo(file, progress);
+    } catch (StorageException | ServiceException e) {
+      throw new AdminException("'" + instance + "' was not copied: " + e.getMessage());
+    } catch (FileAlreadyExistsException e) {
+      throw alreadyExists(file);
+    } catch (IOException e) {
+      throw new AdminException(file + " cannot be written: " + e);
+    }
+  }
+
+  private static void requireNewFile(Path file) {
+    if (!file.isAbsolute()) {
+      throw new AdminException(
+          "Give an absolute path: the server writes the file and has its own working directory.");
+    }
+    if (Files.exists(file)) {
+      throw alreadyExists(file);
+    }
+    if (!Files.isDirectory(file.getParent())) {
+      throw new AdminException("There is no folder " + file.getParent() + "; create it first.");
+    }
+  }
+
+  private static AdminException alreadyExists(Path file) {
+    return new AdminException(file + " exists; choose another name, or remove it.");
+  }
+}

@@ -1,0 +1,195 @@
+package io.stillpoint.engine.backend;
+
+import io.stillpoint.api.backend.UpdateMode;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.error.ErrorType;
+import io.stillpoint.engine.error.ServiceException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+
+/**
+ * Leases the services of this server's backend instances to calls (RT-1). Services come and go with
+ * their bundles, so each call takes its own {@link Lease}.
+ *
+ * <p>Thread safe; leasing is lock-free. Without OSGi, register backends through {@link #services}.
+ */
+@Component(service = BackendDirectory.class)
+public final class BackendDirectory {
+  private final BackendServices services;
+  private final InstanceAdmission admission;
+  private final RequestSuspensions suspensions;
+
+  /** Creates a directory whose instances serve only after {@link InstanceAdmission}. */
+  @Activate
+  public BackendDirectory() {
+    this(false);
+  }
+
+  /** Creates a directory that optionally skips admission, for use without a control plane. */
+  public BackendDirectory(boolean skipAdmission) {
+    services = new BackendServices(skipAdmission);
+    admission = new InstanceAdmission(services);
+    suspensions = new RequestSuspensions(services);
+  }
+
+  public BackendServices services() {
+    return services;
+  }
+
+  public InstanceAdmission admission() {
+    return admission;
+  }
+
+  public RequestSuspensions suspensions() {
+    return suspensions;
+  }
+
+  /**
+   * Leases the storage service of an instance without blocking.
+   *
+   * @throws ServiceException SERVICE_UNAVAILABLE, with the reason, if the instance is not serving
+   */
+  public Lease<StorageEngine> lease(String instance) {
+    return acquire(instance, services.storage(instance));
+  }
+
+  /**
+   * Leases like {@link #lease(String)}, but waits while the instance's bundle is being replaced.
+   */
+  public Lease<StorageEngine> lease(String instance, Deadline deadline) {
+    while (true) {
+      // Read before leasing: a suspension that ends right after the failure still warrants a retry.
+      RequestSuspension before = suspensions.find(instance);
+      try {
+        return lease(instance);
+      } catch (ServiceException e) {
+        RequestSuspension suspension = before == null ? suspensions.find(instance) : before;
+        if (suspension == null || !suspension.awaitEnd(deadline)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the storage service for one long call that is safe to abort, such as measuring a table.
+   * A drain does not wait for that call.
+   *
+   * @throws ServiceException SERVICE_UNAVAILABLE if the instance is not serving
+   */
+  public StorageEngine unleased(String instance) {
+    try (Lease<StorageEngine> lease = lease(instance)) {
+      return lease.service();
+    }
+  }
+
+  /**
+   * Leases the coordination store of an instance.
+   *
+   * @throws ServiceException SERVICE_UNAVAILABLE if the instance is not serving or has no store
+   */
+  public Lease<CoordinationStore> leaseCoordination(String instance) {
+    Registration<CoordinationStore> store = services.coordination(instance);
+    if (store == null && services.storage(instance) != null) {
+      throw unavailable(
+          "The backend instance '"
+              + instance
+              + "' has no coordination store, so it cannot be the home instance; set home= in etc/stillpoint.cfg to another instance.");
+    }
+    return acquire(instance, store);
+  }
+
+  public boolean hasCoordinationStore(String instance) {
+    return services.coordination(instance) != null;
+  }
+
+  private static <S> Lease<S> acquire(String instance, Registration<S> registration) {
+    if (registration == null) {
+      throw notRunning(instance);
+    }
+    String problem = registration.problem();
+    if (problem != null) {
+      throw unavailable(problem);
+    }
+    if (!registration.gate().tryEnter()) {
+      throw unavailable("The backend instance '" + instance + "' is being stopped.");
+    }
+    return new Lease<>(registration);
+  }
+
+  private static ServiceException notRunning(String instance) {
+    return unavailable("No backend instance '" + instance + "' is running.");
+  }
+
+  private static ServiceException unavailable(String reason) {
+    return new ServiceException(
+        ErrorType.SERVICE_UNAVAILABLE, reason + " The request was not applied; send it again.");
+  }
+
+  /**
+   * Returns the bulkhead of an instance.
+   *
+   * @throws ServiceException SERVICE_UNAVAILABLE if the name was never registered
+   */
+  public Bulkhead bulkhead(String instance) {
+    InstanceServices found = services.get(instance);
+    if (found == null) {
+      throw notRunning(instance);
+    }
+    return found.bulkhead();
+  }
+
+  /** Returns the minimum duration of a table state transition on an instance (DROP-10). */
+  public Duration controlPlaneDelay(String instance) {
+    Registration<StorageEngine> current = services.storage(instance);
+    return current == null
+        ? InstanceProperties.DEFAULT_CONTROL_PLANE_DELAY
+        : current.properties().controlPlaneDelay();
+  }
+
+  /** Returns whether other servers may be using the instance's database. */
+  public boolean isShared(String instance) {
+    Registration<StorageEngine> current = services.storage(instance);
+    return current != null && current.properties().updateMode() == UpdateMode.OVERLAPPING;
+  }
+
+  /** Returns the state of every storage service, serving or not, ordered by instance name. */
+  public List<InstanceState> instances() {
+    List<InstanceState> states = new ArrayList<>();
+    for (InstanceServices instance : services.all()) {
+      Registration<StorageEngine> current = instance.storage().current();
+      for (Registration<StorageEngine> registration : instance.storage().all()) {
+        states.add(state(registration, registration == current));
+      }
+    }
+    states.sort(Comparator.comparing(InstanceState::name).thenComparing(InstanceState::rejected));
+    return states;
+  }
+
+  private static InstanceState state(Registration<StorageEngine> registration, boolean current) {
+    InstanceProperties declared = registration.properties();
+    String problem = registration.problem();
+    if (registration.rejection() == null && !current) {
+      problem = BackendServices.duplicateNameMessage(declared, "StorageEngine");
+    }
+    return new InstanceState(
+        declared,
+        registration.rejection() != null || !current,
+        registration.isAdmitted(),
+        problem == null ? "" : problem);
+  }
+
+  /** Rejects all further leases when the engine stops. The backends keep running. */
+  @Deactivate
+  public void close() {
+    suspensions.closeAll();
+    services.close();
+  }
+}

@@ -1,0 +1,252 @@
+package io.stillpoint.engine.backend;
+
+import io.stillpoint.api.backend.BackendProperties;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records the storage and coordination services of each instance as they are added, updated and
+ * removed. A service built for another contract version is rejected. A service with a duplicate
+ * name waits until the first is removed.
+ *
+ * <p>{@link BackendServiceTracker} calls this class under OSGi; tests and embedders call it
+ * directly. Thread safe.
+ */
+public final class BackendServices {
+  private static final Logger LOG = LoggerFactory.getLogger(BackendServices.class);
+
+  private final Map<String, InstanceServices> instances = new ConcurrentHashMap<>();
+  private final Map<String, BackendMonitor> monitors = new ConcurrentHashMap<>();
+  private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
+  private final boolean skipAdmission;
+  private volatile Consumer<ContractViolation> violationListener = violation -> {};
+  private volatile boolean closed;
+
+  BackendServices(boolean skipAdmission) {
+    this.skipAdmission = skipAdmission;
+  }
+
+  /** Registers a storage service with the properties described in {@link BackendProperties}. */
+  public void addStorage(StorageEngine storage, Map<String, ?> properties) {
+    add(
+        storage,
+        declared -> new GuardedStorage(storage, declared.scanOrder(), monitor(declared.name())),
+        properties,
+        "StorageEngine",
+        InstanceServices::storage,
+        skipAdmission);
+  }
+
+  public void updateStorage(StorageEngine storage, Map<String, ?> properties) {
+    update(storage, properties, InstanceServices::storage);
+  }
+
+  /** Stops leasing a storage service, then drains and aborts it in the background. */
+  public void removeStorage(StorageEngine storage) {
+    remove(storage, InstanceServices::storage, StorageEngine::abort);
+  }
+
+  /** Registers a coordination store. It skips admission, which reads the cluster ID from it. */
+  public void addCoordination(CoordinationStore store, Map<String, ?> properties) {
+    add(
+        store,
+        declared -> store,
+        properties,
+        "CoordinationStore",
+        InstanceServices::coordination,
+        true);
+  }
+
+  public void updateCoordination(CoordinationStore store, Map<String, ?> properties) {
+    update(store, properties, InstanceServices::coordination);
+  }
+
+  /** Stops leasing a coordination store. Aborting the instance's storage also ends its calls. */
+  public void removeCoordination(CoordinationStore store) {
+    remove(store, InstanceServices::coordination, removed -> {});
+  }
+
+  /**
+   * Adds a listener that receives the name of each instance whose state changes. It runs in OSGi
+   * callbacks and must not block.
+   */
+  public void addListener(Consumer<String> listener) {
+    listeners.add(listener);
+  }
+
+  public void removeListener(Consumer<String> listener) {
+    listeners.remove(listener);
+  }
+
+  void notifyListeners(String instance) {
+    listeners.forEach(listener -> listener.accept(instance));
+  }
+
+  void setViolationListener(Consumer<ContractViolation> listener) {
+    violationListener = listener;
+  }
+
+  /** Returns the monitor that all services of an instance share. */
+  BackendMonitor monitor(String instance) {
+    return monitors.computeIfAbsent(
+        instance,
+        name -> new BackendMonitor(name, violation -> violationListener.accept(violation)));
+  }
+
+  Collection<BackendMonitor> monitors() {
+    return monitors.values();
+  }
+
+  /** Returns the current storage registration of an instance, or null. */
+  Registration<StorageEngine> storage(String instance) {
+    InstanceServices services = get(instance);
+    return services == null ? null : services.storage().current();
+  }
+
+  /** Returns the current coordination store registration of an instance, or null. */
+  Registration<CoordinationStore> coordination(String instance) {
+    InstanceServices services = get(instance);
+    return services == null ? null : services.coordination().current();
+  }
+
+  /** Returns the services of an instance, or null if the name was never registered. */
+  InstanceServices get(String instance) {
+    return instances.get(instance);
+  }
+
+  Collection<InstanceServices> all() {
+    return instances.values();
+  }
+
+  /**
+   * Registers a service.
+   *
+   * @param guard creates the wrapper that leases expose
+   * @param kind the service type, for messages
+   * @param candidates selects an instance's services of that type
+   * @param admitted whether the service skips admission
+   */
+  private <S> void add(
+      S service,
+      Function<InstanceProperties, S> guard,
+      Map<String, ?> properties,
+      String kind,
+      Function<InstanceServices, ServiceCandidates<S>> candidates,
+      boolean admitted) {
+    InstanceProperties declared;
+    try {
+      declared = InstanceProperties.of(properties);
+    } catch (IllegalArgumentException e) {
+      LOG.error("{} The service is ignored.", e.getMessage());
+      return;
+    }
+    // Names are never removed: the bulkhead must survive service replacement.
+    InstanceServices services =
+        instances.computeIfAbsent(
+            declared.name(),
+            name -> new InstanceServices(new Bulkhead(name, declared.concurrency())));
+    String rejection = contractMismatch(declared);
+    if (rejection != null) {
+      LOG.error("{}", rejection);
+    } else if (candidates.apply(services).isTaken()) {
+      LOG.error("{}", duplicateNameMessage(declared, kind));
+    }
+    candidates
+        .apply(services)
+        .add(new Registration<>(service, guard.apply(declared), declared, rejection, admitted));
+    services.updateBulkheadLimit();
+    notifyListeners(declared.name());
+  }
+
+  private <S> void update(
+      S service,
+      Map<String, ?> properties,
+      Function<InstanceServices, ServiceCandidates<S>> candidates) {
+    for (Map.Entry<String, InstanceServices> entry : instances.entrySet()) {
+      Registration<S> registration = candidates.apply(entry.getValue()).find(service);
+      if (registration == null) {
+        continue;
+      }
+      try {
+        InstanceProperties declared = InstanceProperties.of(properties);
+        if (declared.name().equals(entry.getKey())) {
+          registration.update(declared, contractMismatch(declared));
+        } else {
+          registration.reject(
+              "The backend instance '"
+                  + entry.getKey()
+                  + "' renamed itself to '"
+                  + declared.name()
+                  + "' while registered; restart its bundle.");
+        }
+      } catch (IllegalArgumentException e) {
+        LOG.error(
+            "{} The instance '{}' keeps its previous properties.", e.getMessage(), entry.getKey());
+      }
+      candidates.apply(entry.getValue()).reselect();
+      entry.getValue().updateBulkheadLimit();
+      notifyListeners(entry.getKey());
+    }
+  }
+
+  /**
+   * Unregisters a service.
+   *
+   * @param abort called once the service has drained, or its grace period has expired
+   */
+  private <S> void remove(
+      S service, Function<InstanceServices, ServiceCandidates<S>> candidates, Consumer<S> abort) {
+    for (Map.Entry<String, InstanceServices> entry : instances.entrySet()) {
+      Registration<S> registration = candidates.apply(entry.getValue()).remove(service);
+      if (registration == null) {
+        continue;
+      }
+      registration.gate().close();
+      entry.getValue().updateBulkheadLimit();
+      notifyListeners(entry.getKey());
+      // Backends must survive an engine restart, so do not abort them during shutdown.
+      if (!closed) {
+        new DrainTask<>(entry.getValue(), registration, abort).start();
+      }
+    }
+  }
+
+  /** Rejects all further leases. The backends keep running. */
+  void close() {
+    closed = true;
+    for (InstanceServices services : instances.values()) {
+      services.storage().all().forEach(registration -> registration.gate().close());
+      services.coordination().all().forEach(registration -> registration.gate().close());
+    }
+  }
+
+  private static String contractMismatch(InstanceProperties declared) {
+    if (declared.contract().equals(BackendProperties.CONTRACT_VERSION)) {
+      return null;
+    }
+    return "The backend '"
+        + declared.backend()
+        + "' of the instance '"
+        + declared.name()
+        + "' was built for storage contract "
+        + (declared.contract().isEmpty() ? "(none declared)" : declared.contract())
+        + ", but this server implements "
+        + BackendProperties.CONTRACT_VERSION
+        + "; install a bundle built for "
+        + BackendProperties.CONTRACT_VERSION
+        + ".";
+  }
+
+  static String duplicateNameMessage(InstanceProperties declared, String kind) {
+    return "A second "
+        + kind
+        + " registered as instance '"
+        + declared.name()
+        + "' and is ignored while the first is registered; rename one of them.";
+  }
+}

@@ -1,0 +1,49 @@
+package io.stillpoint.engine.backend;
+
+import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.storage.StorageEngine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a newly connected instance out of service until the control plane has verified that its
+ * database belongs to this cluster. Thread safe.
+ */
+public final class InstanceAdmission {
+  private static final Logger LOG = LoggerFactory.getLogger(InstanceAdmission.class);
+
+  private final BackendServices services;
+
+  InstanceAdmission(BackendServices services) {
+    this.services = services;
+  }
+
+  /**
+   * Leases an instance for verification. Returns null unless it is connected and awaits admission.
+   */
+  public Lease<StorageEngine> lease(String instance) {
+    Registration<StorageEngine> registration = services.storage(instance);
+    if (registration == null
+        || registration.isAdmitted()
+        || registration.rejection() != null
+        || registration.properties().status() != InstanceStatus.SERVING
+        || !registration.gate().tryEnter()) {
+      return null;
+    }
+    return new Lease<>(registration);
+  }
+
+  /** Allows calls to the leased service. */
+  public void admit(Lease<StorageEngine> lease) {
+    lease.registration().admit();
+    services.notifyListeners(lease.properties().name());
+  }
+
+  /** Rejects the leased service. The reason is logged and returned to callers. */
+  public void reject(Lease<StorageEngine> lease, String reason) {
+    LOG.warn("{}", reason);
+    lease.registration().reject(reason);
+    services.get(lease.properties().name()).storage().reselect();
+    services.notifyListeners(lease.properties().name());
+  }
+}

@@ -1,0 +1,42 @@
+package io.stillpoint.engine.backend;
+
+/**
+ * Grants one call the use of a backend service. Hold it in a try-with-resources statement for the
+ * duration of the call, and never store the service. An open lease delays the abort of an
+ * unregistered service by up to five seconds.
+ *
+ * <p>Not thread safe, but may be handed to another thread.
+ *
+ * @param <S> {@code StorageEngine} or {@code CoordinationStore}
+ */
+public final class Lease<S> implements AutoCloseable {
+  private final Registration<S> registration;
+  private boolean closed;
+
+  Lease(Registration<S> registration) {
+    this.registration = registration;
+  }
+
+  /** Returns the service, which is valid until {@link #close}. */
+  public S service() {
+    return registration.guarded();
+  }
+
+  /** Returns the instance's current properties. */
+  public InstanceProperties properties() {
+    return registration.properties();
+  }
+
+  Registration<S> registration() {
+    return registration;
+  }
+
+  /** Releases the lease. Idempotent. */
+  @Override
+  public void close() {
+    if (!closed) {
+      closed = true;
+      registration.gate().exit();
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package io.stillpoint.engine.backend;
+
+import java.util.Objects;
+
+/** Holds one registered backend service and tracks whether it may be called. Thread safe. */
+final class Registration<S> {
+  private final S service;
+  private final S guarded;
+  private final Gate gate = new Gate();
+  private volatile InstanceProperties properties;
+  private volatile boolean admitted;
+  private volatile String rejection;
+  private volatile String quarantineReason;
+  private volatile String problem;
+
+  /**
+   * Creates a registration.
+   *
+   * @param service the object that the backend registered
+   * @param guarded the wrapper that leases expose
+   */
+  Registration(
+      S service, S guarded, InstanceProperties properties, String rejection, boolean admitted) {
+    this.service = Objects.requireNonNull(service, "service");
+    this.guarded = Objects.requireNonNull(guarded, "lent");
+    this.properties = Objects.requireNonNull(properties, "properties");
+    this.rejection = rejection;
+    this.admitted = admitted;
+    updateProblem();
+  }
+
+  S service() {
+    return service;
+  }
+
+  S guarded() {
+    return guarded;
+  }
+
+  Gate gate() {
+    return gate;
+  }
+
+  InstanceProperties properties() {
+    return properties;
+  }
+
+  /** Returns why the service was rejected, or null. */
+  String rejection() {
+    return rejection;
+  }
+
+  /** Returns why the service cannot be called now, or null if it can. */
+  String problem() {
+    return problem;
+  }
+
+  boolean isAdmitted() {
+    return admitted;
+  }
+
+  synchronized void update(InstanceProperties newProperties, String newRejection) {
+    properties = newProperties;
+    rejection = newRejection;
+    updateProblem();
+  }
+
+  /**
+   * Marks the service as admitted. Its status, a rejection or a quarantine can still block calls.
+   */
+  synchronized void admit() {
+    admitted = true;
+    updateProblem();
+  }
+
+  synchronized void reject(String reason) {
+    rejection = reason;
+    updateProblem();
+  }
+
+  /**
+   * Starts or ends a quarantine.
+   *
+   * @param reason the message for callers, or null to end the quarantine
+   */
+  synchronized void setQuarantine(String reason) {
+    quarantineReason = reason;
+    updateProblem();
+  }
+
+  boolean isQuarantined() {
+    return quarantineReason != null;
+  }
+
+  private void updateProblem() {
+    if (rejection != null || quarantineReason != null) {
+      problem = rejection != null ? rejection : quarantineReason;
+      return;
+    }
+    problem =
+        switch (properties.status()) {
+          case SERVING ->
+              admitted
+                  ? null
+                  : "The backend instance '" + properties.name() + "' is joining the cluster.";
+          case CONNECTING ->
+              "The backend instance '"
+                  + properties.name()
+                  + "' is connecting to its database."
+                  + detail();
+          case FAILED -> "The backend instance '" + properties.name() + "' has failed." + detail();
+        };
+  }
+
+  private String detail() {
+    return properties.reason().isEmpty() ? "" : " " + properties.reason();
+  }
+}

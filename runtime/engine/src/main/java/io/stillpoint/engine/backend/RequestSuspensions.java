@@ -1,0 +1,84 @@
+package io.stillpoint.engine.backend;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Suspends and drains the requests of instances whose bundle is being replaced. Thread safe. */
+public final class RequestSuspensions {
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final long POLL_INTERVAL_NANOS = 1_000_000;
+  private static final Logger LOG = LoggerFactory.getLogger(RequestSuspensions.class);
+
+  private final Map<String, RequestSuspension> suspensions = new ConcurrentHashMap<>();
+
+  private final BackendServices services;
+
+  RequestSuspensions(BackendServices services) {
+    this.services = services;
+  }
+
+  /** Returns the active suspension of an instance, or null. Lock-free. */
+  public RequestSuspension find(String instance) {
+    return suspensions.get(instance);
+  }
+
+  /**
+   * Parks new requests for an instance until the result is closed or the timeout expires.
+   *
+   * @throws IllegalStateException if the instance is already suspended
+   */
+  public RequestSuspension suspend(String instance, Duration timeout) {
+    RequestSuspension suspension = new RequestSuspension(instance, this);
+    if (suspensions.putIfAbsent(instance, suspension) != null) {
+      throw new IllegalStateException("requests for '" + instance + "' are already suspended");
+    }
+    Threads.start("stillpoint-suspension-" + instance, () -> expire(suspension, timeout));
+    return suspension;
+  }
+
+  /**
+   * Waits for the requests in flight on a suspended instance, then permanently stops leasing its
+   * current services. Later calls wait for the replacement services.
+   *
+   * @return the number of calls still in flight at the deadline; they are not canceled
+   */
+  public int drain(String instance, Deadline deadline) throws InterruptedException {
+    InstanceServices found = services.get(instance);
+    if (found == null) {
+      return 0;
+    }
+    while (found.bulkhead().inFlight() > 0 && !deadline.hasPassed()) {
+      LockSupport.parkNanos(POLL_INTERVAL_NANOS);
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+    }
+    int remaining = found.bulkhead().inFlight();
+    return Math.max(
+        remaining, found.storage().drain(deadline) + found.coordination().drain(deadline));
+  }
+
+  private static void expire(RequestSuspension suspension, Duration timeout) {
+    if (!suspension.awaitEnd(timeout)) {
+      LOG.warn(
+          "Resuming requests for the backend instance '{}' after {} ms, although its "
+              + "bundle is still being replaced.",
+          suspension.instance(),
+          timeout.toMillis());
+      suspension.close();
+    }
+  }
+
+  void remove(RequestSuspension suspension) {
+    suspensions.remove(suspension.instance(), suspension);
+  }
+
+  void closeAll() {
+    List.copyOf(suspensions.values()).forEach(RequestSuspension::close);
+  }
+}

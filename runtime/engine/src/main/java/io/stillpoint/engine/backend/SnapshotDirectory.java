@@ -1,0 +1,130 @@
+package io.stillpoint.engine.backend;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.backend.Limits;
+import io.stillpoint.api.backend.OnlineCopy;
+import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.guard.GuardedSnapshots;
+import io.stillpoint.engine.error.ServiceException;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Provides the optional snapshot and online copy services of the instances that the {@link
+ * BackendDirectory} allows to be called. Thread safe and usable without OSGi.
+ */
+@Component(service = SnapshotDirectory.class)
+public final class SnapshotDirectory {
+  private final BackendDirectory backends;
+  private final OptionalServices<SnapshotEngine> snapshots = new OptionalServices<>();
+
+  /** The wrapper of each registered service. */
+  private final Map<SnapshotEngine, GuardedSnapshots> guarded = new ConcurrentHashMap<>();
+
+  private final OptionalServices<OnlineCopy> copies = new OptionalServices<>();
+
+  private volatile Consumer<SnapshotEngine> onRemoved = removed -> {};
+
+  @Activate
+  public SnapshotDirectory(@Reference BackendDirectory backends) {
+    this.backends = backends;
+  }
+
+  public void addSnapshots(SnapshotEngine engine, Map<String, ?> properties) {
+    Object instance = properties.get(BackendProperties.INSTANCE);
+    if (instance != null) {
+      String name = instance.toString();
+      guarded.put(
+          engine,
+          new GuardedSnapshots(engine, backends.services().monitor(name), () -> limits(name)));
+      snapshots.add(engine, properties);
+    }
+  }
+
+  /** Unregisters a service and notifies the removal listener. Does not block. */
+  public void removeSnapshots(SnapshotEngine engine) {
+    snapshots.remove(engine);
+    GuardedSnapshots wrapper = guarded.remove(engine);
+    if (wrapper != null) {
+      onRemoved.accept(wrapper);
+    }
+  }
+
+  public void addCopies(OnlineCopy copy, Map<String, ?> properties) {
+    copies.add(copy, properties);
+  }
+
+  public void removeCopies(OnlineCopy copy) {
+    copies.remove(copy);
+  }
+
+  /**
+   * Sets the single listener for removed services. It runs in an OSGi callback and must not block.
+   */
+  public void onRemoved(Consumer<SnapshotEngine> listener) {
+    onRemoved = listener;
+  }
+
+  /** Returns the names of the instances that support snapshots. */
+  public SortedSet<String> instances() {
+    return snapshots.names();
+  }
+
+  /**
+   * Returns the snapshot service of an instance.
+   *
+   * @throws MissingServiceException if the instance has none
+   * @throws ServiceException if the instance is unavailable
+   */
+  public SnapshotEngine snapshots(String instance) {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      SnapshotEngine engine = snapshots.get(lease.properties());
+      if (engine == null) {
+        throw new MissingServiceException(
+            "The backend instance '"
+                + instance
+                + "' ("
+                + lease.properties().backend()
+                + ") does not support snapshots, so its tables can be neither exported nor backed up.");
+      }
+      return guarded.get(engine);
+    }
+  }
+
+  /** Returns the limits of an instance, or null while it is unavailable. */
+  private Limits limits(String instance) {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      return lease.service().limits();
+    } catch (ServiceException e) {
+      return null;
+    }
+  }
+
+  /**
+   * Returns the service that copies the database file of an instance.
+   *
+   * @throws MissingServiceException if the instance has none
+   * @throws ServiceException if the instance is unavailable
+   */
+  public OnlineCopy copies(String instance) {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      OnlineCopy copy = copies.get(lease.properties());
+      if (copy == null) {
+        throw new MissingServiceException(
+            "The backend instance '"
+                + instance
+                + "' ("
+                + lease.properties().backend()
+                + ") has no file to copy; export its tables with snapshot:export.");
+      }
+      SnapshotEngine engine = snapshots.get(lease.properties());
+      return engine == null ? copy : guarded.get(engine).track(copy);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.stillpoint.engine.backend.guard;
+
+import io.stillpoint.api.storage.Deadline;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tracks the calls in flight on one instance and reports its contract violations. Thread safe. */
+public final class BackendMonitor {
+  /**
+   * How far a call may overrun its deadline. Generous, so that an overloaded machine does not
+   * quarantine healthy backends.
+   */
+  static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
+
+  private static final Logger LOG = LoggerFactory.getLogger(BackendMonitor.class);
+
+  private final String instance;
+  private final Consumer<ContractViolation> listener;
+  private final Set<RunningCall> running = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Creates a monitor.
+   *
+   * @param listener called on the thread that detects a violation; must not block
+   */
+  public BackendMonitor(String instance, Consumer<ContractViolation> listener) {
+    this.instance = instance;
+    this.listener = listener;
+  }
+
+  /**
+   * Logs a violation and notifies the listener.
+   *
+   * @param description see {@link ContractViolation#description}
+   * @param cause the exception to log, or null
+   */
+  void reportViolation(String description, Throwable cause) {
+    LOG.error("The backend instance '{}' {}", instance, description, cause);
+    listener.accept(new ContractViolation(instance, description));
+  }
+
+  RunningCall begin(String operation, Deadline deadline) {
+    return begin(new RunningCall(operation, deadline, Thread.currentThread(), null));
+  }
+
+  /**
+   * Starts tracking an asynchronous call.
+   *
+   * @param onCancel fails the caller's future if the call becomes overdue
+   */
+  RunningCall begin(String operation, Deadline deadline, Runnable onCancel) {
+    return begin(new RunningCall(operation, deadline, null, onCancel));
+  }
+
+  private RunningCall begin(RunningCall call) {
+    running.add(call);
+    return call;
+  }
+
+  void end(RunningCall call) {
+    running.remove(call);
+    call.complete();
+  }
+
+  /** Cancels and reports the calls that have overrun their deadline by the grace period. */
+  public void cancelOverdueCalls() {
+    cancelOverdueCalls(GRACE_PERIOD);
+  }
+
+  void cancelOverdueCalls(Duration grace) {
+    for (RunningCall call : running) {
+      if (call.cancelIfOverdue(grace.toNanos())) {
+        reportViolation(
+            "had not returned from "
+                + call.operation()
+                + " "
+                + grace.toSeconds()
+                + " s after its deadline",
+            null);
+      }
+    }
+  }
+}

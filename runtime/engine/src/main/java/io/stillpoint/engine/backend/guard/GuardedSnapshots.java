@@ -1,0 +1,196 @@
+package io.stillpoint.engine.backend.guard;
+
+import io.stillpoint.api.backend.Limits;
+import io.stillpoint.api.backend.OnlineCopy;
+import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.snapshot.EntryCursor;
+import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.snapshot.SnapshotMarker;
+import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.format.table.TableSnapshots;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/**
+ * Wraps a {@link SnapshotEngine} and reports its contract violations: unordered items in a {@code
+ * keyOrdered} snapshot, unexpected exceptions and leaked permits. It cannot detect a cursor that
+ * silently ends early.
+ */
+public final class GuardedSnapshots implements SnapshotEngine {
+  private final SnapshotEngine snapshots;
+  private final BackendMonitor monitor;
+  private final Supplier<Limits> limits;
+
+  /** Snapshots and online copies that the engine has open or is opening. */
+  private final AtomicInteger openCount = new AtomicInteger();
+
+  /** Permits that were still taken when the engine last had nothing open. */
+  private int externalPermits;
+
+  private int consecutiveIncreases;
+
+  /**
+   * Wraps a snapshot engine.
+   *
+   * @param limits supplies the instance's current limits, or null while it is unavailable
+   */
+  public GuardedSnapshots(
+      SnapshotEngine snapshots, BackendMonitor monitor, Supplier<Limits> limits) {
+    this.snapshots = snapshots;
+    this.monitor = monitor;
+    this.limits = limits;
+  }
+
+  private <T> T guarded(String operation, Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (StorageException | IllegalStateException | OutOfMemoryError e) {
+      throw e;
+    } catch (RuntimeException | Error e) {
+      monitor.reportViolation("threw " + e + " in " + operation, e);
+      throw new InternalException("the backend failed in " + operation, e);
+    }
+  }
+
+  @Override
+  public TableSnapshot openTableSnapshot(String account, String table) {
+    openCount.incrementAndGet();
+    try {
+      return new Snapshot(
+          guarded("openTableSnapshot", () -> TableSnapshots.open(snapshots, account, table)));
+    } catch (RuntimeException e) {
+      openCount.decrementAndGet();
+      throw e;
+    }
+  }
+
+  /** Wraps the instance's online copy service, so that its permits are not mistaken for leaks. */
+  public OnlineCopy track(OnlineCopy copy) {
+    return (target, progress) -> {
+      openCount.incrementAndGet();
+      try {
+        return copy.copyTo(target, progress);
+      } finally {
+        openCount.decrementAndGet();
+      }
+    };
+  }
+
+  /**
+   * Checks for leaked permits. Other bundles may hold snapshots too, so only a count that grows
+   * with every closed snapshot indicates a leak. The check is skipped while the engine has other
+   * snapshots open, because each releases its permit at its last page, before it is closed.
+   */
+  private synchronized void onSnapshotClosed() {
+    if (openCount.decrementAndGet() > 0) {
+      return;
+    }
+    Limits current = limits.get();
+    if (current == null || openCount.get() > 0) {
+      return;
+    }
+    int external = current.permits() - current.freePermits();
+    consecutiveIncreases = external > externalPermits ? consecutiveIncreases + 1 : 0;
+    externalPermits = external;
+    if (consecutiveIncreases > 1) {
+      monitor.reportViolation("leaked the permits of closed snapshots", null);
+    }
+  }
+
+  private final class Snapshot implements TableSnapshot {
+    private final TableSnapshot snapshot;
+    private boolean closed;
+
+    Snapshot(TableSnapshot snapshot) {
+      this.snapshot = snapshot;
+    }
+
+    @Override
+    public StoredTable table() {
+      return snapshot.table();
+    }
+
+    @Override
+    public SnapshotMarker marker() {
+      return snapshot.marker();
+    }
+
+    @Override
+    public boolean keyOrdered() {
+      return snapshot.keyOrdered();
+    }
+
+    @Override
+    public EntryCursor items() {
+      return new Cursor(guarded("items", snapshot::items), keyOrdered());
+    }
+
+    @Override
+    public EntryCursor itemsInAnyOrder() {
+      return new Cursor(guarded("items", snapshot::itemsInAnyOrder), false);
+    }
+
+    @Override
+    public EntryCursor entries(int space) {
+      return new Cursor(guarded("entries", () -> snapshot.entries(space)), false);
+    }
+
+    @Override
+    public void close() {
+      guarded(
+          "close",
+          () -> {
+            snapshot.close();
+            return null;
+          });
+      synchronized (this) {
+        if (closed) {
+          return;
+        }
+        closed = true;
+      }
+      onSnapshotClosed();
+    }
+  }
+
+  private final class Cursor implements EntryCursor {
+    private final EntryCursor cursor;
+    private final boolean ordered;
+    private final Supplier<Entry> next;
+    private EntryKey last;
+
+    Cursor(EntryCursor cursor, boolean ordered) {
+      this.cursor = cursor;
+      this.ordered = ordered;
+      next = cursor::next;
+    }
+
+    @Override
+    public Entry next() {
+      Entry entry = guarded("next", next);
+      if (ordered && entry != null) {
+        if (last != null && entry.key().compareTo(last) <= 0) {
+          close();
+          monitor.reportViolation("returned items out of order from a key-ordered snapshot", null);
+          throw new InternalException("the backend sent items out of order");
+        }
+        last = entry.key();
+      }
+      return entry;
+    }
+
+    @Override
+    public void close() {
+      guarded(
+          "close",
+          () -> {
+            cursor.close();
+            return null;
+          });
+    }
+  }
+}

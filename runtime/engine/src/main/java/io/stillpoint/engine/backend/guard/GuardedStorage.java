@@ -1,0 +1,336 @@
+package io.stillpoint.engine.backend.guard;
+
+import io.stillpoint.api.backend.Limits;
+import io.stillpoint.api.backend.ScanOrder;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.DeferredDrop;
+import io.stillpoint.api.storage.Diagnostics;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.api.storage.KeyLock;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Orphan;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Wraps a {@link StorageEngine} and enforces the storage contract. Unexpected exceptions and
+ * invalid responses are reported and converted to a {@link StorageException}, so a backend bug
+ * fails one call instead of returning wrong data to a client.
+ */
+public final class GuardedStorage implements StorageEngine {
+  /** Deadline for methods that must not block, so that the monitor notices if they do. */
+  private static final Duration NON_BLOCKING_TIMEOUT = Duration.ofSeconds(1);
+
+  private final StorageEngine storage;
+  private final BackendMonitor monitor;
+  private final ResponseValidator validator;
+
+  /**
+   * Wraps a storage engine.
+   *
+   * @param order the scan order that the instance declares
+   */
+  public GuardedStorage(StorageEngine storage, ScanOrder order, BackendMonitor monitor) {
+    this.storage = storage;
+    this.monitor = monitor;
+    validator = new ResponseValidator(order);
+  }
+
+  private <T> T read(String operation, Deadline deadline, Supplier<T> call) {
+    return guarded(operation, deadline, call, false);
+  }
+
+  private <T> T mutate(String operation, Deadline deadline, Supplier<T> call) {
+    return guarded(operation, deadline, call, true);
+  }
+
+  private <T> T guarded(String operation, Deadline deadline, Supplier<T> call, boolean mutating) {
+    RunningCall running = monitor.begin(operation, deadline);
+    try {
+      return guarded(operation, call, mutating, running);
+    } finally {
+      monitor.end(running);
+    }
+  }
+
+  /**
+   * Runs a call and translates unexpected exceptions.
+   *
+   * @param running the tracked call, or null if the monitor does not track it
+   */
+  private <T> T guarded(String operation, Supplier<T> call, boolean mutating, RunningCall running) {
+    try {
+      return call.get();
+    } catch (StorageException | OutOfMemoryError e) {
+      // Not violations: the contract allows the first, and the second affects the whole process.
+      throw e;
+    } catch (RuntimeException | Error e) {
+      if (running == null || !running.wasCanceled()) {
+        monitor.reportViolation("threw " + e + " in " + operation, e);
+      }
+      throw translate(operation, e, mutating);
+    }
+  }
+
+  private static StorageException translate(String operation, Throwable cause, boolean mutating) {
+    String message = "the backend failed in " + operation;
+    return mutating
+        ? new OutcomeUnknownException(message, cause)
+        : new InternalException(message, cause);
+  }
+
+  /** Returns a stage that mirrors the backend's stage, but fails if that one becomes overdue. */
+  private <T> CompletionStage<T> watch(
+      String operation, Deadline deadline, CompletionStage<T> stage, boolean mutating) {
+    CompletableFuture<T> response = new CompletableFuture<>();
+    RunningCall running =
+        monitor.begin(
+            operation,
+            deadline,
+            () -> response.completeExceptionally(translate(operation, null, mutating)));
+    stage.whenComplete(
+        (result, failure) -> {
+          monitor.end(running);
+          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          if (cause == null && result != null) {
+            response.complete(result);
+          } else if (cause instanceof StorageException || cause instanceof OutOfMemoryError) {
+            response.completeExceptionally(cause);
+          } else {
+            monitor.reportViolation("completed a " + operation + " with " + cause, cause);
+            response.completeExceptionally(translate(operation, cause, mutating));
+          }
+        });
+    return response;
+  }
+
+  /** Returns the response if {@code violation} is null; otherwise reports it and throws. */
+  private <T> T requireValid(T response, String violation) {
+    if (violation == null) {
+      return response;
+    }
+    monitor.reportViolation(violation, null);
+    throw new InternalException("the backend " + violation);
+  }
+
+  @Override
+  public String join(String cluster, Deadline deadline) {
+    return mutate("join", deadline, () -> storage.join(cluster, deadline));
+  }
+
+  @Override
+  public StoredTable create(NewTable table, Deadline deadline) {
+    return mutate("create", deadline, () -> storage.create(table, deadline));
+  }
+
+  @Override
+  public Optional<StoredTable> describe(TableId table, Deadline deadline) {
+    return read("describe", deadline, () -> storage.describe(table, deadline));
+  }
+
+  @Override
+  public List<StoredTable> tables(Deadline deadline) {
+    return read("tables", deadline, () -> storage.tables(deadline));
+  }
+
+  @Override
+  public StoredTable alter(
+      TableId table,
+      long expectedRevision,
+      Bytes document,
+      Set<Integer> spaces,
+      Deadline deadline) {
+    return mutate(
+        "alter",
+        deadline,
+        () -> storage.alter(table, expectedRevision, document, spaces, deadline));
+  }
+
+  @Override
+  public Optional<StoredTable> delete(TableRevision table, Deadline deadline) {
+    return mutate("delete", deadline, () -> storage.delete(table, deadline));
+  }
+
+  @Override
+  public Optional<StoredTable> delete(TableId table, Deadline deadline) {
+    return mutate("delete", deadline, () -> storage.delete(table, deadline));
+  }
+
+  @Override
+  public List<Entry> read(
+      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    List<Entry> entries =
+        read("read", deadline, () -> storage.read(tables, keys, consistent, deadline));
+    return requireValid(entries, validator.violation(keys, entries));
+  }
+
+  @Override
+  public Optional<CompletionStage<List<Entry>>> beginRead(
+      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    return guarded(
+            "read",
+            () -> Objects.requireNonNull(storage.beginRead(tables, keys, consistent, deadline)),
+            false,
+            null)
+        .map(
+            stage ->
+                watch("read", deadline, stage, false)
+                    .thenApply(
+                        entries -> requireValid(entries, validator.violation(keys, entries))));
+  }
+
+  @Override
+  public Page range(RangeRequest request, Deadline deadline) {
+    Page page = read("range", deadline, () -> storage.range(request, deadline));
+    return requireValid(page, validator.violation(request, page));
+  }
+
+  @Override
+  public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
+    CompletionStage<CommitOutcome> stage;
+    try {
+      // A non-blocking commit is tracked only through its stage.
+      stage =
+          commitMayBlock()
+              ? mutate("commit", deadline, () -> storage.commit(batch, deadline))
+              : guarded("commit", () -> storage.commit(batch, deadline), true, null);
+    } catch (StorageException e) {
+      return CompletableFuture.failedStage(e);
+    }
+    if (stage == null) {
+      monitor.reportViolation("returned null from commit", null);
+      return CompletableFuture.failedStage(
+          new OutcomeUnknownException("the backend returned null from commit"));
+    }
+    return watch("commit", deadline, stage, true);
+  }
+
+  @Override
+  public boolean commitMayBlock() {
+    return storage.commitMayBlock();
+  }
+
+  @Override
+  public Optional<KeyLock> lock(List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
+    Optional<KeyLock> held =
+        read("lock", deadline, () -> Objects.requireNonNull(storage.lock(tables, keys, deadline)));
+    return held.map(locked -> new GuardedKeys(locked, keys, deadline));
+  }
+
+  /** Applies the same checks to calls on locked keys. */
+private final class GuardedKeys implements KeyLock { private final KeyLock held;
+    private final List<Entry> entries;
+    private final Deadline deadline;
+
+    GuardedKeys(KeyLock held, List<ReadKey> keys, Deadline deadline) {
+      this.held = held;
+      this.deadline = deadline;
+      boolean valid = false;
+      try {
+        List<Entry> found = read("lock", deadline, held::entries);
+        entries = requireValid(found, validator.violation(keys, found));
+        valid = true;
+      } finally {
+        if (!valid) {
+          close();
+        }
+      }
+    }
+
+    @Override
+    public List<Entry> entries() {
+      return entries;
+    }
+
+    @Override
+    public CommitOutcome commit(Batch batch) {
+      return mutate("commit", deadline, () -> Objects.requireNonNull(held.commit(batch)));
+    }
+
+    @Override
+    public void close() {
+      Void unused =
+          read(
+              "unlock",
+              deadline,
+              () -> {
+                held.close();
+                return null;
+              });
+    }
+  }
+
+  @Override
+  public void load(TableRevision table, int space, List<Entry> entries, Deadline deadline) {
+    mutate(
+        "load",
+        deadline,
+        () -> {
+          storage.load(table, space, entries, deadline);
+          return null;
+        });
+  }
+
+  @Override
+  public SpaceSize measure(TableRevision table, int space, Deadline deadline) {
+    return read("measure", deadline, () -> storage.measure(table, space, deadline));
+  }
+
+  @Override
+  public Limits limits() {
+    return read("limits", Deadline.after(NON_BLOCKING_TIMEOUT), storage::limits);
+  }
+
+  @Override
+  public Diagnostics diagnostics() {
+    return new Diagnostics() {
+      @Override
+      public List<Gauge> gauges() {
+        return storage.diagnostics().gauges();
+      }
+
+      @Override
+      public List<DeferredDrop> deferredDrops() {
+        return storage.diagnostics().deferredDrops();
+      }
+
+      @Override
+      public List<Orphan> orphans(Deadline deadline) {
+        return read("orphans", deadline, () -> storage.diagnostics().orphans(deadline));
+      }
+
+@Override public List < String > reclaim(List < String > names, Deadline deadline) { return mutate("reclaim", deadline,() -> storage.diagnostics().reclaim(names, deadline)); } };
+  }
+
+  @Override
+  public void abort() {
+    storage.abort();
+  }
+
+  @Override
+  public String toString() {
+    return storage.toString();
+  }
+}

@@ -1,0 +1,103 @@
+package io.stillpoint.engine.backend.guard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.stillpoint.api.backend.Limits;
+import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.Throughput;
+import java.lang.reflect.Proxy;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Who is said to keep permits. */
+@Tag("RT-6")
+class GuardedSnapshotsTest {
+  private static final int PERMITS = 8;
+
+  private final List<String> told = new ArrayList<>();
+
+  /** Permits that are taken, by the engine or by others. */
+  private int taken;
+
+  private final SnapshotEngine snapshots =
+      new GuardedSnapshots(
+          proxy(
+              SnapshotEngine.class,
+              () -> {
+                taken++;
+                return proxy(TableSnapshot.class, GuardedSnapshotsTest::activeTable);
+              }),
+          new BackendMonitor("theirs", misconduct -> told.add(misconduct.description())),
+          () -> new Limits(1, 1, PERMITS, PERMITS - taken, 0, 0));
+
+  /** What each method of a service does. */
+  @FunctionalInterface
+  private interface Behaviour {
+    Object call();
+  }
+
+  private static <T> T proxy(Class<T> type, Behaviour behaviour) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) -> behaviour.call()));
+  }
+
+  private static StoredTable activeTable() {
+    TableDefinition table =
+        new TableDefinition(
+            TableId.random(),
+            "a",
+            "t",
+            TableStatus.ACTIVE,
+            Instant.EPOCH,
+            new KeySchema(new KeyAttribute("pk", AttributeValue.Type.S), null),
+            TableDefinition.PAY_PER_REQUEST,
+            Throughput.NONE,
+            "STANDARD",
+            false,
+            List.of(),
+            Spaces.FIRST_INDEX,
+            null);
+    return StoredTable.created(
+        new NewTable(table.id(), "a", "t", table.spaces(), TableDocument.encode(table)));
+  }
+
+  private List<TableSnapshot> open(int count) {
+    return Stream.generate(() -> snapshots.openTableSnapshot("a", "t")).limit(count).toList();
+  }
+
+  /** As an export does: the last page gives the permit back, the file is closed, then this. */
+  @Test
+  void snapshotsThatOverlapAndEndAreNoOffence() {
+    taken = 3;
+    List<TableSnapshot> exports = open(5);
+    taken = 3;
+    exports.forEach(TableSnapshot::close);
+    assertEquals(List.of(), told);
+  }
+
+  @Test
+  void permitsThatStayTakenAreOne() {
+    for (int i = 0; i < 3; i++) {
+      open(2).forEach(TableSnapshot::close);
+    }
+    assertEquals(List.of("keeps the permits of snapshots that were closed"), told.subList(0, 1));
+  }
+}
