@@ -4,7 +4,9 @@ import static org.osgi.service.component.annotations.ReferenceCardinality.MULTIP
 import static org.osgi.service.component.annotations.ReferencePolicy.DYNAMIC;
 import static org.osgi.service.component.annotations.ReferencePolicyOption.GREEDY;
 
+import io.stillpoint.api.backend.OnlineCopy;
 import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import java.util.List;
 import org.osgi.framework.ServiceReference;

@@ -1,9 +1,16 @@
 package io.stillpoint.engine.backend;
 
 import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.guard.BackendMonitor;
+import io.stillpoint.engine.backend.guard.ContractViolation;
+import io.stillpoint.engine.backend.guard.GuardedStorage;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.backend;
 
+import io.stillpoint.support.concurrent.Threads;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

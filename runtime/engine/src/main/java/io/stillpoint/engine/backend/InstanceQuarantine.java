@@ -1,7 +1,10 @@
 package io.stillpoint.engine.backend;
 
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.guard.BackendMonitor;
 import io.stillpoint.engine.backend.guard.ContractViolation;
 import io.stillpoint.engine.settings.SettingsSource;
+import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.stillpoint.engine.backend;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,9 +1,12 @@
 package io.stillpoint.engine.backend;
 
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,6 +5,7 @@ import io.stillpoint.engine.admin.PluginChange;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.RequestSuspension;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,9 +2,6 @@ package io.stillpoint.engine.snapshot;
 
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
-import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.ExportRequest;
-import io.stillpoint.engine.admin.ExportSummary;
 import io.stillpoint.format.entry.ItemEntry;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -20,14 +17,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.LongPredicate;
 
 /**
  * Writes the items of a snapshot to a file as JSON lines. The data goes to a temporary file, which
  * is synced and renamed on success and deleted on failure.
  */
-final class ItemExport {
+public final class ItemExport {
   private static final byte[] LINE_PREFIX = "{\"Item\":".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] LINE_SUFFIX = "}\n".getBytes(StandardCharsets.US_ASCII);
   private static final int BUFFER_BYTES = 256 << 10;
@@ -41,14 +39,21 @@ final class ItemExport {
   private final Path file;
 
   private final long itemsPerSecond;
-  private final Predicate<ExportSummary> progress;
+  private final LongPredicate progress;
   private long bytes;
   private long lastReportNanos;
 
-  ItemExport(OpenSnapshot snapshot, ExportRequest request, Predicate<ExportSummary> progress) {
+  /**
+   * Prepares an export.
+   *
+   * @param file the target, which must not exist; null to discard the output
+   * @param itemsPerSecond the rate limit, or 0 for none
+   * @param progress receives the bytes written about once a second; returns false to cancel
+   */
+  public ItemExport(OpenSnapshot snapshot, Path file, long itemsPerSecond, LongPredicate progress) {
     this.snapshot = snapshot;
-    file = request.file();
-    itemsPerSecond = request.itemsPerSecond();
+    this.file = file;
+    this.itemsPerSecond = itemsPerSecond;
     this.progress = progress;
   }
 
@@ -59,10 +64,10 @@ final class ItemExport {
    *     interrupted
    * @throws io.stillpoint.api.error.StorageException if the snapshot ends early
    */
-  ExportSummary run() throws IOException {
+  public long run() throws IOException {
     if (file == null) {
       write(OutputStream.nullOutputStream());
-      return summary();
+      return bytes;
     }
     Path temporary = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".part");
     try {
@@ -83,7 +88,7 @@ final class ItemExport {
       try (FileChannel folder = FileChannel.open(file.toAbsolutePath().getParent())) {
         folder.force(true);
       }
-      return summary();
+      return bytes;
     } finally {
       Files.deleteIfExists(temporary);
     }
@@ -107,14 +112,10 @@ final class ItemExport {
   private void reportProgress() {
     if (System.nanoTime() - lastReportNanos > PROGRESS_NANOS) {
       lastReportNanos = System.nanoTime();
-      if (!progress.test(summary())) {
-        throw cancelled();
+      if (!progress.test(bytes)) {
+        throw new CancellationException();
       }
     }
-  }
-
-  private static AdminException cancelled() {
-    return new AdminException("The export was cancelled; no file is left of it.");
   }
 
   /** Sleeps until the average rate has fallen to the limit. */
@@ -129,15 +130,10 @@ final class ItemExport {
         Thread.sleep(Math.min(aheadMillis, MAX_SLEEP_MILLIS));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw cancelled();
+        throw new CancellationException();
       }
       reportProgress();
       aheadMillis = dueMillis - snapshot.age().toMillis();
     }
-  }
-
-  private ExportSummary summary() {
-    return new ExportSummary(
-        snapshot.items(), bytes, snapshot.age(), snapshot.keyOrdered(), snapshot.marker());
   }
 }

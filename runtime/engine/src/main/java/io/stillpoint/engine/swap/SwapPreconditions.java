@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.MissingServiceException;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.error.ServiceException;

@@ -60,7 +60,7 @@ class InstanceQuarantineTest {
 
   private void fail(int times) {
     for (int i = 0; i < times; i++) {
-      assertFalse(directory.isAside(INSTANCE), "after " + i + " failures");
+      assertFalse(quarantine.isQuarantined(INSTANCE), "after " + i + " failures");
       try (Lease<StorageEngine> lease = directory.lease(INSTANCE)) {
         Deadline deadline = Deadline.after(Duration.ofSeconds(30));
         assertThrows(InternalException.class, () -> lease.service().tables(deadline));
@@ -72,12 +72,12 @@ class InstanceQuarantineTest {
   void anotherJarBeginsAnew() {
     StorageEngine old = register();
     fail(CircuitBreakerState.FAILURE_THRESHOLD);
-    assertTrue(directory.isAside(INSTANCE));
+    assertTrue(quarantine.isQuarantined(INSTANCE));
     directory.services().removeStorage(old);
     register();
     fail(1);
     assertEquals(1, quarantine.list().get(0).failures());
     fail(CircuitBreakerState.FAILURE_THRESHOLD - 1);
-    assertTrue(directory.isAside(INSTANCE), "a new one that fails too is put aside too");
+    assertTrue(quarantine.isQuarantined(INSTANCE), "a new one that fails too is put aside too");
   }
 }

@@ -18,7 +18,8 @@ class RequestSuspensionTest {
   void aCallThatFindsNoPlaceHoldsUpNoOther() throws Exception {
     CompletableFuture<Boolean> begun = new CompletableFuture<>();
     AtomicInteger looks = new AtomicInteger();
-    try (RequestSuspension hold = new RequestSuspensions().suspend("far", Duration.ofMinutes(1))) {
+    try (RequestSuspension hold =
+        new BackendDirectory().suspensions().suspend("far", Duration.ofMinutes(1))) {
       assertTrue(hold.park(isLast -> isLast || begun.isDone(), 1));
       assertTrue(
           hold.park(isLast -> looks.incrementAndGet() > 2 && begun.complete(isLast), 1),

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.RequestSuspension;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.engine.write.Commits;

@@ -1,5 +1,9 @@
 package io.stillpoint.engine.admin.impl;
 
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Quarantine;
+import io.stillpoint.engine.admin.QuarantineSummary;
+import io.stillpoint.engine.backend.InstanceQuarantine;
 import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

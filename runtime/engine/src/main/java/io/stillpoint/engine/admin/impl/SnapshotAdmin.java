@@ -26,21 +26,25 @@ import io.stillpoint.engine.snapshot.ItemExport;
 import io.stillpoint.engine.snapshot.OpenSnapshot;
 import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
@@ -61,12 +65,27 @@ public final class SnapshotAdmin implements Snapshots {
   private final BackendDirectory backends;
   private final NameRegistry registry;
   private final SnapshotDirectory directory;
-private final TableLocator locator;
-  private final Map<Long, OpenSnapshot> open = new ConcurrentSkipListMap<>();
+private final TableLocator locator; private final Map < Long, Listed > open = new ConcurrentSkipListMap <>();
   private final AtomicLong ids = new AtomicLong();
 
   /** Each export holds the read lock, which lets shutdown wait for all of them. */
   private final ReadWriteLock exporting = new ReentrantReadWriteLock();
+
+  /** An open snapshot with the details that {@code snapshot:list} shows. */
+  private record Listed(
+      long id,
+      String account,
+      String table,
+      String instance,
+      Instant since,
+      String holder,
+      OpenSnapshot snapshot) {
+    SnapshotSummary summary() {
+      long items = snapshot.items();
+      double rate = items / Math.max(1e-3, snapshot.age().toNanos() / 1e9);
+      return new SnapshotSummary(id, account, table, instance, since, items, rate, holder);
+    }
+  }
 
   @Activate
   public SnapshotAdmin(
@@ -81,15 +100,14 @@ locator = new TableLocator(backends); directory.onRemoved(this :: expireSnapshot
 
   private void expireSnapshotsOf(SnapshotEngine removed) {
     List<OpenSnapshot> affected =
-        open.values().stream().filter(snapshot -> snapshot.wasOpenedBy(removed)).toList();
+        open.values().stream()
+            .map(Listed::snapshot)
+            .filter(snapshot -> snapshot.wasOpenedBy(removed))
+            .toList();
     if (!affected.isEmpty()) {
-      Thread ending =
-          new Thread(
-              () ->
-                  affected.forEach(snapshot -> snapshot.expire("its backend instance was stopped")),
-              "stillpoint-snapshots");
-      ending.setDaemon(true);
-      ending.start();
+      Threads.start(
+          "stillpoint-snapshots",
+          () -> affected.forEach(snapshot -> snapshot.expire("its backend instance was stopped")));
     }
   }
 
@@ -100,7 +118,7 @@ locator = new TableLocator(backends); directory.onRemoved(this :: expireSnapshot
   @Deactivate
   public void close() {
     directory.onRemoved(removed -> {});
-    List.copyOf(open.values()).forEach(snapshot -> snapshot.expire("the engine stopped"));
+    List.copyOf(open.values()).forEach(listed -> listed.snapshot().expire("the engine stopped"));
     try {
       if (exporting.writeLock().tryLock(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         exporting.writeLock().unlock();
@@ -130,18 +148,8 @@ locator = new TableLocator(backends); directory.onRemoved(this :: expireSnapshot
       TableSnapshot opened = engine.openTableSnapshot(account, table);
       if (isServing(TableSnapshots.definition(opened.table()).swap())) {
         long id = ids.incrementAndGet();
-        OpenSnapshot snapshot =
-            new OpenSnapshot(
-                id,
-                account,
-                table,
-                instance,
-                holder,
-                engine,
-                opened,
-                anyOrder,
-                () -> open.remove(id));
-        open.put(id, snapshot);
+        OpenSnapshot snapshot = new OpenSnapshot(engine, opened, anyOrder, () -> open.remove(id));
+        open.put(id, new Listed(id, account, table, instance, Instant.now(), holder, snapshot));
         return snapshot;
       }
       // A swap cut over after the table was located; locate it again.
@@ -171,7 +179,7 @@ private String servingInstance(TableRegistration row) { Optional < LocatedTable 
 
   @Override
   public List<SnapshotSummary> list() {
-    return open.values().stream().map(OpenSnapshot::summary).toList();
+    return open.values().stream().map(Listed::summary).toList();
   }
 
   @Override
@@ -197,12 +205,12 @@ private String servingInstance(TableRegistration row) { Optional < LocatedTable 
 
   @Override
   public void close(long id) {
-    OpenSnapshot snapshot = open.get(id);
-    if (snapshot == null) {
+    Listed listed = open.get(id);
+    if (listed == null) {
       throw new AdminException(
           "No snapshot " + id + " is open. Run snapshot:list to see the open snapshots.");
     }
-    snapshot.expire("it was closed by snapshot:close");
+    listed.snapshot().expire("it was closed by snapshot:close");
   }
 
   @Override
@@ -219,7 +227,13 @@ private String servingInstance(TableRegistration row) { Optional < LocatedTable 
             table,
             file == null ? "export (output discarded)" : "export to " + file,
             request.anyOrder())) {
-      return new ItemExport(snapshot, request, progress).run();
+      LongPredicate onProgress = bytes -> progress.test(summary(snapshot, bytes));
+      return summary(
+          snapshot, new ItemExport(snapshot, file, request.itemsPerSecond(), onProgress).run());
+    } catch (CancellationException e) {
+      throw new AdminException("The export was canceled and its partial file was deleted.");
+    } catch (MissingServiceException e) {
+      throw new AdminException(e.getMessage());
     } catch (UnsupportedException e) {
       throw new AdminException(
           e.getMessage() + " Without snapshots the table can be neither exported nor backed up.");
@@ -241,6 +255,8 @@ private String servingInstance(TableRegistration row) { Optional < LocatedTable 
     requireNewFile(file);
     try {
       return directory.copies(instance).copyTo(file, progress);
+    } catch (MissingServiceException e) {
+      throw new AdminException(e.getMessage());
     } catch (StorageException | ServiceException e) {
       throw new AdminException("'" + instance + "' was not copied: " + e.getMessage());
     } catch (FileAlreadyExistsException e) {
@@ -265,5 +281,10 @@ private String servingInstance(TableRegistration row) { Optional < LocatedTable 
 
   private static AdminException alreadyExists(Path file) {
     return new AdminException(file + " exists; choose another name, or remove it.");
+  }
+
+  private static ExportSummary summary(OpenSnapshot snapshot, long bytes) {
+    return new ExportSummary(
+        snapshot.items(), bytes, snapshot.age(), snapshot.keyOrdered(), snapshot.marker());
   }
 }

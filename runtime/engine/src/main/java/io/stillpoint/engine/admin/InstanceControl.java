@@ -1,0 +1,61 @@
+package io.stillpoint.engine.admin;
+
+import io.stillpoint.api.storage.Deadline;
+import java.time.Duration;
+import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Gives the plugins bundle what it needs to replace a backend bundle under load: the state of the
+ * bundle's instances, and a way to suspend their requests. Thread safe.
+ */
+@ProviderType
+public interface InstanceControl {
+  /**
+   * The state of one instance.
+   *
+   * @param home whether it holds the metadata store
+   * @param inMemory whether stopping its bundle would lose tables
+   * @param problem why it is not serving; empty if it is
+   */
+  record Instance(String name, boolean home, boolean inMemory, String problem) {
+    public boolean isServing() {
+      return problem.isEmpty();
+    }
+  }
+
+  /** Parks new requests until it is closed, for at most 10 seconds. Not thread safe. */
+  @ProviderType
+  interface Suspension extends AutoCloseable {
+    /** Returns the number of requests in flight on the instance. */
+    int inFlight();
+
+    /** Returns the number of requests parked so far. */
+    int parked();
+
+    /**
+     * Waits for the calls in flight, then permanently stops using the instance's current services.
+     * The caller must stop their bundle next.
+     *
+     * @return the number of calls still in flight at the deadline
+     */
+    int drain(Deadline deadline) throws InterruptedException;
+
+    @Override
+    void close();
+  }
+
+  /** Returns the instances that a bundle has registered, ordered by name. */
+  List<Instance> instances(long bundleId);
+
+  /** Waits until the named instances of a bundle serve, and returns those that did not in time. */
+  List<String> awaitServing(long bundleId, List<String> names, Duration timeout)
+      throws InterruptedException;
+
+  /**
+   * Suspends the requests for an instance.
+   *
+   * @throws IllegalStateException if they are already suspended
+   */
+  Suspension suspend(String instance);
+}
