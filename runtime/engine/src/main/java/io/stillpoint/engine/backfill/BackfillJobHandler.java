@@ -160,7 +160,8 @@ final class BackfillJobHandler implements JobHandler {
   }
 
   /** Returns a value that changes whenever the instance may have lost commits. */
-private String readEpoch() { if(! checkEpoch || ! backends.hasCoordinationStore(payload.instance())) {
+  private String readEpoch() {
+    if (!checkEpoch || !backends.hasCoordinationStore(payload.instance())) {
       return "";
     }
     try (Lease<CoordinationStore> lease = backends.leaseCoordination(payload.instance())) {

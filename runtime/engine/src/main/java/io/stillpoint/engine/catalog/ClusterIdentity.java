@@ -60,6 +60,7 @@ public final class ClusterIdentity {
   private Lease<StorageEngine> lease(String name) {
     // Fail before joining if the instance has no coordination store and so cannot be the home.
     backends.leaseCoordination(name).close();
-Lease < StorageEngine > unadmitted = backends.admission().lease(name); return unadmitted == null ? backends.lease(name) : unadmitted;
+    Lease<StorageEngine> unadmitted = backends.admission().lease(name);
+    return unadmitted == null ? backends.lease(name) : unadmitted;
   }
 }

@@ -117,7 +117,7 @@ public final class ControlPlane implements AutoCloseable {
     this.sizes = new TableSizes(backends, sizeExecutor);
     lifecycle.onDeferred(() -> wake("table"));
     lifecycle.onCreated(transitions::watch);
-backends.services().addListener(listener);
+    backends.services().addListener(listener);
     // The future is not needed: the task logs its own failures.
     Future<?> unused =
         passExecutor.scheduleWithFixedDelay(
@@ -147,7 +147,8 @@ backends.services().addListener(listener);
   @Deactivate
   @Override
   public void close() {
-backends.services().removeListener(listener); passExecutor.shutdownNow();
+    backends.services().removeListener(listener);
+    passExecutor.shutdownNow();
     workers.shutdownNow();
     sizeExecutor.shutdownNow();
     backfills.close();
@@ -225,15 +226,30 @@ backends.services().removeListener(listener); passExecutor.shutdownNow();
   }
 
   /** Admits an instance if it belongs to this cluster or to none, and rejects it otherwise. */
-private void admit(String instance) { admitting.remove(instance); try(Lease < StorageEngine > lease = backends.admission().lease(instance)) {
+  private void admit(String instance) {
+    admitting.remove(instance);
+    try (Lease<StorageEngine> lease = backends.admission().lease(instance)) {
       if (lease == null) {
         return;
       }
       Deadline deadline = Deadline.after(TIMEOUT);
       String id = cluster.id(deadline);
-String instanceCluster = lease.service().join(id, deadline); if(instanceCluster.equals(id)) { backends.admission().admit(lease);
+      String instanceCluster = lease.service().join(id, deadline);
+      if (instanceCluster.equals(id)) {
+        backends.admission().admit(lease);
       } else {
-backends.admission().reject(lease, "Backend instance '" + instance + "' belongs to cluster " + instanceCluster + ", but this server belongs to cluster " + id + ". Give the instance its own database or, if it is the home instance of other " + "servers, make it this server's home instance too.");
+        backends
+            .admission()
+            .reject(
+                lease,
+                "Backend instance '"
+                    + instance
+                    + "' belongs to cluster "
+                    + instanceCluster
+                    + ", but this server belongs to cluster "
+                    + id
+                    + ". Give the instance its own database or, if it is the home instance of other "
+                    + "servers, make it this server's home instance too.");
       }
     } catch (ServiceException e) {
       // The home instance is unavailable. Its return triggers another pass.

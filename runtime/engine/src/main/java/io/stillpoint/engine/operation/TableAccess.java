@@ -169,7 +169,8 @@ public final class TableAccess {
    * @throws ServiceException SERVICE_UNAVAILABLE if the table's instance is away
    */
   public <T> CompletionStage<T> begin(String account, TableRef ref, BeginOnTable<T> call) {
-TableHandle table = isOf(account, ref) ? tables.cached(account, ref.name()) : null; if(table == null || backends.suspensions().find(table.instance()) != null) {
+    TableHandle table = isOf(account, ref) ? tables.cached(account, ref.name()) : null;
+    if (table == null || backends.suspensions().find(table.instance()) != null) {
       return null;
     }
     Lease<StorageEngine> lease = leaseOrNull(table);

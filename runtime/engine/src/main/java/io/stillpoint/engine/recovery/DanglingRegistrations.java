@@ -1,12 +1,12 @@
 package io.stillpoint.engine.recovery;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.SwapRecords;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
-import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.InstanceState;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +72,6 @@ public final class DanglingRegistrations {
   }
 
   private List<InstanceState> instances() {
-    return backends.instances().stream().filter(instance -> !instance.refused()).toList();
+    return backends.instances().stream().filter(instance -> !instance.rejected()).toList();
   }
 }

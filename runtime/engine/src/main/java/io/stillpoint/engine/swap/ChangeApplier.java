@@ -1,5 +1,7 @@
 package io.stillpoint.engine.swap;
 
+import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
+
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
@@ -31,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
 
 /**
  * Replicates dirty keys from the source to the target. For each key, the target receives the

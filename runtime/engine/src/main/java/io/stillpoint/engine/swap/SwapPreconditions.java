@@ -1,5 +1,7 @@
 package io.stillpoint.engine.swap;
 
+import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
+
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
@@ -15,7 +17,6 @@ import io.stillpoint.format.table.TableStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
 
 /** Checks whether a table and the two instances allow a swap to start. */
 public final class SwapPreconditions {
@@ -139,7 +140,9 @@ public final class SwapPreconditions {
 
   private void checkSnapshotSupport(String instance, List<String> violations) {
     try {
-context.snapshots().snapshots(instance); } catch(MissingServiceException e) { violations.add(
+      context.snapshots().snapshots(instance);
+    } catch (MissingServiceException e) {
+      violations.add(
           "'"
               + instance
               + "' does not support snapshots, which a swap needs to copy and verify the table.");

@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.admin.InstanceControl;
+import io.stillpoint.engine.admin.impl.DirectoryInstanceControl;
+import io.stillpoint.engine.settings.EngineSettings;
+import io.stillpoint.engine.settings.SettingsSource;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;

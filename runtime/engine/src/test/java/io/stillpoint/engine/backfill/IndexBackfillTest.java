@@ -1,5 +1,8 @@
 package io.stillpoint.engine.backfill;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
@@ -52,8 +55,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Builds and drops indexes while writers change the items, in interleavings that a seed decides
@@ -158,7 +159,8 @@ class IndexBackfillTest {
               BackendProperties.INSTANCE,
               "local",
               BackendProperties.CONTRACT,
-BackendProperties.CONTRACT_VERSION); backends.services().addStorage(storage, properties);
+              BackendProperties.CONTRACT_VERSION);
+      backends.services().addStorage(storage, properties);
     }
 
     private Batch atCurrentRevision(Batch batch) {

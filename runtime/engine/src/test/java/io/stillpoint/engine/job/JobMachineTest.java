@@ -1,5 +1,9 @@
 package io.stillpoint.engine.job;
 
+import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
@@ -23,9 +27,6 @@ import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Machines that share a queue on SQLite: each stands for a server. */
 @Tag("COORD-5")

@@ -1,5 +1,8 @@
 package io.stillpoint.engine.swap;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.storage.Deadline;
@@ -41,8 +44,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A whole engine without a framework on backends that outlive it; several may share them. */
 final class SwapServer implements AutoCloseable {

@@ -1,8 +1,17 @@
 package io.stillpoint.engine.admin.impl;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.InstanceControl;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.backend.RequestSuspension;
+import io.stillpoint.engine.backend.RequestSuspensions;
+import io.stillpoint.engine.settings.SettingsSource;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;

@@ -16,6 +16,7 @@ import io.stillpoint.engine.admin.SnapshotSummary;
 import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.MissingServiceException;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -65,7 +66,8 @@ public final class SnapshotAdmin implements Snapshots {
   private final BackendDirectory backends;
   private final NameRegistry registry;
   private final SnapshotDirectory directory;
-private final TableLocator locator; private final Map < Long, Listed > open = new ConcurrentSkipListMap <>();
+  private final TableLocator locator;
+  private final Map<Long, Listed> open = new ConcurrentSkipListMap<>();
   private final AtomicLong ids = new AtomicLong();
 
   /** Each export holds the read lock, which lets shutdown wait for all of them. */
@@ -95,7 +97,8 @@ private final TableLocator locator; private final Map < Long, Listed > open = ne
     this.backends = backends;
     this.registry = registry;
     this.directory = directory;
-locator = new TableLocator(backends); directory.onRemoved(this :: expireSnapshotsOf);
+    locator = new TableLocator(backends);
+    directory.onRemoved(this::expireSnapshotsOf);
   }
 
   private void expireSnapshotsOf(SnapshotEngine removed) {
@@ -161,7 +164,9 @@ locator = new TableLocator(backends); directory.onRemoved(this :: expireSnapshot
    * Returns the instance that serves a table. The registry alone is not enough: it lags behind a
    * cutover.
    */
-private String servingInstance(TableRegistration row) { Optional < LocatedTable > placed = locator.find(row.instance(), row.table(), Deadline.after(TIMEOUT));
+  private String servingInstance(TableRegistration row) {
+    Optional<LocatedTable> placed =
+        locator.find(row.instance(), row.table(), Deadline.after(TIMEOUT));
     if (placed.isPresent() && !isServing(placed.get().swap())) {
       throw new AdminException(
           "Table "

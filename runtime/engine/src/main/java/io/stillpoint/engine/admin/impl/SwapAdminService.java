@@ -1,5 +1,7 @@
 package io.stillpoint.engine.admin.impl;
 
+import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
+
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
@@ -11,8 +13,8 @@ import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.error.ServiceException;
@@ -39,7 +41,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
 
 /**
  * Implements the operator's swap commands. A command validates the request, stores the new state in

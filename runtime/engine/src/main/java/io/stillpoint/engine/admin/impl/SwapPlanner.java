@@ -1,5 +1,7 @@
 package io.stillpoint.engine.admin.impl;
 
+import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
+
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
@@ -8,8 +10,8 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.swap.ColocationPolicy;
 import io.stillpoint.engine.swap.SwapContext;
@@ -20,7 +22,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Stream;
-import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
 
 /** Builds and validates the records of requested swaps, and estimates their size for a dry run. */
 final class SwapPlanner {

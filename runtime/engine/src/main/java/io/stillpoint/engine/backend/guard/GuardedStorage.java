@@ -240,7 +240,8 @@ public final class GuardedStorage implements StorageEngine {
   }
 
   /** Applies the same checks to calls on locked keys. */
-private final class GuardedKeys implements KeyLock { private final KeyLock held;
+  private final class GuardedKeys implements KeyLock {
+    private final KeyLock held;
     private final List<Entry> entries;
     private final Deadline deadline;
 
@@ -321,7 +322,11 @@ private final class GuardedKeys implements KeyLock { private final KeyLock held;
         return read("orphans", deadline, () -> storage.diagnostics().orphans(deadline));
       }
 
-@Override public List < String > reclaim(List < String > names, Deadline deadline) { return mutate("reclaim", deadline,() -> storage.diagnostics().reclaim(names, deadline)); } };
+      @Override
+      public List<String> reclaim(List<String> names, Deadline deadline) {
+        return mutate("reclaim", deadline, () -> storage.diagnostics().reclaim(names, deadline));
+      }
+    };
   }
 
   @Override
