@@ -8,7 +8,6 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
@@ -24,10 +23,8 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.index.IndexEntries;
-import io.stillpoint.engine.index.ItemImage;
+import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.write.Commits;
-import io.stillpoint.format.entry.ItemEntry;
-import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
@@ -260,11 +257,7 @@ final class IndexBackfill {
       IndexDefinition index) {
     /** Returns the change that writes an item's index entry, or null if the item is not indexed. */
     Change entryOf(Entry item) {
-      ItemImage image =
-          new ItemImage(
-              CanonicalJson.decodeItem(ItemEntry.jsonBytes(item.value())),
-              EntryHeader.read(item.value()).size(),
-              ItemEntry.jsonBytes(item.value()));
+      StoredItem image = StoredItem.of(item);
       EntryKey key = IndexEntries.key(index, item.key(), image.attributes());
       if (key == null) {
         return null;

@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.ItemSize;
@@ -42,7 +43,7 @@ public final class IndexEntries {
       TableDefinition table,
       EntryKey baseKey,
       Map<String, AttributeValue> old,
-      ItemImage item,
+      StoredItem item,
       WriteId writeId,
       Consumer<Change> out) {
     List<IndexDefinition> indexes = table.indexes();
@@ -85,13 +86,13 @@ public final class IndexEntries {
       IndexDefinition index,
       EntryKey baseKey,
       EntryKey key,
-      ItemImage item,
+      StoredItem item,
       WriteId writeId) {
-    ItemImage shown =
+    StoredItem shown =
         index.projection().type() == Projection.Type.ALL
             ? item
-            : ItemImage.of(projected(table, index, item.attributes()));
-    return new IndexEntry(baseKey, writeId, shown.json()).value(key, shown.size());
+            : StoredItem.of(projected(table, index, item.attributes()));
+    return new IndexEntry(baseKey, writeId, shown.json()).value(key, Math.toIntExact(shown.size()));
   }
 
   /** The attributes of an item that an index shows: all keys, and what it projects. */
@@ -119,15 +120,18 @@ public final class IndexEntries {
    *
    * @param size the item's
    */
-  public static long localSize(TableDefinition table, Map<String, AttributeValue> item, long size) {
-    long sum = 0;
+  public static boolean exceedsItemSizeLimit(TableDefinition table, StoredItem item) {
+    if (item.size() * (1L + table.indexes().size()) <= ItemSize.MAX_ITEM_SIZE) {
+      return false;
+    }
+    long total = item.size();
     for (IndexDefinition index : table.indexes()) {
-      if (index.kind() == IndexDefinition.Kind.LOCAL && IndexKeys.isIndexed(index, item)) {
-        boolean whole = index.projection().type() == Projection.Type.ALL;
-        sum += whole ? size : ItemSize.of(projected(table, index, item));
+      if (index.kind() == IndexDefinition.Kind.LOCAL
+          && IndexKeys.isIndexed(index, item.attributes())) {
+        total += ItemSize.of(projected(table, index, item.attributes()));
       }
     }
-    return sum;
+    return total > ItemSize.MAX_ITEM_SIZE;
   }
 
   private static void copy(

@@ -1,13 +1,16 @@
 package io.stillpoint.engine.index;
 
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.expression.ReferencedAttributes;
 import io.stillpoint.engine.validation.EmptyKeyException;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.Strings;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.TableDefinition;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -23,6 +26,23 @@ public final class IndexKeys {
   static final int MAX_RANGE_BYTES = 1024;
 
   private IndexKeys() {}
+
+  /**
+   * Rejects an expression that uses a key attribute of the table or of an index as a map or list.
+   */
+  public static void requireScalarKeys(TableDefinition table, ReferencedAttributes attributes) {
+    if (attributes.nested().isEmpty()) {
+      return;
+    }
+    attributes.requireScalar(names(table.key()), "Key");
+    for (IndexDefinition index : table.maintainedIndexes()) {
+      attributes.requireScalar(names(index.key()), "IndexKey");
+    }
+  }
+
+  private static List<String> names(KeySchema key) {
+    return key.attributes().stream().map(KeyAttribute::name).toList();
+  }
 
   /** Whether an item has an entry in an index. */
   static boolean isIndexed(IndexDefinition index, Map<String, AttributeValue> item) {

@@ -8,7 +8,6 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
@@ -22,11 +21,9 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.index.IndexEntries;
-import io.stillpoint.engine.index.ItemImage;
+import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.write.Commits;
-import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.table.IndexDefinition;
 import java.util.ArrayList;
 import java.util.List;
@@ -230,9 +227,9 @@ final class ChangeApplier {
     }
 
     private void addIndexEntries(Entry onSource, Entry onTarget) {
-      ItemImage sourceImage = image(onSource);
+      StoredItem sourceImage = StoredItem.of(onSource);
       Map<String, AttributeValue> targetAttributes =
-          onTarget == null ? null : image(onTarget).attributes();
+          onTarget == null ? null : StoredItem.of(onTarget).attributes();
       for (IndexDefinition index : target.definition().indexes()) {
         EntryKey oldKey =
             targetAttributes == null
@@ -260,15 +257,6 @@ final class ChangeApplier {
                       onSource.writeId())));
         }
       }
-    }
-
-    private static ItemImage image(Entry item) {
-      return item == null
-          ? null
-          : new ItemImage(
-              CanonicalJson.decodeItem(ItemEntry.jsonBytes(item.value())),
-              EntryHeader.read(item.value()).size(),
-              ItemEntry.jsonBytes(item.value()));
     }
 
     private void put(int space, Entry entry) {

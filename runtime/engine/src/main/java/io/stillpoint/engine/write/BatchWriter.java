@@ -12,176 +12,190 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.TableRevision;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Carries writes out: reads, decides, commits, and decides again on what a mismatch says is there.
- * After some mismatches in a row it keeps others from the keys first, where the backend can.
+ * Commits item writes with optimistic concurrency control: reads the items, plans a conditional
+ * batch, commits it, and plans again after a conflict. After repeated conflicts it locks the keys
+ * in the backend first, if the backend supports locks.
  *
- * <p>Every attempt has a fresh write id, and an attempt whose outcome is not known is the last: it
- * is settled by proof or reported as unknown, never sent again (DDB-12).
+ * <p>Each attempt has a fresh write ID. An attempt with an unknown outcome is never retried: it is
+ * either proved applied or reported as unknown (DDB-12).
+ *
+ * <p>Thread-safe. All executors of a server share one committer, and therefore its {@link
+ * KeyLocks}.
  */
 public final class BatchWriter {
-  /** How long proof of an unknown outcome is looked for, after the request's own time. */
-  private static final Duration SETTLE = Duration.ofSeconds(1);
+  /** Time allowed for resolving an unknown outcome, in addition to the request's deadline. */
+  private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(1);
 
-  /** For a plan of one blind write. */
+  private static final int CONFLICTS_BEFORE_LOCKING = 3;
+
+  /** The longest time for which backend locks may delay other writers. */
+  private static final long MAX_LOCK_NANOS = Duration.ofSeconds(1).toNanos();
+
   private static final List<Entry> NOTHING_READ = Collections.singletonList(null);
 
-  private final KeyLocks locks;
-
-  /**
-   * @param locks shared by all writers of this server
-   */
-  public BatchWriter(KeyLocks locks) {
-    this.locks = locks;
-  }
+  private final KeyLocks locks = new KeyLocks();
 
   /**
    * Applies all writes or none.
    *
-   * @param writes at least one, of tables of this instance, no two of the same item
-   * @return for each write, in order, what it did
-   * @throws RefusedException if actions refuse; nothing was written
-   * @throws ContendedException if others were faster until the deadline; nothing was written
-   * @throws StaleRevisionException if a table's definition is no longer the one planned under, or
-   *     is one under which nobody writes; nothing was written
-   * @throws TransientException if it was surely not applied
-   * @throws OutcomeUnknownException if it may have been applied
-   * @throws StorageException as {@link StorageEngine#read} and {@link StorageEngine#commit}
+   * @param writes one or more writes to distinct items on this instance
+   * @param token the transaction's idempotency token, or null
+   * @return one result per write, in order
+   * @throws RefusedException if an action fails
+   * @throws ContendedException if conflicts continue until the deadline
+   * @throws StaleRevisionException if a table's definition has changed or its writes are paused
+   * @throws TransientException if the backend did not apply the batch
+   * @throws OutcomeUnknownException if the backend may have applied the batch
    */
-  public List<Written> write(
-      StorageEngine engine, List<ItemWrite> writes, Companion companion, Deadline deadline) {
+  List<Written> write(
+      StorageEngine storage, List<ItemWrite> writes, TokenGuard token, Deadline deadline) {
     requireNotPaused(writes);
     boolean shared = writes.stream().allMatch(ItemWrite::isBlind);
     List<ReadKey> keys = writes.stream().map(ItemWrite::address).toList();
     KeyLocks.Held held = locks.lock(keys, shared, deadline);
     try {
-      return attempts(engine, writes, companion, deadline);
+      return commitWithRetries(storage, writes, token, deadline);
     } finally {
       held.close();
     }
   }
 
-  /**
-   * A table that is just changing sides takes no writes: what is written now would be left behind.
-   */
+  /** Rejects writes during a swap's write pause, because they would not reach the target. */
   private static void requireNotPaused(List<ItemWrite> writes) {
     for (ItemWrite write : writes) {
       if (write.table().definition().isPaused()) {
         throw new StaleRevisionException(
-            "table " + write.table().definition().name() + " is changing sides",
+            "Writes to table '" + write.table().definition().name() + "' are paused for cutover",
             write.table().revision());
       }
     }
   }
 
-  private List<Written> attempts(
-      StorageEngine engine, List<ItemWrite> writes, Companion companion, Deadline deadline) {
-    // One item fits, whatever its indexes: only the backend looks at its size.
-    long maxBytes = writes.size() == 1 ? Long.MAX_VALUE : engine.limits().maxBatchBytes();
-    List<Entry> currents = read(engine, writes, deadline);
-    for (int overtaken = 0; ; overtaken++) {
-      Plan plan = Plan.of(writes, currents, companion, maxBytes);
-      if (plan.isRead()) {
-        return plan.written();
+  private List<Written> commitWithRetries(
+      StorageEngine storage, List<ItemWrite> writes, TokenGuard token, Deadline deadline) {
+    // A single write cannot be split, so its size is left to the backend to check.
+    long maxBytes = writes.size() == 1 ? Long.MAX_VALUE : storage.limits().maxBatchBytes();
+    List<Entry> stored = readUnlessBlind(storage, writes, deadline);
+    for (int conflicts = 0; ; conflicts++) {
+      Plan plan = Plan.of(writes, stored, token, maxBytes);
+      if (plan.isReadOnly()) {
+        return plan.results();
       }
       CommitOutcome outcome;
       boolean locked;
       try (KeyLock held =
-          overtaken < LockedKeys.AFTER ? null : LockedKeys.lock(engine, plan, deadline)) {
+          conflicts < CONFLICTS_BEFORE_LOCKING ? null : tryLock(storage, plan.batch(), deadline)) {
         locked = held != null;
         if (!locked) {
-          outcome = Commits.commit(engine, plan.batch(), deadline);
+          outcome = Commits.commit(storage, plan.batch(), deadline);
         } else {
-          LockedKeys.learn(held, plan, writes, currents);
-          plan = Plan.of(writes, currents, companion, maxBytes);
-          if (plan.isRead()) {
-            return plan.written();
+          for (int i = 0; i < writes.size(); i++) {
+            stored.set(i, writes.get(i).isBlind() ? null : held.entries().get(i));
+          }
+          plan = Plan.of(writes, stored, token, maxBytes);
+          if (plan.isReadOnly()) {
+            return plan.results();
           }
           outcome = held.commit(plan.batch());
         }
       }
       if (outcome instanceof CommitOutcome.Applied applied) {
-        return plan.written(applied.old());
+        return plan.results(applied);
       } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
-        Set<Integer> items = learn(plan, mismatch, currents, companion);
+        Set<Integer> changed = refresh(plan, mismatch, stored);
         if (deadline.hasPassed()) {
-          throw new ContendedException(items);
+          throw new ContendedException(changed);
         }
       } else if (outcome instanceof CommitOutcome.Unknown unknown) {
-        return settle(engine, plan, writes, unknown);
+        return resolve(storage, plan, unknown);
       } else if (!locked || !(outcome instanceof CommitOutcome.Transient) || deadline.hasPassed()) {
-        // With its keys locked it may have had to give way to who has others of the batch: once
-        // more.
+        // Only a transient failure under locks is retried: the commit may have yielded to a writer
+        // that holds other keys of the batch.
         throw notApplied(outcome);
       }
     }
   }
 
   /**
-   * Applies a write of one item on a thread that must not block.
+   * Locks all keys of a batch in the backend, including index entries, which competing writers also
+   * need.
    *
-   * @param engine one whose commits do not block
-   * @param waiting runs what has to wait after all: the search for proof of an unknown outcome
-   * @return its end, with the errors of {@link #write}; null if it cannot be applied so, since it
-   *     has to look at something first or its key is taken: then nothing was begun
+   * @return null if the backend has no locks or did not grant them in time
    */
-  public CompletionStage<Written> submit(
-      StorageEngine engine, ItemWrite write, Deadline deadline, Executor waiting) {
-    if (!write.isBlind() || write.wantsOld() || write.table().definition().isPaused()) {
+  private static KeyLock tryLock(StorageEngine storage, Batch batch, Deadline deadline) {
+    List<ReadKey> keys = batch.changes().stream().map(BatchWriter::address).toList();
+    long nanos = Math.min(MAX_LOCK_NANOS, deadline.remainingNanos());
+    try {
+      return storage
+          .lock(batch.tables(), keys, new Deadline(System.nanoTime() + nanos))
+          .orElse(null);
+    } catch (TransientException e) {
       return null;
     }
+  }
+
+  /**
+   * Starts a blind write without blocking. The table must not be paused, and the backend must
+   * commit without blocking.
+   *
+   * @param blocking runs the read that resolves an unknown outcome
+   * @return the result, with the errors of {@link #write}; null if the key is locked and nothing
+   *     was started
+   */
+  CompletionStage<Written> submit(
+      StorageEngine storage, ItemWrite write, Deadline deadline, Executor blocking) {
     KeyLocks.Held held = locks.tryLockShared(write.address());
     if (held == null) {
       return null;
     }
-    CompletionStage<Written> end = null;
+    CompletionStage<Written> stage = null;
     try {
-      Plan plan = Plan.of(List.of(write), NOTHING_READ, Companion.NONE, Long.MAX_VALUE);
-      end =
-          Commits.submit(engine, plan.batch(), deadline)
-              .thenCompose(outcome -> ended(engine, plan, outcome, waiting))
-              .whenComplete((written, failure) -> held.close());
-      return end;
+      Plan plan = Plan.of(List.of(write), NOTHING_READ, null, Long.MAX_VALUE);
+      stage =
+          Commits.submit(storage, plan.batch(), deadline)
+              .thenCompose(outcome -> complete(storage, plan, outcome, blocking))
+              .whenComplete((result, failure) -> held.close());
+      return stage;
     } finally {
-      if (end == null) {
+      if (stage == null) {
         held.close();
       }
     }
   }
 
-  private static CompletionStage<Written> ended(
-      StorageEngine engine, Plan plan, CommitOutcome outcome, Executor waiting) {
+  private static CompletionStage<Written> complete(
+      StorageEngine storage, Plan plan, CommitOutcome outcome, Executor blocking) {
     if (outcome instanceof CommitOutcome.Applied) {
-      return CompletableFuture.completedStage(plan.written().get(0));
+      return CompletableFuture.completedStage(plan.results().get(0));
     }
     if (outcome instanceof CommitOutcome.Mismatch mismatch) {
       throw new ContendedException(mismatch.failed().keySet());
     }
     if (outcome instanceof CommitOutcome.Unknown unknown) {
-      List<ItemWrite> writes = List.of(plan.written().get(0).write());
       try {
         return CompletableFuture.supplyAsync(
-            () -> settle(engine, plan, writes, unknown).get(0), waiting);
+            () -> resolve(storage, plan, unknown).get(0), blocking);
       } catch (RuntimeException e) {
-        // No thread to look for proof on; that it was refused must not pass for 'not applied'.
+        // The executor's rejection is a 503, which would wrongly tell the client "not applied".
         throw new OutcomeUnknownException(unknown.reason(), e);
       }
     }
     throw notApplied(outcome);
   }
 
-  /** The error of an outcome that says that nothing was or will be applied. */
   private static StorageException notApplied(CommitOutcome outcome) {
     if (outcome instanceof CommitOutcome.Stale stale) {
       return Commits.failure(stale);
@@ -189,71 +203,69 @@ public final class BatchWriter {
     return new TransientException(((CommitOutcome.Transient) outcome).reason());
   }
 
-  /** What is there for each write that looks at it, at one instant. */
-  private static List<Entry> read(StorageEngine engine, List<ItemWrite> writes, Deadline deadline) {
-    List<Entry> currents = new ArrayList<>(Collections.nCopies(writes.size(), null));
-    List<ReadKey> keys = new ArrayList<>();
-    List<Integer> places = new ArrayList<>();
-    for (int i = 0; i < writes.size(); i++) {
-      if (!writes.get(i).isBlind()) {
-        keys.add(writes.get(i).address());
-        places.add(i);
-      }
+  /** Reads the items of the given writes atomically. An absent item is null. */
+  static List<Entry> read(StorageEngine storage, List<ItemWrite> writes, Deadline deadline) {
+    if (writes.isEmpty()) {
+      return List.of();
     }
-    if (!keys.isEmpty()) {
-      List<Entry> entries =
-          engine.read(
-              places.stream().map(i -> writes.get(i).table().at()).distinct().toList(),
-              keys,
-              true,
-              deadline);
-      for (int i = 0; i < places.size(); i++) {
-        currents.set(places.get(i), entries.get(i));
-      }
-    }
-    return currents;
+    List<TableRevision> tables =
+        writes.stream().map(write -> write.table().at()).distinct().toList();
+    return storage.read(tables, writes.stream().map(ItemWrite::address).toList(), true, deadline);
   }
 
-  /** Takes over what a mismatch says is there now; which items had changed. */
-  private static Set<Integer> learn(
-      Plan plan, CommitOutcome.Mismatch mismatch, List<Entry> currents, Companion companion) {
-    Set<Integer> items = new TreeSet<>();
-    for (Map.Entry<Integer, CommitOutcome.Current> failed : mismatch.failed().entrySet()) {
-      int item = plan.owner(failed.getKey());
-      Entry current = failed.getValue().entry();
-      if (item >= 0) {
-        currents.set(item, current);
-        items.add(item);
-      } else {
-        companion.mismatch(plan.changes().get(failed.getKey()), current);
-      }
-    }
-    return items;
+  private static List<Entry> readUnlessBlind(
+      StorageEngine storage, List<ItemWrite> writes, Deadline deadline) {
+    List<ItemWrite> reading = new ArrayList<>(writes);
+    reading.removeIf(ItemWrite::isBlind);
+    Iterator<Entry> entries = read(storage, reading, deadline).iterator();
+    List<Entry> stored = new ArrayList<>(writes.size());
+    writes.forEach(write -> stored.add(write.isBlind() ? null : entries.next()));
+    return stored;
   }
 
   /**
-   * Looks for proof that an attempt was applied: an entry that carries its id, and is as durable as
-   * what is acknowledged. Its absence proves nothing, for the attempt may still commit.
+   * Updates {@code stored} and the token from a mismatch, and returns the positions of the items
+   * that changed.
    */
-  private static List<Written> settle(
-      StorageEngine engine, Plan plan, List<ItemWrite> writes, CommitOutcome.Unknown unknown) {
+  private static Set<Integer> refresh(
+      Plan plan, CommitOutcome.Mismatch mismatch, List<Entry> stored) {
+    Set<Integer> changed = new HashSet<>();
+    for (int position : mismatch.failed().keySet()) {
+      Entry current = mismatch.failed().get(position).entry();
+      if (position < stored.size()) {
+        stored.set(position, current);
+        changed.add(position);
+      } else {
+        // Tokens are the only derived changes that carry an expectation.
+        plan.token().learn(plan.changes().get(position).table().id(), current);
+      }
+    }
+    return changed;
+  }
+
+  /**
+   * Resolves an unknown outcome by finding a durable entry with the attempt's write ID. Finding
+   * none proves nothing, because the attempt may still commit.
+   */
+  private static List<Written> resolve(
+      StorageEngine storage, Plan plan, CommitOutcome.Unknown unknown) {
     Batch batch = plan.batch();
     List<ReadKey> puts =
         batch.changes().stream()
             .filter(change -> change.kind() == Change.Kind.PUT)
-            .map(change -> new ReadKey(change.table(), change.space(), change.key()))
+            .map(BatchWriter::address)
             .toList();
-    boolean oldIsLost = writes.stream().anyMatch(write -> write.isBlind() && write.wantsOld());
-    if (!puts.isEmpty() && !oldIsLost) {
-      Deadline deadline = Deadline.after(SETTLE);
+    boolean oldImageLost = batch.changes().stream().anyMatch(Change::wantOld);
+    if (!puts.isEmpty() && !oldImageLost) {
+      Deadline deadline = Deadline.after(RESOLVE_TIMEOUT);
       try {
-        List<Entry> entries = engine.read(batch.tables(), puts, true, deadline);
+        List<Entry> entries = storage.read(batch.tables(), puts, true, deadline);
         for (int i = 0; i < puts.size(); i++) {
           Entry entry = entries.get(i);
           if (entry != null
               && entry.writeId().equals(batch.writeId())
-              && Commits.isDurable(engine, batch.tables(), puts.get(i), entry, deadline)) {
-            return plan.written();
+              && Commits.isDurable(storage, batch.tables(), puts.get(i), entry, deadline)) {
+            return plan.results();
           }
         }
       } catch (StorageException e) {
@@ -261,5 +273,9 @@ public final class BatchWriter {
       }
     }
     throw new OutcomeUnknownException(unknown.reason());
+  }
+
+  private static ReadKey address(Change change) {
+    return new ReadKey(change.table(), change.space(), change.key());
   }
 }

@@ -1,20 +1,28 @@
 package io.stillpoint.engine.write;
 
+import io.stillpoint.engine.error.ErrorType;
+import io.stillpoint.engine.error.ServiceException;
 import java.util.Set;
 
-/** Other writers were faster until there was no time left. Nothing was written. */
-public final class ContendedException extends RuntimeException {
+/** Signals that a write conflicted with other writers until its deadline. Nothing was written. */
+final class ContendedException extends ServiceException {
   private static final long serialVersionUID = 1L;
 
-  private final transient Set<Integer> items;
+  private final transient Set<Integer> positions;
 
-  ContendedException(Set<Integer> items) {
-    super("contended", null, false, false);
-    this.items = Set.copyOf(items);
+  ContendedException(Set<Integer> positions) {
+    super(
+        ErrorType.SERVICE_UNAVAILABLE,
+        "The write timed out because other writers kept changing the same item. Nothing was"
+            + " written; send it again.");
+    this.positions = Set.copyOf(positions);
   }
 
-  /** The items, by their place in the write, that changed under the last attempt. */
-  public Set<Integer> items() {
-    return items;
+  /**
+   * Returns whether the last conflict involved the item at a position. A conflict on the token
+   * alone involves all items.
+   */
+  boolean involves(int position) {
+    return positions.isEmpty() || positions.contains(position);
   }
 }

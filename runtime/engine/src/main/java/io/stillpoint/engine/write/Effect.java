@@ -1,24 +1,14 @@
 package io.stillpoint.engine.write;
 
-import io.stillpoint.engine.item.StoredItem;
-import java.util.Objects;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.engine.expression.UpdateResult;
+import io.stillpoint.engine.model.StoredItem;
 
-/** What an {@link ItemAction} does to its item. */
-public sealed interface Effect {
-  /** Writes an item in place of whatever is there. */
-  record Put(StoredItem item) implements Effect {
-    public Put {
-      Objects.requireNonNull(item, "item");
-    }
-  }
-
-  /** Removes the item; none is no error. */
-  enum Delete implements Effect {
-    INSTANCE
-  }
-
-  /** Leaves it, but only if it still is what was decided on when the batch commits. */
-  enum Keep implements Effect {
-    INSTANCE
-  }
-}
+/**
+ * The result of evaluating an {@link ItemAction} against the stored item.
+ *
+ * @param kind the change to the item's entry; CHECK leaves the item as it is
+ * @param newImage the item after the action, or null if it does not exist then
+ * @param update the attributes that an update changed; null for other actions
+ */
+public record Effect(Change.Kind kind, StoredItem newImage, UpdateResult update) {}

@@ -1,23 +1,52 @@
 package io.stillpoint.engine.write;
 
-import io.stillpoint.engine.item.StoredItem;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.engine.validation.KeyValidation;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.TableDefinition;
+import java.util.Map;
 
 /**
- * One item operation as a function of what is there. Decided anew for each attempt, so it must be
- * pure.
+ * A write to one item, with its expressions already bound. Actions do not depend on the API call
+ * that produced them, and may be evaluated again after a conflict.
  */
-@FunctionalInterface
-public interface ItemAction {
+public sealed interface ItemAction permits PutAction, UpdateAction, DeleteAction, CheckAction {
   /**
-   * What to do.
-   *
-   * @param current the item as it is; null if there is none, and always null if {@link #isBlind}
-   * @throws io.stillpoint.engine.error.ServiceException if the operation is refused as things are,
-   *     {@link ConditionFailedException} included
+   * The kind of request that contains an action. DynamoDB words and orders its validation errors
+   * differently for each.
    */
-  Effect decide(StoredItem current);
+  enum Context {
+    SINGLE,
+    BATCH,
+    TRANSACTION
+  }
 
-  /** Whether it does the same whatever is there: no condition, no update. */
+  /** Returns the attributes that hold the primary key: the whole item for a put. */
+  Map<String, AttributeValue> key();
+
+  /** Returns the condition that the stored item must meet. */
+  Check precondition();
+
+  /**
+   * Validates this action against a table's schema.
+   *
+   * @throws ServiceException VALIDATION, with DynamoDB's message
+   */
+  default void validate(TableDefinition table, Context context) {
+    KeyValidation.checkKey(table.key(), key());
+    precondition().validate(table);
+  }
+
+  /**
+   * Computes the effect on an item that meets the precondition. Has no side effects.
+   *
+   * @param current the stored item; null if it does not exist or, for a blind write, was not read
+   * @throws ServiceException VALIDATION if the resulting item would be invalid
+   */
+  Effect evaluate(TableDefinition table, StoredItem current);
+
+  /** Returns whether the action is blind: its effect does not depend on the stored item. */
   default boolean isBlind() {
     return false;
   }

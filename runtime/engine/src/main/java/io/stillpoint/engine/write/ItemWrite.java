@@ -4,36 +4,28 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.catalog.TableHandle;
-import java.util.Objects;
+import io.stillpoint.format.entry.ItemEntry;
 
 /**
- * One item's part in a write.
+ * An action that has been validated against one revision of its table.
  *
- * @param key of the item
- * @param wantsOld whether {@link Written#old} is wanted even if the action does not look at it
+ * @param key the item's encoded primary key
+ * @param wantsOld whether the caller needs the old image even if the write is blind
  */
-public record ItemWrite(TableHandle table, EntryKey key, ItemAction action, boolean wantsOld) {
-  public ItemWrite {
-    Objects.requireNonNull(table, "table");
-    Objects.requireNonNull(key, "key");
-    Objects.requireNonNull(action, "action");
+record ItemWrite(TableHandle table, EntryKey key, ItemAction action, boolean wantsOld) {
+  static ItemWrite validated(
+      TableHandle table, ItemAction action, ItemAction.Context context, boolean wantsOld) {
+    action.validate(table.definition(), context);
+    return new ItemWrite(
+        table, ItemEntry.key(table.definition().key(), action.key()), action, wantsOld);
   }
 
-  /** The same with another action. */
-  public ItemWrite with(ItemAction other) {
-    return new ItemWrite(table, key, other, wantsOld);
-  }
-
-  /** Where the item is. */
   ReadKey address() {
-    return new ReadKey(table.definition().id(), Spaces.ITEMS, key);
+    return new ReadKey(table.id(), Spaces.ITEMS, key);
   }
 
-  /**
-   * Whether it is one statement: no condition to check, and no index entry that depends on what was
-   * there.
-   */
+  /** Returns whether the write can be committed without reading the item first. */
   boolean isBlind() {
-    return action.isBlind() && table.definition().maintainedIndexes().isEmpty();
+    return action.isBlind() && !WriteContributors.needOldImage(table.definition());
   }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * blind puts cannot starve an update of the same key. No thread owns a lock: a write whose commit
  * is answered later gives its own back on the thread that answers it.
  */
-public final class KeyLocks {
+final class KeyLocks {
   // Two busy keys that share a stripe wait for each other's commit: many more stripes than threads.
   private static final int STRIPES = 4096;
 
@@ -26,14 +26,14 @@ public final class KeyLocks {
 
   private final Semaphore[] stripes = new Semaphore[STRIPES];
 
-  public KeyLocks() {
+  KeyLocks() {
     for (int i = 0; i < STRIPES; i++) {
       stripes[i] = new Semaphore(ALONE, true);
     }
   }
 
   /** Locks that a write holds. Closed once, by any thread. */
-  public static final class Held implements AutoCloseable {
+  static final class Held implements AutoCloseable {
     private final Semaphore[] locks;
     private final int permits;
     private int taken;
@@ -69,7 +69,7 @@ public final class KeyLocks {
    * @throws TransientException if they are not free by the deadline, or the thread is interrupted;
    *     none is held then
    */
-  public Held lock(Collection<ReadKey> keys, boolean shared, Deadline deadline) {
+  Held lock(Collection<ReadKey> keys, boolean shared, Deadline deadline) {
     int[] numbers =
         keys.size() == 1
             ? new int[] {stripe(keys.iterator().next())}
@@ -101,7 +101,7 @@ public final class KeyLocks {
    *
    * @return null if somebody holds it alone or waits for it
    */
-  public Held tryLockShared(ReadKey key) {
+  Held tryLockShared(ReadKey key) {
     Held held = new Held(1, 1);
     try {
       return held.take(stripes[stripe(key)], 0) ? held : null;

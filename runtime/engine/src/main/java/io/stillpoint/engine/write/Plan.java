@@ -1,167 +1,172 @@
 package io.stillpoint.engine.write;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
-import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.index.IndexEntries;
-import io.stillpoint.engine.item.StoredItem;
+import io.stillpoint.engine.model.StoredItem;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/** One attempt of a write: its batch, and which change belongs to which item. */
+/**
+ * Builds the batch for one write attempt. The batch starts with one change per item, in request
+ * order, followed by the changes of the {@link WriteContributors}. Not thread-safe.
+ */
 final class Plan {
+  /** Bounds the heap used by a transaction whose small updates rewrite large items. */
+  private static final long MAX_ITEM_BYTES = 16L * 1024 * 1024;
+
+  /** A change, with the key of the item or token that it belongs to. */
+  record OwnedChange(Change change, TableHandle table, EntryKey owner) {}
+
   private final WriteId writeId = WriteId.fresh();
-  private final Set<TableRevision> tables = new LinkedHashSet<>();
-  private final List<Change> changes = new ArrayList<>();
-
-  /** For each change the item whose own entry it is, or -1. */
-  private final List<Integer> owners = new ArrayList<>();
-
-  private final List<Written> written = new ArrayList<>();
+  private final List<OwnedChange> changes = new ArrayList<>();
+  private final List<Written> results = new ArrayList<>();
+  private final TokenGuard token;
   private final long maxBytes;
-  private long bytes;
+  private long batchBytes;
+  private long itemBytes;
 
-  private Plan(long maxBytes) {
+  private Plan(TokenGuard token, long maxBytes) {
+    this.token = token;
     this.maxBytes = maxBytes;
   }
 
   /**
-   * Plans an attempt.
+   * Evaluates item writes and derives their changes.
    *
-   * @param currents what is there, for each item; null where there is none and for blind ones
-   * @param maxBytes the most that the batch may have
-   * @throws RefusedException if actions refuse
-   * @throws LimitExceededException as soon as the batch has too much, which spares the memory that
-   *     the rest of it would take
+   * @param stored the stored entry for each write; null where it is absent or the write is blind
+   * @param token the transaction's idempotency token, or null
+   * @throws RefusedException if any action fails its condition or produces an invalid item
+   * @throws LimitExceededException as soon as the batch exceeds {@code maxBytes}, before the rest
+   *     is allocated
    */
-  static Plan of(List<ItemWrite> writes, List<Entry> currents, Companion companion, long maxBytes) {
-    Plan plan = new Plan(maxBytes);
-    List<ServiceException> refusals = new ArrayList<>();
+  static Plan of(List<ItemWrite> writes, List<Entry> stored, TokenGuard token, long maxBytes) {
+    Plan plan = new Plan(token, maxBytes);
+    SortedMap<Integer, ServiceException> errors = new TreeMap<>();
     for (int i = 0; i < writes.size(); i++) {
-      ServiceException refusal = null;
       try {
-        plan.add(i, writes.get(i), currents.get(i));
+        plan.addItem(writes.get(i), stored.get(i));
       } catch (ServiceException e) {
-        refusal = e;
+        errors.put(i, e);
       }
-      refusals.add(refusal);
     }
-    if (refusals.stream().anyMatch(Objects::nonNull)) {
-      throw new RefusedException(refusals);
-    }
-    for (Change change : companion.changes()) {
-      plan.add(change, -1);
-      if (capturesOf(writes, change.table())) {
-        plan.add(Capture.of(change.table(), change.key()), -1);
-      }
+    plan.addDerivedChanges();
+    if (!errors.isEmpty()) {
+      throw new RefusedException(errors);
     }
     return plan;
   }
 
-  private static boolean capturesOf(List<ItemWrite> writes, TableId table) {
-    return writes.stream()
-        .map(ItemWrite::table)
-        .anyMatch(open -> open.id().equals(table) && open.definition().capturesDirtyKeys());
+  /** Plans a change to an entry that is its own owner, such as the removal of an expired token. */
+  static Plan of(TableHandle table, Change change) {
+    Plan plan = new Plan(null, Long.MAX_VALUE);
+    plan.add(change, table, change.key());
+    plan.addDerivedChanges();
+    return plan;
   }
 
-  private void add(int item, ItemWrite write, Entry current) {
-    StoredItem old = StoredItem.of(current);
-    Effect effect = write.action().decide(old);
-    tables.add(write.table().at());
-    Expectation expectation = write.isBlind() ? Expectation.any() : Expectation.unchanged(current);
-    StoredItem after = after(effect, old);
-    Change change = change(write, effect, expectation);
-    add(write.isBlind() && write.wantsOld() ? change.wantingOld() : change, item);
-    if (change.kind() != Change.Kind.CHECK && write.table().definition().capturesDirtyKeys()) {
-      add(Capture.of(change.table(), write.key()), -1);
-    }
-    if (effect != Effect.Keep.INSTANCE) {
-      IndexEntries.changes(
-          write.table().definition(),
-          write.key(),
-          old == null ? null : old.attributes(),
-          after == null ? null : after.image(),
-          writeId,
-          entry -> add(entry, -1));
-    }
-    written.add(new Written(write, old, after));
+  private void addDerivedChanges() {
+    WriteContributors.ALL.forEach(contributor -> contributor.contribute(this));
   }
 
-  private static StoredItem after(Effect effect, StoredItem old) {
-    if (effect instanceof Effect.Put put) {
-      return put.item();
+  private void addItem(ItemWrite write, Entry stored) {
+    TableHandle table = write.table();
+    EntryKey key = write.key();
+    StoredItem old = StoredItem.of(stored);
+    write.action().precondition().require(old);
+    Effect effect = write.action().evaluate(table.definition(), old);
+    Bytes value = null;
+    if (effect.kind() == Change.Kind.PUT) {
+      itemBytes += effect.newImage().size();
+      if (itemBytes > MAX_ITEM_BYTES) {
+        throw ServiceException.validation(
+            "The items of the transaction are larger than 16 MB in total. Write fewer items.");
+      }
+      value = effect.newImage().stored(key);
     }
-    return effect == Effect.Keep.INSTANCE ? old : null;
+    boolean blind = write.isBlind();
+    Expectation expected = blind ? Expectation.any() : Expectation.unchanged(stored);
+    boolean wantOld = blind && write.wantsOld();
+    add(
+        new Change(table.id(), Spaces.ITEMS, key, expected, effect.kind(), value, wantOld),
+        table,
+        key);
+    results.add(new Written(table, key, old, effect));
   }
 
-  private static Change change(ItemWrite write, Effect effect, Expectation expectation) {
-    var table = write.table().definition().id();
-    if (effect instanceof Effect.Put put) {
-      return Change.put(
-          table, Spaces.ITEMS, write.key(), expectation, put.item().stored(write.key()));
-    }
-    // Also of what is not there: it may have gone by a delete that is seen and not durable yet.
-    return effect == Effect.Delete.INSTANCE
-        ? Change.delete(table, Spaces.ITEMS, write.key(), expectation)
-        : Change.check(table, Spaces.ITEMS, write.key(), expectation);
-  }
-
-  private void add(Change change, int owner) {
-    bytes += change.bytes();
-    if (bytes > maxBytes) {
+  /** Adds a change on behalf of the item or token with the key {@code owner}. */
+  void add(Change change, TableHandle table, EntryKey owner) {
+    batchBytes += change.bytes();
+    if (batchBytes > maxBytes) {
       throw new LimitExceededException(
-          "The request takes a batch of more than "
+          "The request needs a batch of more than "
               + maxBytes
-              + " bytes, which is the most for the table's instance: an item counts once more for"
-              + " each index that has it. Write fewer items at once.");
+              + " bytes, the limit of the table's instance. Each index entry counts toward the"
+              + " limit. Write fewer items at once.");
     }
-    changes.add(change);
-    owners.add(owner);
+    changes.add(new OwnedChange(change, table, owner));
+  }
+
+  WriteId writeId() {
+    return writeId;
+  }
+
+  /** Returns the transaction's idempotency token, or null. */
+  TokenGuard token() {
+    return token;
+  }
+
+  /** Returns a copy of the changes added so far. */
+  List<OwnedChange> changes() {
+    return List.copyOf(changes);
   }
 
   Batch batch() {
-    return new Batch(writeId, List.copyOf(tables), changes);
+    Set<TableRevision> tables = new LinkedHashSet<>();
+    List<Change> batch = new ArrayList<>(changes.size());
+    for (OwnedChange owned : changes) {
+      tables.add(owned.table().at());
+      batch.add(owned.change());
+    }
+    return new Batch(writeId, List.copyOf(tables), batch);
   }
 
-  List<Change> changes() {
-    return changes;
+  /**
+   * Returns whether the plan only checks one item, so that the preceding read makes a commit
+   * unnecessary.
+   */
+  boolean isReadOnly() {
+    return changes.size() == 1 && changes.get(0).change().kind() == Change.Kind.CHECK;
   }
 
-  /** The item whose own entry a change is; -1 for an index entry or a companion's change. */
-  int owner(int change) {
-    return owners.get(change);
+  /** Returns the result that each item write has if the batch commits. */
+  List<Written> results() {
+    return results;
   }
 
-  /** Whether nothing would be written, and what was read of one item is the whole answer. */
-  boolean isRead() {
-    return changes.size() == 1 && changes.get(0).kind() == Change.Kind.CHECK;
-  }
-
-  List<Written> written() {
-    return written;
-  }
-
-  /** What was written, with the old entries that the commit returned. */
-  List<Written> written(Map<Integer, Entry> old) {
-    List<Written> result = new ArrayList<>(written);
-    old.forEach(
-        (change, entry) -> {
-          int item = owners.get(change);
-          if (item >= 0) {
-            result.set(item, result.get(item).withOld(StoredItem.of(entry)));
-          }
-        });
-    return result;
+  /** Returns the results, including the old images that the backend returned for blind writes. */
+  List<Written> results(CommitOutcome.Applied applied) {
+    for (int i = 0; i < results.size(); i++) {
+      StoredItem old = StoredItem.of(applied.old().get(i));
+      if (old != null) {
+        Written result = results.get(i);
+        results.set(i, new Written(result.table(), result.key(), old, result.effect()));
+      }
+    }
+    return results;
   }
 }

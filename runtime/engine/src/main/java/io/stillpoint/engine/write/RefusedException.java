@@ -1,23 +1,26 @@
 package io.stillpoint.engine.write;
 
 import io.stillpoint.engine.error.ServiceException;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 
-/** One or more actions of a write were refused. Nothing was written. */
-public final class RefusedException extends RuntimeException {
+/** Signals that actions failed their conditions or produced invalid items. Nothing was written. */
+final class RefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  private final transient List<ServiceException> refusals;
+  private final transient SortedMap<Integer, ServiceException> errors;
 
-  RefusedException(List<ServiceException> refusals) {
-    super("refused", null, false, false);
-    this.refusals = Collections.unmodifiableList(new ArrayList<>(refusals));
+  RefusedException(SortedMap<Integer, ServiceException> errors) {
+    super("rejected", null, false, false);
+    this.errors = errors;
   }
 
-  /** For each item, in order, why it was refused, or null. */
-  public List<ServiceException> refusals() {
-    return refusals;
+  /** Returns the error of each failed action, by its position in the request. */
+  Map<Integer, ServiceException> errors() {
+    return errors;
+  }
+
+  ServiceException first() {
+    return errors.get(errors.firstKey());
   }
 }

@@ -1,17 +1,19 @@
 package io.stillpoint.engine.write;
 
-import io.stillpoint.engine.item.StoredItem;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.model.StoredItem;
 
 /**
- * What a write did to one item.
+ * The result of a write to one item.
  *
- * @param write what was asked
- * @param old the item before; null if there was none, or if the write was blind and the old one not
- *     wanted
- * @param item the item after; null if there is none
+ * @param key the item's encoded primary key
+ * @param oldImage the item before the write; null if it did not exist, or if the write was blind
+ *     and the caller did not request it
  */
-public record Written(ItemWrite write, StoredItem old, StoredItem item) {
-  Written withOld(StoredItem seen) {
-    return new Written(write, seen, item);
+public record Written(TableHandle table, EntryKey key, StoredItem oldImage, Effect effect) {
+  /** Returns the item after the write, or null if it does not exist. */
+  public StoredItem newImage() {
+    return effect.newImage();
   }
 }

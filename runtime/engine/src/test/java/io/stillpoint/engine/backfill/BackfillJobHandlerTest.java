@@ -14,9 +14,9 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.index.ItemImage;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.lifecycle.TestEngine;
+import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
@@ -98,9 +98,9 @@ class BackfillJobHandlerTest {
                 TestEngine.deadline());
     List<Entry> items = new ArrayList<>();
     for (int i = 0; i < ITEMS; i++) {
-      ItemImage image = ItemImage.of(Map.of("id", AttributeValue.s("id-" + i)));
+      StoredItem image = StoredItem.of(Map.of("id", AttributeValue.s("id-" + i)));
       EntryKey key = ItemEntry.key(id, image.attributes());
-      items.add(new Entry(key, WriteId.fresh(), ItemEntry.value(key, image.size(), image.json())));
+      items.add(new Entry(key, WriteId.fresh(), image.stored(key)));
     }
     far.storage().load(stored.at(), Spaces.ITEMS, items, TestEngine.deadline());
     stop();

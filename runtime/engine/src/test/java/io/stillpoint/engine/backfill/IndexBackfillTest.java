@@ -24,7 +24,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.index.IndexEntries;
-import io.stillpoint.engine.index.ItemImage;
+import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.Turns;
 import io.stillpoint.engine.write.Commits;
@@ -259,16 +259,12 @@ class IndexBackfillTest {
       boolean deletes = own.nextInt(4) == 0;
       WriteId writeId = WriteId.fresh();
       List<Change> changes = new ArrayList<>();
-      ItemImage image = deletes ? null : ItemImage.of(item);
+      StoredItem image = deletes ? null : StoredItem.of(item);
       changes.add(
           deletes
               ? Change.delete(table, Spaces.ITEMS, key, Expectation.unchanged(old))
               : Change.put(
-                  table,
-                  Spaces.ITEMS,
-                  key,
-                  Expectation.unchanged(old),
-                  ItemEntry.value(key, image.size(), image.json())));
+                  table, Spaces.ITEMS, key, Expectation.unchanged(old), image.stored(key)));
       IndexEntries.changes(
           definition, key, old == null ? null : attributes(old), image, writeId, changes::add);
       Commits.commit(engine, new Batch(writeId, List.of(stored.at()), changes), deadline());
@@ -359,7 +355,7 @@ class IndexBackfillTest {
             expected.put(
                 key,
                 IndexEntries.value(
-                    definition, index, item.key(), key, ItemImage.of(attributes), item.writeId()));
+                    definition, index, item.key(), key, StoredItem.of(attributes), item.writeId()));
           }
         }
         Map<EntryKey, Bytes> actual = new TreeMap<>();

@@ -14,6 +14,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
@@ -162,7 +163,7 @@ class IndexEntriesTest {
     List<Change> changes = new ArrayList<>();
     EntryKey baseKey = ItemEntry.key(BASE, old == null ? item : old);
     IndexEntries.changes(
-        table, baseKey, old, item == null ? null : ItemImage.of(item), writeId, changes::add);
+        table, baseKey, old, item == null ? null : StoredItem.of(item), writeId, changes::add);
     return changes;
   }
 

@@ -28,8 +28,8 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.index.IndexEntries;
-import io.stillpoint.engine.index.ItemImage;
 import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.write.Commits;
 import io.stillpoint.format.entry.IndexEntry;
@@ -274,7 +274,7 @@ class IndexLifecycleTest {
   private static void put(TestEngine engine, int id, int colour) {
     Map<String, AttributeValue> item =
         Map.of("id", AttributeValue.s("id-" + id), "colour", AttributeValue.s("c" + colour));
-    ItemImage image = ItemImage.of(item);
+    StoredItem image = StoredItem.of(item);
     TableHandle table = open(engine);
     EntryKey key = ItemEntry.key(table.definition().key(), item);
     try (var lease = engine.backends.lease("local")) {
@@ -290,12 +290,7 @@ class IndexLifecycleTest {
       WriteId writeId = WriteId.fresh();
       List<Change> changes = new ArrayList<>();
       changes.add(
-          Change.put(
-              table.id(),
-              Spaces.ITEMS,
-              key,
-              Expectation.unchanged(old),
-              ItemEntry.value(key, image.size(), image.json())));
+          Change.put(table.id(), Spaces.ITEMS, key, Expectation.unchanged(old), image.stored(key)));
       IndexEntries.changes(
           table.definition(),
           key,

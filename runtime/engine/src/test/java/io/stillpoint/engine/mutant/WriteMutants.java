@@ -8,8 +8,8 @@ import java.util.List;
 @SuppressWarnings("StringConcatToTextBlock")
 final class WriteMutants {
   private static final String WRITER = "write/BatchWriter.java";
-  private static final String BLOCKING = "io.stillpoint.engine.service.OutcomesTest#";
-  private static final String LATER = "io.stillpoint.engine.service.LaterOutcomesTest#";
+  private static final String BLOCKING = "io.stillpoint.engine.dispatch.OutcomesTest#";
+  private static final String LATER = "io.stillpoint.engine.dispatch.LaterOutcomesTest#";
   private static final String PROVED = "anUnknownOutcomeThatIsProvedAppliedIsASuccess";
   private static final String WITHOUT_PROOF = "anUnknownOutcomeWithoutProofIsA500AndNeverReplayed";
   private static final String SETTLED = "return settle(engine, plan, writes, unknown);";
@@ -81,7 +81,7 @@ final class WriteMutants {
             .edit(WRITER, LOOKS, "if (!puts.isEmpty()) {"),
         Mutant.ofEngine(
                 "a writer that never locks its item",
-                "io.stillpoint.engine.service.TwoServersTest#"
+                "io.stillpoint.engine.dispatch.TwoServersTest#"
                     + "aWriterThatIsAlwaysOvertakenLocksTheItemFirst",
                 "DDB-4/lock-first")
             .edit(WRITER, "overtaken < LockedKeys.AFTER ? null", "true ? null"));

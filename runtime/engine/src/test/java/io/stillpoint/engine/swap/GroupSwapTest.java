@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.service.Client;
+import io.stillpoint.engine.dispatch.Client;
 import io.stillpoint.engine.testing.TestBackend;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,0 +1,82 @@
+package io.stillpoint.engine.dynamodb;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.read.CollectionSizes;
+import io.stillpoint.engine.write.Written;
+import io.stillpoint.format.key.KeyCodec;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.TableDefinition;
+import java.math.BigDecimal;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Collects the item collections that a request wrote to, and writes the response's {@code
+ * ItemCollectionMetrics} member. Writing may block on the backend. Not thread-safe.
+ */
+public final class CollectionMetrics {
+  private static final long GIGABYTE = 1L << 30;
+
+  private final CollectionSizes sizes;
+
+  /** One write for each collection, by table and partition key. */
+  private final Map<TableRef, Map<Bytes, Written>> tables = new LinkedHashMap<>();
+
+  public CollectionMetrics(CollectionSizes sizes) {
+    this.sizes = sizes;
+  }
+
+  /** Adds the collection of a written item. Only tables with a local index report collections. */
+  public void add(TableRef table, Written write) {
+    List<IndexDefinition> indexes = write.table().definition().indexes();
+    if (indexes.stream().anyMatch(index -> index.kind() == IndexDefinition.Kind.LOCAL)) {
+      tables
+          .computeIfAbsent(table, key -> new LinkedHashMap<>())
+          .put(write.key().partition(), write);
+    }
+  }
+
+  public boolean isEmpty() {
+    return tables.isEmpty();
+  }
+
+  /** Writes the member for a single-item write, if its table reports collections. */
+  public void writeSingle(JsonWriter out, Deadline deadline) {
+    tables.values().forEach(writes -> write(out.name("ItemCollectionMetrics"), writes, deadline));
+  }
+
+  /** Writes the member for a batch or transaction: an array of collections for each table. */
+  public void writeByTable(JsonWriter out, Deadline deadline) {
+    out.name("ItemCollectionMetrics").object();
+    tables.forEach(
+        (table, writes) -> {
+          write(out.name(table.requested()).array(), writes, deadline);
+          out.endArray();
+        });
+    out.endObject();
+  }
+
+  private void write(JsonWriter out, Map<Bytes, Written> writes, Deadline deadline) {
+    for (Written write : writes.values()) {
+      TableDefinition table = write.table().definition();
+      KeyAttribute hash = table.key().hash();
+      Bytes partition = write.key().partition();
+      out.object().name("ItemCollectionKey").object();
+      out.name(hash.name()).value(KeyCodec.decode(hash.type(), partition)).endObject();
+      // The API Reference makes the estimate optional.
+      OptionalLong bytes = sizes.estimate(table, partition, deadline);
+      if (bytes.isPresent()) {
+        long low = bytes.getAsLong() / GIGABYTE;
+        out.name("SizeEstimateRangeGB").array();
+        out.value(new BigDecimal(low + ".0")).value(new BigDecimal(low + 1 + ".0")).endArray();
+      }
+      out.endObject();
+    }
+  }
+}

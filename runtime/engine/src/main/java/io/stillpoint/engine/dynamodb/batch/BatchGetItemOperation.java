@@ -1,0 +1,85 @@
+package io.stillpoint.engine.dynamodb.batch;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
+import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
+import io.stillpoint.engine.expression.Projection;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.model.BatchGetItem;
+import io.stillpoint.engine.read.ItemReader;
+import io.stillpoint.engine.read.KeyLookup;
+import io.stillpoint.engine.read.ReadItem;
+import io.stillpoint.engine.request.Caller;
+import java.util.List;
+
+/**
+ * Maps BatchGetItem requests and responses. Keys that {@link ItemReader#getBatch} did not read
+ * become {@code UnprocessedKeys}.
+ */
+public record BatchGetItemOperation(ItemEngine engine) implements Operation {
+  /** Initial buffer space for everything except the items. */
+  private static final int ENVELOPE_BYTES = 16 * 1024;
+
+  @Override
+  public Call parse(Caller caller, Json.Obj body) {
+    BatchGetItem request = BatchGetItem.from(body);
+    List<KeyLookup> lookups = request.tables().stream().map(this::bind).toList();
+    return Call.on(
+        lookups.stream().map(KeyLookup::table).toList(),
+        (deadline, memory) ->
+            response(
+                request, engine.reader().getBatch(caller.account(), lookups, memory, deadline)));
+  }
+
+  private KeyLookup bind(BatchGetItem.Keys keys) {
+    Projection projection = engine.bindProjection(keys.projectionExpression(), keys.attributes());
+    return new KeyLookup(keys.table(), keys.keys(), projection, keys.consistentRead());
+  }
+
+  private static Bytes response(BatchGetItem request, List<List<ReadItem>> results) {
+    CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
+    int itemBytes = results.stream().flatMap(List::stream).mapToInt(ReadItem::jsonLength).sum();
+    JsonWriter out = new JsonWriter(itemBytes + ENVELOPE_BYTES).object().name("Responses").object();
+    for (int i = 0; i < results.size(); i++) {
+      BatchGetItem.Keys keys = request.tables().get(i);
+      out.name(keys.table().requested()).array();
+      for (ReadItem item : results.get(i)) {
+        if (item.exists()) {
+          out.raw(item.json());
+        }
+        capacity.addRead(
+            keys.table(), null, CapacityUnits.read(keys.consistentRead()), item.size());
+      }
+      out.endArray();
+    }
+    out.endObject().name("UnprocessedKeys").object();
+    for (int i = 0; i < results.size(); i++) {
+      writeUnprocessed(out, request.tables().get(i), results.get(i).size());
+    }
+    capacity.writeArray(out.endObject());
+    return out.endObject().toBytes();
+  }
+
+  private static void writeUnprocessed(JsonWriter out, BatchGetItem.Keys keys, int processed) {
+    if (processed == keys.keys().size()) {
+      return;
+    }
+    out.name(keys.table().requested()).object().name("Keys").array();
+    keys.keys().stream().skip(processed).forEach(out::value);
+    out.endArray();
+    if (keys.consistentRead()) {
+      out.member("ConsistentRead", true);
+    }
+    out.member("ProjectionExpression", keys.projectionExpression());
+    if (!keys.attributes().names().isEmpty()) {
+      out.name("ExpressionAttributeNames").object();
+      keys.attributes().names().forEach(out::member);
+      out.endObject();
+    }
+    out.endObject();
+  }
+}

@@ -1,0 +1,89 @@
+package io.stillpoint.engine.dynamodb.batch;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.CollectionMetrics;
+import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
+import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.model.BatchWriteItem;
+import io.stillpoint.engine.model.ReturnItemCollectionMetrics;
+import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.write.Check;
+import io.stillpoint.engine.write.DeleteAction;
+import io.stillpoint.engine.write.ItemAction;
+import io.stillpoint.engine.write.ItemWriter.BatchResult;
+import io.stillpoint.engine.write.ItemWriter.TableBatch;
+import io.stillpoint.engine.write.PutAction;
+import io.stillpoint.engine.write.Written;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Maps BatchWriteItem requests and responses. Only writes that were definitely not applied become
+ * {@code UnprocessedItems}; an unknown outcome fails the whole request.
+ */
+public record BatchWriteItemOperation(ItemEngine engine) implements Operation {
+  @Override
+  public Call parse(Caller caller, Json.Obj body) {
+    BatchWriteItem request = BatchWriteItem.from(body);
+    List<TableBatch> batches =
+        request.tables().stream().map(BatchWriteItemOperation::toBatch).toList();
+    return Call.on(
+        batches.stream().map(TableBatch::table).toList(),
+        (deadline, memory) -> run(caller.account(), request, batches, deadline));
+  }
+
+  private static TableBatch toBatch(BatchWriteItem.Writes writes) {
+    List<ItemAction> actions = new ArrayList<>();
+    for (BatchWriteItem.Write write : writes.writes()) {
+      actions.add(
+          write instanceof BatchWriteItem.Put put
+              ? new PutAction(StoredItem.of(put.item()), Check.NONE)
+              : new DeleteAction(((BatchWriteItem.Delete) write).key(), Check.NONE));
+    }
+    return new TableBatch(writes.table(), actions);
+  }
+
+  private Bytes run(
+      String account, BatchWriteItem request, List<TableBatch> batches, Deadline deadline) {
+    CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
+    CollectionMetrics metrics = new CollectionMetrics(engine.collections());
+    List<BatchResult> results =
+        engine.writer().writeBatch(account, batches, capacity.isRequested(), deadline);
+    JsonWriter out = new JsonWriter().object().name("UnprocessedItems").object();
+    for (BatchResult result : results) {
+      if (!result.unprocessed().isEmpty()) {
+        writeUnprocessed(out, result);
+      }
+      for (Written write : result.applied()) {
+        capacity.addWrite(result.table(), CapacityUnits.Access.WRITE, write);
+        metrics.add(result.table(), write);
+      }
+    }
+    out.endObject();
+    if (request.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE) {
+      metrics.writeByTable(out, deadline);
+    }
+    capacity.writeArray(out);
+    return out.endObject().toBytes();
+  }
+
+  private static void writeUnprocessed(JsonWriter out, BatchResult result) {
+    out.name(result.table().requested()).array();
+    for (ItemAction action : result.unprocessed()) {
+      if (action instanceof PutAction put) {
+        out.object().name("PutRequest").object().name("Item").value(put.item().attributes());
+      } else {
+        out.object().name("DeleteRequest").object().name("Key").value(action.key());
+      }
+      out.endObject().endObject();
+    }
+    out.endArray();
+  }
+}

@@ -1,0 +1,69 @@
+package io.stillpoint.engine.dynamodb.item;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
+import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
+import io.stillpoint.engine.expression.Projection;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.model.GetItem;
+import io.stillpoint.engine.model.ReturnConsumedCapacity;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.read.ItemReader;
+import io.stillpoint.engine.read.KeyLookup;
+import io.stillpoint.engine.read.ReadItem;
+import io.stillpoint.engine.request.Caller;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** Maps GetItem requests and responses. */
+public record GetItemOperation(ItemEngine engine) implements Operation {
+  @Override
+  public Call parse(Caller caller, Json.Obj body) {
+    GetItem request = GetItem.from(body);
+    Projection projection =
+        engine.bindProjection(request.projectionExpression(), request.attributes());
+    KeyLookup lookup =
+        new KeyLookup(
+            request.table(), List.of(request.key()), projection, request.consistentRead());
+    return new Get(engine.reader(), caller.account(), lookup, request.returnConsumedCapacity());
+  }
+
+  private record Get(
+      ItemReader reader, String account, KeyLookup lookup, ReturnConsumedCapacity returnCapacity)
+      implements Call {
+    @Override
+    public List<TableRef> tables() {
+      return List.of(lookup.table());
+    }
+
+    @Override
+    public Bytes run(Deadline deadline, SharedMemory.Grant memory) {
+      return response(reader.get(account, lookup, deadline));
+    }
+
+    @Override
+    public CompletionStage<Bytes> begin(Deadline deadline, Executor blocking) {
+      CompletionStage<List<ReadItem>> read = reader.tryGetAsync(account, lookup, deadline);
+      return read == null ? null : read.thenApply(this::response);
+    }
+
+    private Bytes response(List<ReadItem> items) {
+      ReadItem item = items.get(0);
+      JsonWriter out = new JsonWriter(item.jsonLength() + 64).object();
+      if (item.exists()) {
+        out.name("Item").raw(item.json());
+      }
+      CapacityReport capacity = new CapacityReport(returnCapacity);
+      capacity.addRead(lookup.table(), null, CapacityUnits.read(lookup.consistent()), item.size());
+      capacity.writeObject(out);
+      return out.endObject().toBytes();
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.stillpoint.engine.dynamodb.item;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.CollectionMetrics;
+import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
+import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.model.ReturnConsumedCapacity;
+import io.stillpoint.engine.model.ReturnItemCollectionMetrics;
+import io.stillpoint.engine.model.ReturnValues;
+import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.write.ItemAction;
+import io.stillpoint.engine.write.Written;
+import io.stillpoint.format.item.AttributeValue;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * Runs a parsed PutItem, UpdateItem or DeleteItem request and builds the response, which has the
+ * same shape for all three.
+ */
+record SingleWrite(
+    ItemEngine engine,
+    String account,
+    TableRef table,
+    ItemAction action,
+    ReturnValues returnValues,
+    ReturnConsumedCapacity returnCapacity,
+    ReturnItemCollectionMetrics returnMetrics)
+    implements Call {
+  private static final Bytes EMPTY_RESPONSE = Bytes.utf8("{}");
+
+  @Override
+  public List<TableRef> tables() {
+    return List.of(table);
+  }
+
+  @Override
+  public CompletionStage<Bytes> begin(Deadline deadline, Executor blocking) {
+    if (needsOldImage() || returnMetrics == ReturnItemCollectionMetrics.SIZE) {
+      return null;
+    }
+    CompletionStage<Written> write =
+        engine.writer().tryWriteAsync(account, table, action, deadline, blocking);
+    return write == null ? null : write.thenApply(result -> EMPTY_RESPONSE);
+  }
+
+  @Override
+  public Bytes run(Deadline deadline, SharedMemory.Grant memory) {
+    Written result = engine.writer().write(account, table, action, needsOldImage(), deadline);
+    JsonWriter out = new JsonWriter(64).object();
+    StoredItem attributes = returnedAttributes(result);
+    if (attributes != null) {
+      out.name("Attributes").raw(attributes.json());
+    }
+    CapacityReport capacity = new CapacityReport(returnCapacity);
+    capacity.addWrite(table, CapacityUnits.Access.WRITE, result);
+    capacity.writeObject(out);
+    if (returnMetrics == ReturnItemCollectionMetrics.SIZE) {
+      CollectionMetrics metrics = new CollectionMetrics(engine.collections());
+      metrics.add(table, result);
+      metrics.writeSingle(out, deadline);
+    }
+    return out.endObject().toBytes();
+  }
+
+  private boolean needsOldImage() {
+    return returnValues == ReturnValues.ALL_OLD || returnCapacity != ReturnConsumedCapacity.NONE;
+  }
+
+  /** Returns the response's {@code Attributes}, or null to omit the member. */
+  private StoredItem returnedAttributes(Written result) {
+    return switch (returnValues) {
+      case NONE -> null;
+      case ALL_OLD -> result.oldImage();
+      case ALL_NEW -> result.newImage();
+      case UPDATED_OLD -> nullIfEmpty(result.effect().update().updatedOld());
+      case UPDATED_NEW -> nullIfEmpty(result.effect().update().updatedNew());
+    };
+  }
+
+  private static StoredItem nullIfEmpty(Map<String, AttributeValue> attributes) {
+    return attributes.isEmpty() ? null : StoredItem.of(attributes);
+  }
+}

@@ -1,0 +1,39 @@
+package io.stillpoint.engine.dynamodb.item;
+
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.RequestExpressions;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.expression.UpdateProgram;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.model.UpdateItem;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.write.Check;
+import io.stillpoint.engine.write.UpdateAction;
+import io.stillpoint.format.item.ItemSize;
+
+/** Maps UpdateItem requests to {@link UpdateAction}. */
+public record UpdateItemOperation(ItemEngine engine) implements Operation {
+  @Override
+  public Call parse(Caller caller, Json.Obj body) {
+    UpdateItem request = UpdateItem.from(body);
+    RequestExpressions binder = engine.binder(request.attributes());
+    UpdateProgram program = binder.update(request.updateExpression());
+    Check precondition =
+        binder.check(request.conditionExpression(), request.onConditionCheckFailure());
+    binder.requireAllUsed();
+    if (program != null && program.assigned() > ItemSize.MAX_ITEM_SIZE) {
+      // Observed in DynamoDB: this check precedes the condition and ignores the stored item.
+      throw ServiceException.validation(UpdateAction.TOO_LARGE);
+    }
+    return new SingleWrite(
+        engine,
+        caller.account(),
+        request.table(),
+        new UpdateAction(request.key(), program, precondition),
+        request.returnValues(),
+        request.returnConsumedCapacity(),
+        request.returnItemCollectionMetrics());
+  }
+}

@@ -1,0 +1,40 @@
+package io.stillpoint.engine.dynamodb.query;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
+import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.model.ReturnConsumedCapacity;
+import io.stillpoint.engine.read.ItemPage;
+import io.stillpoint.engine.read.PageSpec;
+import io.stillpoint.engine.read.ReadItem;
+import java.util.List;
+
+/** Builds the response to a Query or Scan. */
+final class PageResponse {
+  /** Initial buffer space for the members other than the items. */
+  private static final int ENVELOPE_BYTES = 4096;
+
+  private PageResponse() {}
+
+  static Bytes of(PageSpec spec, ItemPage page, ReturnConsumedCapacity returnCapacity) {
+    List<ReadItem> items = page.items();
+    int itemBytes = items == null ? 0 : items.stream().mapToInt(i -> i.jsonLength() + 1).sum();
+    JsonWriter out = new JsonWriter(itemBytes + ENVELOPE_BYTES).object();
+    if (items != null) {
+      out.name("Items").array();
+      items.forEach(item -> out.raw(item.json()));
+      out.endArray();
+    }
+    out.member("Count", page.count()).member("ScannedCount", page.scannedCount());
+    if (page.lastKey() != null) {
+      out.name("LastEvaluatedKey").value(page.lastKey());
+    }
+    CapacityReport capacity = new CapacityReport(returnCapacity);
+    CapacityUnits.Access access = CapacityUnits.read(spec.consistent());
+    capacity.addRead(spec.table(), page.index(), access, page.scannedBytes());
+    page.fetchedSizes().forEach(size -> capacity.addRead(spec.table(), null, access, size));
+    capacity.writeObject(out);
+    return out.endObject().toBytes();
+  }
+}

@@ -1,0 +1,50 @@
+package io.stillpoint.engine.dynamodb.query;
+
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.RequestExpressions;
+import io.stillpoint.engine.expression.Condition;
+import io.stillpoint.engine.expression.ExpressionKind;
+import io.stillpoint.engine.expression.KeyConditionExpression;
+import io.stillpoint.engine.expression.KeyConditions;
+import io.stillpoint.engine.expression.Projection;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.model.Query;
+import io.stillpoint.engine.read.ItemPage;
+import io.stillpoint.engine.read.PageSpec;
+import io.stillpoint.engine.read.RangeReader;
+import io.stillpoint.engine.request.Caller;
+import java.util.List;
+
+/** Maps Query requests to {@link RangeReader#query}. */
+public record QueryOperation(ItemEngine engine) implements Operation {
+  @Override
+  public Call parse(Caller caller, Json.Obj body) {
+    Query request = Query.from(body);
+    RequestExpressions binder = engine.binder(request.attributes());
+    Projection projection = binder.projection(request.projectionExpression());
+    Condition filter = binder.condition(ExpressionKind.FILTER, request.filterExpression());
+    KeyConditionExpression keyCondition = binder.keyCondition(request.keyConditionExpression());
+    binder.requireAllUsed();
+    KeyConditions keys = keyCondition.conditions();
+    boolean descending = !request.scanIndexForward();
+    PageSpec spec =
+        new PageSpec(
+            request.table(),
+            request.indexName(),
+            request.consistentRead(),
+            request.select(),
+            filter,
+            projection,
+            request.limit(),
+            request.exclusiveStartKey());
+    return Call.on(
+        List.of(request.table()),
+        (deadline, memory) -> {
+          ItemPage page =
+              engine.ranges().query(caller.account(), spec, keys, descending, memory, deadline);
+          return PageResponse.of(spec, page, request.returnConsumedCapacity());
+        });
+  }
+}

@@ -1,0 +1,49 @@
+package io.stillpoint.engine.dynamodb.query;
+
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.RequestExpressions;
+import io.stillpoint.engine.expression.Condition;
+import io.stillpoint.engine.expression.ExpressionKind;
+import io.stillpoint.engine.expression.Projection;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.model.Scan;
+import io.stillpoint.engine.read.ItemPage;
+import io.stillpoint.engine.read.PageSpec;
+import io.stillpoint.engine.read.RangeReader;
+import io.stillpoint.engine.request.Caller;
+import java.util.List;
+
+/** Maps Scan requests to {@link RangeReader#scan}. */
+public record ScanOperation(ItemEngine engine) implements Operation {
+  @Override
+  public Call parse(Caller caller, Json.Obj body) {
+    Scan request = Scan.from(body);
+    RequestExpressions binder = engine.binder(request.attributes());
+    Projection projection = binder.projection(request.projectionExpression());
+    Condition filter = binder.condition(ExpressionKind.FILTER, request.filterExpression());
+    binder.requireAllUsed();
+    KeyRange.Segment segment =
+        request.totalSegments() > 1
+            ? new KeyRange.Segment(request.segment(), request.totalSegments())
+            : null;
+    PageSpec spec =
+        new PageSpec(
+            request.table(),
+            request.indexName(),
+            request.consistentRead(),
+            request.select(),
+            filter,
+            projection,
+            request.limit(),
+            request.exclusiveStartKey());
+    return Call.on(
+        List.of(request.table()),
+        (deadline, memory) -> {
+          ItemPage page = engine.ranges().scan(caller.account(), spec, segment, memory, deadline);
+          return PageResponse.of(spec, page, request.returnConsumedCapacity());
+        });
+  }
+}

@@ -1,0 +1,57 @@
+package io.stillpoint.engine.dynamodb.transaction;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
+import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
+import io.stillpoint.engine.expression.Projection;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.model.TransactGetItems;
+import io.stillpoint.engine.read.KeyLookup;
+import io.stillpoint.engine.read.ReadItem;
+import io.stillpoint.engine.request.Caller;
+import java.util.List;
+
+/** Maps TransactGetItems requests and responses. */
+public record TransactGetItemsOperation(ItemEngine engine) implements Operation {
+  @Override
+  public Call parse(Caller caller, Json.Obj body) {
+    TransactGetItems request = TransactGetItems.from(body);
+    List<KeyLookup> lookups = request.gets().stream().map(this::bind).toList();
+    return Call.on(
+        lookups.stream().map(KeyLookup::table).distinct().toList(),
+        (deadline, memory) ->
+            response(
+                request,
+                engine.reader().getTransaction(caller.account(), lookups, memory, deadline)));
+  }
+
+  private KeyLookup bind(TransactGetItems.Get get) {
+    Projection projection = engine.bindProjection(get.projectionExpression(), get.attributes());
+    return new KeyLookup(get.table(), List.of(get.key()), projection, true);
+  }
+
+  private static Bytes response(TransactGetItems request, List<ReadItem> items) {
+    CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
+    JsonWriter out = new JsonWriter().object().name("Responses").array();
+    for (int i = 0; i < items.size(); i++) {
+      ReadItem item = items.get(i);
+      out.object();
+      // Unlike in other reads, DynamoDB omits an item whose projection is empty.
+      if (item.hasAttributes()) {
+        out.name("Item").raw(item.json());
+      }
+      out.endObject();
+      capacity.addRead(
+          request.gets().get(i).table(),
+          null,
+          CapacityUnits.Access.TRANSACTIONAL_READ,
+          item.size());
+    }
+    capacity.writeArray(out.endArray());
+    return out.endObject().toBytes();
+  }
+}

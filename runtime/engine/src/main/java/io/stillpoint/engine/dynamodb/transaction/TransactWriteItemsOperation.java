@@ -1,0 +1,111 @@
+package io.stillpoint.engine.dynamodb.transaction;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.CollectionMetrics;
+import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.RequestExpressions;
+import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
+import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.expression.UpdateProgram;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.model.ReturnConsumedCapacity;
+import io.stillpoint.engine.model.ReturnItemCollectionMetrics;
+import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.engine.model.TransactWriteItems;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.write.Check;
+import io.stillpoint.engine.write.CheckAction;
+import io.stillpoint.engine.write.DeleteAction;
+import io.stillpoint.engine.write.ItemAction;
+import io.stillpoint.engine.write.PutAction;
+import io.stillpoint.engine.write.Transaction;
+import io.stillpoint.engine.write.UpdateAction;
+import io.stillpoint.engine.write.Written;
+import io.stillpoint.format.item.ItemSize;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Maps TransactWriteItems requests and responses. */
+public record TransactWriteItemsOperation(ItemEngine engine) implements Operation {
+  /** Maximum total size of the items, keys and update values sent (Developer Guide, "Quotas"). */
+  private static final long MAX_PAYLOAD_BYTES = 4L * 1024 * 1024;
+
+  @Override
+  public Call parse(Caller caller, Json.Obj body) {
+    TransactWriteItems request = TransactWriteItems.from(body);
+    List<Transaction.Step> steps = new ArrayList<>();
+    long payload = 0;
+    for (TransactWriteItems.Action requested : request.actions()) {
+      ItemAction action = bind(requested);
+      steps.add(new Transaction.Step(requested.table(), action));
+      payload += action instanceof PutAction put ? put.item().size() : ItemSize.of(action.key());
+      if (action instanceof UpdateAction) {
+        payload += requested.attributes().values().values().stream().mapToLong(ItemSize::of).sum();
+      }
+    }
+    if (payload > MAX_PAYLOAD_BYTES) {
+      throw ServiceException.validation(
+          "Transaction payload size cannot exceed 4MB. Payload Size: " + payload);
+    }
+    String token = request.clientRequestToken();
+    Bytes digest = token == null ? null : RequestDigest.of(request);
+    boolean wantsOld = request.returnConsumedCapacity() != ReturnConsumedCapacity.NONE;
+    Transaction transaction = new Transaction(steps, token, digest, wantsOld);
+    return Call.on(
+        transaction.tables(),
+        (deadline, memory) -> run(caller.account(), request, transaction, deadline));
+  }
+
+  private ItemAction bind(TransactWriteItems.Action action) {
+    RequestExpressions binder = engine.binder(action.attributes());
+    UpdateProgram program =
+        action instanceof TransactWriteItems.Update update
+            ? binder.update(update.updateExpression())
+            : null;
+    Check precondition =
+        binder.check(action.conditionExpression(), action.onConditionCheckFailure());
+    binder.requireAllUsed();
+    if (action instanceof TransactWriteItems.Put put) {
+      return new PutAction(StoredItem.of(put.item()), precondition);
+    } else if (action instanceof TransactWriteItems.Update update) {
+      return new UpdateAction(update.key(), program, precondition);
+    } else if (action instanceof TransactWriteItems.Delete delete) {
+      return new DeleteAction(delete.key(), precondition);
+    }
+    return new CheckAction(((TransactWriteItems.ConditionCheck) action).key(), precondition);
+  }
+
+  private Bytes run(
+      String account, TransactWriteItems request, Transaction transaction, Deadline deadline) {
+    Transaction.Result result = engine.transactions().write(account, transaction, deadline);
+    CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
+    CollectionMetrics metrics = new CollectionMetrics(engine.collections());
+    boolean wantsMetrics =
+        request.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE;
+    for (int i = 0; i < result.items().size(); i++) {
+      Transaction.Step step = transaction.steps().get(i);
+      Written item = result.items().get(i);
+      if (result.replayed()) {
+        // A replay is charged as a read of its items (API Reference, ClientRequestToken).
+        long size = item.oldImage() == null ? 0 : item.oldImage().size();
+        capacity.addRead(step.table(), null, CapacityUnits.Access.TRANSACTIONAL_READ, size);
+      } else {
+        capacity.addWrite(step.table(), CapacityUnits.Access.TRANSACTIONAL_WRITE, item);
+        if (wantsMetrics && step.isWrite()) {
+          metrics.add(step.table(), item);
+        }
+      }
+    }
+    JsonWriter out = new JsonWriter().object();
+    capacity.writeArray(out);
+    if (!metrics.isEmpty()) {
+      metrics.writeByTable(out, deadline);
+    }
+    return out.endObject().toBytes();
+  }
+}

@@ -1,2 +1,0 @@
-/** GetItem, PutItem, UpdateItem and DeleteItem (DDB-2). */
-package io.stillpoint.engine.item;

@@ -1,2 +1,0 @@
-/** Query and Scan: ranges over tables and indexes, page by page (DDB-3). */
-package io.stillpoint.engine.query;

@@ -1,0 +1,174 @@
+package io.stillpoint.engine.read;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.SortRange;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.expression.Condition;
+import io.stillpoint.engine.expression.KeyCondition;
+import io.stillpoint.engine.expression.KeyConditions;
+import io.stillpoint.engine.expression.RangeCondition;
+import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.key.KeyCodec;
+import io.stillpoint.format.key.SortKeyLayout;
+import io.stillpoint.format.table.KeyAttribute;
+import java.util.List;
+
+/**
+ * Executes queries and scans on tables and indexes, one page per call. Thread-safe.
+ *
+ * <p>Both methods grow the given memory reservation to cover the page; the caller closes it. They
+ * throw {@link ServiceException} for invalid parameters or a missing or unavailable table, and
+ * {@link StorageException} if the backend fails.
+ */
+public final class RangeReader {
+  private final TableAccess access;
+
+  public RangeReader(TableAccess access) {
+    this.access = access;
+  }
+
+  /** Reads a page of one partition, in ascending or descending sort key order. */
+  public ItemPage query(
+      String account,
+      PageSpec spec,
+      KeyConditions keys,
+      boolean descending,
+      SharedMemory.Grant memory,
+      Deadline deadline) {
+    return access.on(
+        account,
+        spec.table(),
+        deadline,
+        (table, storage) -> {
+          Source source = Source.of(table, spec.indexName(), spec.consistent());
+          KeyCondition condition =
+              keys.on(attribute(source.key().hash()), attribute(source.key().range()));
+          EntryKey start = StartKey.read(source, spec.startKey(), true);
+          KeyRange range = range(source, condition, start, descending);
+          requireOtherAttributes(source, spec.filter());
+          PageReader reader = new PageReader(source, spec, storage);
+          requireShown(source, spec.filter());
+          return reader.read(range, memory, deadline);
+        });
+  }
+
+  /**
+   * Reads a page in the instance's scan order.
+   *
+   * @param segment the segment of a parallel scan, or null to scan everything
+   */
+  public ItemPage scan(
+      String account,
+      PageSpec spec,
+      KeyRange.Segment segment,
+      SharedMemory.Grant memory,
+      Deadline deadline) {
+    return access.on(
+        account,
+        spec.table(),
+        deadline,
+        (table, storage) -> {
+          Source source = Source.of(table, spec.indexName(), spec.consistent());
+          KeyRange range = scanRange(StartKey.read(source, spec.startKey(), false), segment);
+          return new PageReader(source, spec, storage).read(range, memory, deadline);
+        });
+  }
+
+  private static KeyRange scanRange(EntryKey start, KeyRange.Segment segment) {
+    if (start != null
+        && segment != null
+        && !segment.contains(EntryHeader.segmentHash(start.partition()))) {
+      throw ServiceException.validation(
+          "The provided starting key is invalid: Invalid ExclusiveStartKey. Please use"
+              + " ExclusiveStartKey with correct Segment. TotalSegments: "
+              + segment.total()
+              + " Segment: "
+              + segment.number());
+    }
+    return new KeyRange.OfSpace(start == null ? null : start.next(), segment);
+  }
+
+  private static io.stillpoint.engine.expression.KeyAttribute attribute(KeyAttribute attribute) {
+    return attribute == null
+        ? null
+        : new io.stillpoint.engine.expression.KeyAttribute(attribute.name(), attribute.type());
+  }
+
+  /**
+   * The entries that the condition allows after the start key.
+   *
+   * @param start null to begin at the beginning
+   * @return null if there can be none
+   */
+  private static KeyRange range(
+      Source source, KeyCondition condition, EntryKey start, boolean backwards) {
+    Bytes partition = KeyCodec.encode(condition.hash());
+    SortRange sorts = sorts(source, condition.range());
+    if (start != null) {
+      if (condition.range() != null && !sorts.contains(start.sort())) {
+        throw ServiceException.validation(
+            "The provided starting key does not match the range key predicate");
+      }
+      if (!start.partition().equals(partition)) {
+        throw ServiceException.validation(
+            "The provided starting key is outside query boundaries based on provided conditions");
+      }
+      sorts = backwards ? sorts.before(start.sort()) : sorts.after(start.sort());
+    }
+    return sorts.isEmpty() ? null : new KeyRange.OfPartition(partition, sorts, backwards);
+  }
+
+  private static SortRange sorts(Source source, RangeCondition condition) {
+    if (condition == null) {
+      return SortRange.ALL;
+    }
+    SortKeyLayout kind = source.isIndex() ? SortKeyLayout.FOLLOWED : SortKeyLayout.BARE;
+    List<AttributeValue> operands = condition.operands();
+    Bytes value = KeyCodec.encode(operands.get(0));
+    return switch (condition.operator()) {
+      case EQUAL -> kind.equalTo(value);
+      case LESS -> kind.lessThan(value);
+      case LESS_OR_EQUAL -> kind.atMost(value);
+      case GREATER -> kind.greaterThan(value);
+      case GREATER_OR_EQUAL -> kind.atLeast(value);
+      case BETWEEN -> kind.between(value, KeyCodec.encode(operands.get(1)));
+      case BEGINS_WITH -> kind.beginsWith(value);
+    };
+  }
+
+  /**
+   * A Scan's filter sees what the entries show; a Query's may not ask for more, says the service.
+   */
+  private static void requireShown(Source source, Condition filter) {
+    List<String> missing =
+        filter == null ? List.of() : source.notShown(filter.attributes().mentioned());
+    if (!missing.isEmpty()) {
+      throw ServiceException.validation(
+          "One or more parameter values were invalid: Secondary index "
+              + source.index().name()
+              + " does not project one or more filter attributes: "
+              + missing);
+    }
+  }
+
+  /** Key attributes belong into the key condition, says the service. */
+  private static void requireOtherAttributes(Source source, Condition filter) {
+    if (filter == null) {
+      return;
+    }
+    for (KeyAttribute attribute : source.keyAttributes()) {
+      if (filter.attributes().mentioned().contains(attribute.name())) {
+        throw ServiceException.validation(
+            "Filter Expression can only contain non-primary key attributes: Primary key attribute: "
+                + attribute.name());
+      }
+    }
+  }
+}

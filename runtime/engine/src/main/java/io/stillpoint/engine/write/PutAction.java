@@ -1,0 +1,43 @@
+package io.stillpoint.engine.write;
+
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.index.IndexEntries;
+import io.stillpoint.engine.index.IndexKeys;
+import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.engine.validation.KeyValidation;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.TableDefinition;
+import java.util.Map;
+
+/** Creates or replaces an item. */
+public record PutAction(StoredItem item, Check precondition) implements ItemAction {
+  @Override
+  public Map<String, AttributeValue> key() {
+    return item.attributes();
+  }
+
+  @Override
+  public void validate(TableDefinition table, Context context) {
+    if (context == Context.BATCH) {
+      KeyValidation.checkBatchItem(table.key(), item.attributes());
+    } else {
+      KeyValidation.checkItem(table.key(), item.attributes());
+    }
+    IndexKeys.check(table, item.attributes());
+    if (IndexEntries.exceedsItemSizeLimit(table, item)) {
+      throw ServiceException.validation("Item size has exceeded the maximum allowed size");
+    }
+    precondition.validate(table);
+  }
+
+  @Override
+  public Effect evaluate(TableDefinition table, StoredItem current) {
+    return new Effect(Change.Kind.PUT, item, null);
+  }
+
+  @Override
+  public boolean isBlind() {
+    return !precondition.isPresent();
+  }
+}

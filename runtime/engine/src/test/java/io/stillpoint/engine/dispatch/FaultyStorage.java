@@ -1,0 +1,166 @@
+package io.stillpoint.engine.dispatch;
+
+import io.stillpoint.api.backend.Limits;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.KeyLock;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.engine.write.Commits;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A real instance whose commits and reads a test can hold, count, answer or let fail. */
+final class FaultyStorage implements StorageEngine {
+  /** What happens instead of a commit. */
+  interface Commit {
+    CommitOutcome commit(StorageEngine real, Batch batch, Deadline deadline);
+  }
+
+  /** What happens before a read. */
+  interface BeforeRead {
+    void run(StorageEngine real);
+  }
+
+  /** What happens before a range. */
+  interface BeforeRange {
+    void run(StorageEngine real, Deadline deadline);
+  }
+
+  /** Of batches that change something. */
+  final AtomicInteger commits = new AtomicInteger();
+
+  volatile Commit onCommit = Commits::commit;
+
+  /** The same for a batch that only looks. */
+  volatile Commit onCheck = Commits::commit;
+
+  volatile BeforeRead beforeRead = real -> {};
+  volatile BeforeRange beforeRange = (real, deadline) -> {};
+  private final StorageEngine real;
+  private final boolean commitMayBlock;
+
+  /**
+   * @param commitMayBlock else commits and reads run on another thread and are answered later
+   */
+  FaultyStorage(StorageEngine real, boolean commitMayBlock) {
+    this.real = real;
+    this.commitMayBlock = commitMayBlock;
+  }
+
+  @Override
+  public boolean commitMayBlock() {
+    return commitMayBlock;
+  }
+
+  @Override
+  public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
+    boolean looks = batch.changes().stream().allMatch(one -> one.kind() == Change.Kind.CHECK);
+    Commit commit = looks ? onCheck : onCommit;
+    if (!looks) {
+      commits.incrementAndGet();
+    }
+    if (!commitMayBlock) {
+      return CompletableFuture.supplyAsync(() -> commit.commit(real, batch, deadline));
+    }
+    try {
+      return CompletableFuture.completedStage(commit.commit(real, batch, deadline));
+    } catch (StorageException e) {
+      return CompletableFuture.failedStage(e);
+    }
+  }
+
+  @Override
+  public List<Entry> read(
+      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    beforeRead.run(real);
+    return real.read(tables, keys, consistent, deadline);
+  }
+
+  @Override
+  public Optional<CompletionStage<List<Entry>>> beginRead(
+      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    return commitMayBlock
+        ? Optional.empty()
+        : Optional.of(
+            CompletableFuture.supplyAsync(() -> read(tables, keys, consistent, deadline)));
+  }
+
+  @Override
+  public Optional<KeyLock> lock(List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
+    return real.lock(tables, keys, deadline);
+  }
+
+  @Override
+  public Page range(RangeRequest request, Deadline deadline) {
+    beforeRange.run(real, deadline);
+    return real.range(request, deadline);
+  }
+
+  @Override
+  public String join(String cluster, Deadline deadline) {
+    return real.join(cluster, deadline);
+  }
+
+  @Override
+  public StoredTable create(NewTable table, Deadline deadline) {
+    return real.create(table, deadline);
+  }
+
+  @Override
+  public Optional<StoredTable> describe(TableId table, Deadline deadline) {
+    return real.describe(table, deadline);
+  }
+
+  @Override
+  public List<StoredTable> tables(Deadline deadline) {
+    return real.tables(deadline);
+  }
+
+  @Override
+  public StoredTable alter(
+      TableId table, long expected, Bytes document, Set<Integer> spaces, Deadline deadline) {
+    return real.alter(table, expected, document, spaces, deadline);
+  }
+
+  @Override
+  public Optional<StoredTable> delete(TableRevision table, Deadline deadline) {
+    return real.delete(table, deadline);
+  }
+
+  @Override
+  public void load(TableRevision table, int space, List<Entry> entries, Deadline deadline) {
+    real.load(table, space, entries, deadline);
+  }
+
+  @Override
+  public SpaceSize measure(TableRevision table, int space, Deadline deadline) {
+    return real.measure(table, space, deadline);
+  }
+
+  @Override
+  public Limits limits() {
+    return real.limits();
+  }
+
+  @Override
+  public void abort() {
+    real.abort();
+  }
+}

@@ -1,0 +1,122 @@
+package io.stillpoint.engine.dispatch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.request.Request;
+import io.stillpoint.engine.request.Response;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What requests unfold to is bounded before it is there, and large ones keep nobody waiting. */
+@Tag("DDB-10")
+class RequestMemoryTest {
+  private static final int CAPACITY = 4 << 20;
+  private static final String TINY = "{'N':'1'}";
+
+  private final SharedMemory memory = SharedMemory.ofRequests(CAPACITY);
+  private final SharedMemory answers = SharedMemory.ofAnswers(CAPACITY);
+  private Sqlite sqlite;
+  private Server server;
+
+  @BeforeEach
+  void start() {
+    sqlite = Sqlite.inMemory();
+    server =
+        new Server(
+            sqlite.storage(), Duration.ofSeconds(30), InstantSource.system(), 64, memory, answers);
+    server.create("tab", false);
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+    sqlite.close();
+    assertEquals(0, memory.taken(), "bytes of requests");
+    assertEquals(0, answers.taken(), "bytes of answers");
+  }
+
+  private static String put(String value) {
+    return "{'TableName':'tab','Item':{'h':{'S':'a'},'v':" + value + "}}";
+  }
+
+  private static String list(int values) {
+    return "{'L':[" + (TINY + ",").repeat(values - 1) + TINY + "]}";
+  }
+
+  @Test
+  void whatUnfoldsToMoreThanThereEverIsIsRefusedForGood() {
+    // 400 KB of text in an item that the service would take.
+    Client.Answer refused = server.send("PutItem", put(list(40_000)));
+    assertEquals(400, refused.status());
+    assertTrue(refused.text().contains("more than the 4096 KB of memory"), refused::text);
+    server.ok("PutItem", put(list(4_000)));
+  }
+
+  @Test
+  void whatFindsTheMemoryTakenIsRefusedForNow() {
+    String large = put(list(8_000));
+    try (SharedMemory.Grant others = memory.grant()) {
+      others.add(CAPACITY * 3 / 4);
+      Client.Answer refused = server.send("PutItem", large);
+      assertEquals(503, refused.status());
+      assertTrue(refused.text().contains("Requests under way have"), refused::text);
+      server.ok("PutItem", put(TINY));
+      server.ok("PutItem", put("{'S':'" + "x".repeat(10_000) + "'}"));
+    }
+    server.ok("PutItem", large);
+  }
+
+  @Test
+  void everyEndGivesBackWhatTheRequestTook() {
+    String text = "{'S':'" + "x".repeat(300_000) + "'}";
+    server.ok("PutItem", put(text));
+    server.fails("PutItem", put(text).replace("'h'", "'other'"));
+    server.fails("PutItem", put(text).replace("tab", "none"));
+    server.fails("PutItem", put(text).replace("}}", "}"));
+    server.fails("None", put(text));
+  }
+
+  @Test
+  void aLargeBodyIsNotParsedByWhoBringsIt() throws Exception {
+    assertEquals(Thread.currentThread().getName(), parserOf("x".repeat(1_000)));
+    String parser = parserOf("x".repeat(100_000));
+    assertTrue(parser.startsWith("stillpoint-parse-"), parser);
+  }
+
+  /** The thread that refuses a malformed body is the one that parses it. */
+  private String parserOf(String malformed) throws Exception {
+    CompletableFuture<String> thread = new CompletableFuture<>();
+    server
+        .engine()
+        .handler()
+        .handle(
+            new Request(Client.CALLER, "PutItem", Bytes.utf8(malformed), "id"),
+            response -> thread.complete(Thread.currentThread().getName()));
+    return thread.get(10, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void anAnswerCountsUntilTheClientHasIt() throws Exception {
+    server.ok("PutItem", put("{'S':'" + "x".repeat(300_000) + "'}"));
+    CompletableFuture<Response> reply = new CompletableFuture<>();
+    Bytes scan = Bytes.utf8("{\"TableName\":\"tab\"}");
+    server
+        .engine()
+        .handler()
+        .handle(new Request(Client.CALLER, "Scan", scan, "id"), reply::complete);
+    Response response = reply.get(10, TimeUnit.SECONDS);
+    assertEquals(200, response.status());
+    assertEquals(response.body().length(), answers.taken());
+    response.release();
+    assertEquals(0, answers.taken());
+  }
+}
