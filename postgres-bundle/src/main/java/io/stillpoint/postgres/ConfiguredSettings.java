@@ -2,7 +2,7 @@ package io.stillpoint.postgres;
 
 import io.stillpoint.api.backend.InstanceConfiguration;
 import io.stillpoint.postgres.database.Address;
-import io.stillpoint.postgres.database.PasswordReference;
+import io.stillpoint.support.config.SecretReference;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -26,7 +26,7 @@ final class ConfiguredSettings {
             values.number("port", 5432),
             values.text("database", ""),
             values.text("user", ""),
-            PasswordReference.of(values.text("password", "")),
+            SecretReference.parse("password", values.text("password", "")),
             values.text("schema", "stillpoint"),
             values.text("sslMode", "prefer"),
             values.text("sslRootCertificate", ""));
@@ -56,7 +56,7 @@ final class ConfiguredSettings {
         port,
         database,
         user,
-        password.isEmpty() ? data.password() : PasswordReference.of(password),
+        password.isEmpty() ? data.password() : SecretReference.parse("catalogPassword", password),
         data.schema(),
         data.sslMode(),
         data.sslRootCertificate());

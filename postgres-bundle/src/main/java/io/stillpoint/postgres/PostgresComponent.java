@@ -9,11 +9,11 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.postgres.catalog.Databases;
 import io.stillpoint.postgres.coordination.PostgresCoordination;
-import io.stillpoint.postgres.database.Permits;
-import io.stillpoint.postgres.storage.Databases;
-import io.stillpoint.postgres.storage.Poller;
 import io.stillpoint.postgres.storage.PostgresStorage;
+import io.stillpoint.support.concurrent.Permits;
+import io.stillpoint.support.drop.DropPoller;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,7 +91,11 @@ public final class PostgresComponent {
         instance != null
             ? instance.storage()
             : new PostgresStorage(
-                this::refuse, new Permits(name, 0), Duration.ZERO, Poller.NONE, () -> {});
+                this::refuse,
+                new Permits(name, 0, "permit"),
+                Duration.ZERO,
+                new DropPoller(name, Duration.ZERO),
+                () -> {});
     CoordinationStore coordination =
         instance != null ? instance.coordination() : new PostgresCoordination(this::refuse);
     synchronized (this) {

@@ -6,24 +6,22 @@ import io.stillpoint.api.coordination.EpochMark;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.storage.DeferredDrop;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.postgres.catalog.Databases;
 import io.stillpoint.postgres.coordination.PostgresCoordination;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.DatabaseException;
-import io.stillpoint.postgres.database.Pairing;
-import io.stillpoint.postgres.database.Permits;
+import io.stillpoint.postgres.database.DatabasePairing;
 import io.stillpoint.postgres.snapshot.PostgresSnapshots;
-import io.stillpoint.postgres.snapshot.Steps;
-import io.stillpoint.postgres.storage.Databases;
-import io.stillpoint.postgres.storage.Poller;
-import io.stillpoint.postgres.storage.PollerState;
+import io.stillpoint.postgres.snapshot.StepListener;
 import io.stillpoint.postgres.storage.PostgresStorage;
-import io.stillpoint.postgres.storage.Reclaimer;
-import io.stillpoint.postgres.storage.Wake;
+import io.stillpoint.support.concurrent.Permits;
+import io.stillpoint.support.drop.DropPoller;
+import io.stillpoint.support.drop.WakeReason;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +50,7 @@ public final class PostgresInstance implements AutoCloseable {
   }
 
   /** Open databases, and who drops what nobody reaches there. */
-  private record Open(Databases databases, Reclaimer reclaimer) {
+  private record Open(Databases databases, DropPoller reclaimer) {
     void abort(String reason) {
       databases.data().abort(reason);
       databases.catalog().abort(reason);
@@ -61,23 +59,23 @@ public final class PostgresInstance implements AutoCloseable {
     /** Tables that somebody keeps from being dropped. */
     Set<TableId> held() {
       return reclaimer.state().deferred().stream()
-          .map(PollerState.Deferred::table)
+          .map(DeferredDrop::table)
           .collect(Collectors.toSet());
     }
 
     /** Why the databases answer but refuse writes, in a sentence; null if they do not. */
     String refusal() {
-      String remedy = databases.data().refusal();
+      String remedy = databases.data().recentWriteFailure();
       if (remedy == null) {
-        remedy = databases.catalog().refusal();
+        remedy = databases.catalog().recentWriteFailure();
       }
       return remedy == null ? null : "The database refuses writes: " + remedy + ".";
     }
 
     /** Why calls fail, if they do; null while they can go through. May take some seconds. */
     DatabaseException outage() {
-      DatabaseException outage = databases.data().outage();
-      return outage != null || databases.areOne() ? outage : databases.catalog().outage();
+      DatabaseException outage = databases.data().checkOutage();
+      return outage != null || databases.isShared() ? outage : databases.catalog().checkOutage();
     }
   }
 
@@ -91,38 +89,25 @@ public final class PostgresInstance implements AutoCloseable {
   private static final Duration CLOSE_BOUND = Duration.ofSeconds(10);
 
   private final Settings settings;
-  private final Steps steps;
+  private final StepListener steps;
   private final StatusListener listener;
   private final PostgresStorage storage;
   private final SnapshotEngine snapshots;
   private final CoordinationStore coordination;
   private final Thread thread;
-  private final Poller poller =
-      new Poller() {
-        @Override
-        public void wake(Wake why) {
-          Open now = open;
-          if (now != null) {
-            now.reclaimer().wake(why);
-          }
-        }
-
-        @Override
-        public Optional<PollerState> state() {
-          return Optional.ofNullable(open).map(now -> now.reclaimer().state());
-        }
-      };
+  private final DropPoller poller;
   private final Semaphore closed = new Semaphore(0);
   private volatile Open open;
   private volatile boolean closing;
   private volatile boolean aborted;
   private volatile String reason = "it is connecting";
 
-  private PostgresInstance(Settings settings, StatusListener listener, Steps steps) {
+  private PostgresInstance(Settings settings, StatusListener listener, StepListener steps) {
     this.settings = settings;
     this.steps = steps;
     this.listener = listener;
-    Permits permits = new Permits(settings.instance(), settings.permits());
+    Permits permits = new Permits(settings.instance(), settings.permits(), "permit");
+    poller = new DropPoller(settings.instance(), steps.dropRetryInterval());
     storage =
         new PostgresStorage(
             () -> current().databases(),
@@ -140,11 +125,12 @@ public final class PostgresInstance implements AutoCloseable {
 
   /** Starts an instance; it serves, or says why not, soon after. */
   public static PostgresInstance start(Settings settings, StatusListener listener) {
-    return start(settings, listener, Steps.STANDARD);
+    return start(settings, listener, StepListener.NONE);
   }
 
   /** The same, with steps of its own; tests put their pauses there. */
-  public static PostgresInstance start(Settings settings, StatusListener listener, Steps steps) {
+  public static PostgresInstance start(
+      Settings settings, StatusListener listener, StepListener steps) {
     PostgresInstance instance = new PostgresInstance(settings, listener, steps);
     instance.thread.start();
     return instance;
@@ -172,7 +158,7 @@ public final class PostgresInstance implements AutoCloseable {
   }
 
   /** What drops relations in the background. */
-  public Poller poller() {
+  public DropPoller poller() {
     return poller;
   }
 
@@ -192,7 +178,8 @@ public final class PostgresInstance implements AutoCloseable {
         serve();
         return;
       } catch (DatabaseException e) {
-        report(e.isAway() ? InstanceStatus.CONNECTING : InstanceStatus.FAILED, e.getMessage());
+        report(
+            e.isUnavailable() ? InstanceStatus.CONNECTING : InstanceStatus.FAILED, e.getMessage());
       } catch (StorageException e) {
         report(InstanceStatus.FAILED, e.getMessage());
       } catch (RuntimeException | LinkageError e) {
@@ -200,7 +187,7 @@ public final class PostgresInstance implements AutoCloseable {
         report(
             InstanceStatus.FAILED,
             "The "
-                + settings.address().place()
+                + settings.address().location()
                 + " cannot be used ("
                 + e
                 + "): the log has the details.");
@@ -217,8 +204,8 @@ public final class PostgresInstance implements AutoCloseable {
     if (settings.catalog() == null) {
       try (Database database =
           Database.open(settings.instance(), settings.address(), settings.connections(), mark)) {
-        Pairing.requireWhole(database, settings.address().place());
-        serve(new Databases(database, database, steps::readersLookedFor));
+        DatabasePairing.requireUnpaired(database, settings.address().location());
+        serve(new Databases(database, database, steps::beforeDrop));
       }
     } else {
       try (Database catalog =
@@ -227,25 +214,25 @@ public final class PostgresInstance implements AutoCloseable {
           Database data =
               Database.open(
                   settings.instance(), settings.address(), settings.connections(), null)) {
-        Pairing.require(catalog, settings.catalog().place(), data, settings.address().place());
-        serve(new Databases(catalog, data, steps::readersLookedFor));
+        DatabasePairing.pairOrVerify(
+            catalog, settings.catalog().location(), data, settings.address().location());
+        serve(new Databases(catalog, data, steps::beforeDrop));
       }
     }
   }
 
   private void serve(Databases databases) {
-    Reclaimer reclaimer = databases.reclaimer(steps.heldLook());
-    Open opened = new Open(databases, reclaimer);
+    Open opened = new Open(databases, poller);
     open = opened;
     if (aborted) {
       opened.abort(reason);
     }
-    reclaimer.start();
+    poller.start(databases.layout());
     try {
       report(InstanceStatus.SERVING, null);
       watch(opened);
     } finally {
-      reclaimer.stop();
+      poller.stop();
       open = null;
     }
   }
@@ -263,13 +250,13 @@ public final class PostgresInstance implements AutoCloseable {
       Set<TableId> held = opened.held();
       if (!told.containsAll(held)) {
         // Whoever of the servers lives when they are let go drops them within its next looks.
-        opened.databases().catalog().presence().tell();
+        opened.databases().catalog().membership().notifyOthers();
       }
       told = held;
       DatabaseException outage = opened.outage();
       if (outage != null) {
         report(
-            outage.isAway() ? InstanceStatus.CONNECTING : InstanceStatus.FAILED,
+            outage.isUnavailable() ? InstanceStatus.CONNECTING : InstanceStatus.FAILED,
             outage.getMessage());
       } else {
         String now = opened.refusal();
@@ -279,8 +266,8 @@ public final class PostgresInstance implements AutoCloseable {
         refusal = now;
       }
       away = outage != null;
-      if (opened.databases().catalog().presence().hasNews()) {
-        opened.reclaimer().wake(Wake.OTHER_SERVER);
+      if (opened.databases().catalog().membership().pollNotification()) {
+        opened.reclaimer().wake(WakeReason.OTHER_SERVER);
         listener.news();
       }
       rest(LOOK);

@@ -42,7 +42,7 @@ public record Settings(
       throw new IllegalArgumentException(
           "catalogConnections=" + catalogConnections + ": use 2 to 200 connections");
     }
-    if (catalog != null && catalog.place().equals(address.place())) {
+    if (catalog != null && catalog.location().equals(address.location())) {
       throw new IllegalArgumentException(
           "catalogDatabase='"
               + catalog.database()
@@ -97,7 +97,7 @@ public record Settings(
   /** Where everything is, for people. */
   public String place() {
     return catalog == null
-        ? address.place()
-        : address.place() + " with the catalog in the " + catalog.place();
+        ? address.location()
+        : address.location() + " with the catalog in the " + catalog.location();
   }
 }

@@ -9,7 +9,7 @@ import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Address;
-import io.stillpoint.postgres.database.PasswordReference;
+import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -90,7 +90,7 @@ class ConnectingTest {
         there.port(),
         database,
         role,
-        PasswordReference.of(password),
+        SecretReference.parse("password", password),
         there.schema(),
         there.sslMode(),
         there.sslRootCertificate());

@@ -210,12 +210,12 @@ class OutageTest {
               + " ON d.oid = l.database WHERE l.locktype = 'advisory' AND d.datname = '"
               + name
               + "'");
-      assertNull(database.outage(), "a session of the pool's answers");
+      assertNull(database.checkOutage(), "a session of the pool's answers");
       TestServer.endSessions(name);
-      assertNotNull(database.outage());
+      assertNotNull(database.checkOutage());
       TestServer.execute("postgres", "ALTER DATABASE " + name + " ALLOW_CONNECTIONS true");
       Deadline deadline = Deadline.after(Duration.ofSeconds(30));
-      while (database.outage() != null) {
+      while (database.checkOutage() != null) {
         assertFalse(deadline.hasPassed(), "it is back for 30 s");
       }
     } finally {

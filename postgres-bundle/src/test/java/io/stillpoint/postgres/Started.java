@@ -3,7 +3,7 @@ package io.stillpoint.postgres;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Address;
-import io.stillpoint.postgres.snapshot.Steps;
+import io.stillpoint.postgres.snapshot.StepListener;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,41 +20,41 @@ public final class Started implements AutoCloseable {
   private final BlockingQueue<Status> statuses = new LinkedBlockingQueue<>();
   public final PostgresInstance instance;
 
-  private Started(Settings settings, Steps steps) {
+  private Started(Settings settings, StepListener steps) {
     instance = PostgresInstance.start(settings, (s, r) -> statuses.add(new Status(s, r)), steps);
   }
 
   /** Starts an instance, whatever comes of it. */
   public static Started begin(Address address) {
-    return new Started(Settings.of("test", address), Steps.STANDARD);
+    return new Started(Settings.of("test", address), StepListener.NONE);
   }
 
   /** Starts an instance with a mark outside its database, whatever comes of it. */
   public static Started begin(Address address, Path epochMark) {
-    return new Started(Settings.of("test", address, epochMark), Steps.STANDARD);
+    return new Started(Settings.of("test", address, epochMark), StepListener.NONE);
   }
 
   /** Starts an instance with a mark outside its database and waits until it serves. */
   public static Started serving(Address address, Path epochMark) {
-    Started started = new Started(Settings.of("test", address, epochMark), Steps.STANDARD);
+    Started started = new Started(Settings.of("test", address, epochMark), StepListener.NONE);
     started.await(InstanceStatus.SERVING);
     return started;
   }
 
   /** Starts an instance and waits until it serves. */
   public static Started serving(Address address) {
-    return serving(address, Steps.STANDARD);
+    return serving(address, StepListener.NONE);
   }
 
   /** The same with a look into its snapshots. */
-  public static Started serving(Address address, Steps steps) {
+  public static Started serving(Address address, StepListener steps) {
     Started started = new Started(Settings.of("test", address), steps);
     started.await(InstanceStatus.SERVING);
     return started;
   }
 
   /** The same with settings of its own. */
-  public static Started serving(Settings settings, Steps steps) {
+  public static Started serving(Settings settings, StepListener steps) {
     Started started = new Started(settings, steps);
     started.await(InstanceStatus.SERVING);
     return started;
@@ -62,7 +62,7 @@ public final class Started implements AutoCloseable {
 
   /** Starts an instance, whatever comes of it. */
   public static Started begin(Settings settings) {
-    return new Started(settings, Steps.STANDARD);
+    return new Started(settings, StepListener.NONE);
   }
 
   /** Waits for a status; returns its reason. */

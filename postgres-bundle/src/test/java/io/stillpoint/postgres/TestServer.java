@@ -1,7 +1,7 @@
 package io.stillpoint.postgres;
 
 import io.stillpoint.postgres.database.Address;
-import io.stillpoint.postgres.database.PasswordReference;
+import io.stillpoint.support.config.SecretReference;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -227,6 +227,6 @@ public final class TestServer {
 
   static Address address(int port, String database, String role) {
     return new Address(
-        "localhost", port, database, role, PasswordReference.NONE, "stillpoint", "disable", "");
+        "localhost", port, database, role, SecretReference.NONE, "stillpoint", "disable", "");
   }
 }

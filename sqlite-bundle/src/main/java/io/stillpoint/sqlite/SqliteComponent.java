@@ -11,8 +11,8 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.sqlite.coordination.SqliteCoordination;
-import io.stillpoint.sqlite.database.Slots;
 import io.stillpoint.sqlite.storage.CurrentStorage;
+import io.stillpoint.support.concurrent.Permits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Dictionary;
@@ -87,7 +87,7 @@ public final class SqliteComponent {
                 () -> {
                   throw refusal();
                 },
-                new Slots(settings.instance(), settings.slots()),
+                new Permits(settings.instance(), settings.slots(), "slot"),
                 () -> {});
     CoordinationStore coordination =
         instance != null

@@ -11,12 +11,12 @@ import io.stillpoint.sqlite.coordination.SqliteCoordination;
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.database.DatabaseException;
 import io.stillpoint.sqlite.database.DatabaseFile;
-import io.stillpoint.sqlite.database.Slots;
 import io.stillpoint.sqlite.snapshot.SnapshotParts;
 import io.stillpoint.sqlite.snapshot.SqliteCopies;
 import io.stillpoint.sqlite.snapshot.SqliteSnapshots;
 import io.stillpoint.sqlite.storage.CurrentStorage;
 import io.stillpoint.sqlite.storage.SqliteStorage;
+import io.stillpoint.support.concurrent.Permits;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +57,7 @@ public final class SqliteInstance implements AutoCloseable {
   private final StatusListener listener;
   private final StorageEngine storage;
   private final CoordinationStore coordination;
-  private final Slots slots;
+  private final Permits slots;
   private final SnapshotEngine snapshots;
   private final OnlineCopy copies;
   private final Thread thread;
@@ -76,7 +76,7 @@ public final class SqliteInstance implements AutoCloseable {
   private SqliteInstance(Settings settings, StatusListener listener, SnapshotParts parts) {
     this.settings = settings;
     this.listener = listener;
-    slots = new Slots(settings.instance(), settings.slots());
+    slots = new Permits(settings.instance(), settings.slots(), "slot");
     storage = new CurrentStorage(() -> current().storage(), slots, this::abort);
     snapshots = new SqliteSnapshots(settings.instance(), () -> current().database(), slots, parts);
     copies = new SqliteCopies(settings.instance(), () -> current().database(), slots);

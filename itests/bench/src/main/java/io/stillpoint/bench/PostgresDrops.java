@@ -14,7 +14,7 @@ import io.stillpoint.bench.server.Folders;
 import io.stillpoint.bench.server.ServerProcess;
 import io.stillpoint.bench.snapshot.Bulk;
 import io.stillpoint.postgres.PostgresInstance;
-import io.stillpoint.postgres.snapshot.Steps;
+import io.stillpoint.postgres.snapshot.StepListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,17 +53,17 @@ final class PostgresDrops {
       try (ServerProcess server = ServerProcess.startOn(folder, "")) {
         Items.createTable(server.client());
       }
-      Steps slowTimer =
-          new Steps() {
+      StepListener slowTimer =
+          new StepListener() {
             @Override
-            public Duration heldLook() {
+            public Duration dropRetryInterval() {
               return TIMER;
             }
           };
       try (PostgresInstance instance = postgres.open(slowTimer)) {
         afterSnapshots(instance, report);
       }
-      try (PostgresInstance instance = postgres.open(Steps.STANDARD)) {
+      try (PostgresInstance instance = postgres.open(StepListener.NONE)) {
         afterReaders(instance, postgres, report);
       }
     } finally {

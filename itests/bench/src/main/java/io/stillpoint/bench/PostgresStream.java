@@ -12,7 +12,7 @@ import io.stillpoint.bench.server.ServerProcess;
 import io.stillpoint.bench.snapshot.Bulk;
 import io.stillpoint.bench.snapshot.Cursor;
 import io.stillpoint.postgres.PostgresInstance;
-import io.stillpoint.postgres.snapshot.Steps;
+import io.stillpoint.postgres.snapshot.StepListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ final class PostgresStream {
       try (ServerProcess server = ServerProcess.startOn(folder, "")) {
         Items.createTable(server.client());
       }
-      try (PostgresInstance instance = postgres.open(Steps.STANDARD);
+      try (PostgresInstance instance = postgres.open(StepListener.NONE);
           Connection connection = postgres.connect()) {
         StoredTable table = Bulk.table(instance.storage(), "bench");
         Bulk.load(instance.storage(), table, Bulk::item, Bulk.inOrder(COUNT));

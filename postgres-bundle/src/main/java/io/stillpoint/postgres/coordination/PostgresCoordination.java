@@ -8,14 +8,14 @@ import io.stillpoint.api.coordination.Ownership;
 import io.stillpoint.api.coordination.Publications;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.postgres.catalog.Databases;
 import io.stillpoint.postgres.database.Database;
-import io.stillpoint.postgres.database.Presence;
-import io.stillpoint.postgres.storage.Databases;
+import io.stillpoint.postgres.database.MembershipLock;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.util.function.Supplier;
 
-/** The coordination contract on whichever database the instance has open: the catalog's. */
+/** Implements the metadata store on the instance's catalog database. */
 public final class PostgresCoordination implements CoordinationStore {
   private final Supplier<Databases> databases;
   private final VersionedKeyValueStore revisions;
@@ -25,12 +25,15 @@ public final class PostgresCoordination implements CoordinationStore {
   private final Publications publications;
 
   /**
-   * @param databases the open ones; throws TransientException while there are none
+   * Creates the store.
+   *
+   * @param databases supplies the open databases, or throws {@code TransientException} if the
+   *     instance is not connected
    */
   public PostgresCoordination(Supplier<Databases> databases) {
     this.databases = databases;
     Supplier<Database> database = () -> databases.get().catalog();
-    revisions = new PostgresRevisions(database);
+    revisions = new PostgresKeyValueStore(database);
     intents = new PostgresIntents(database);
     jobs = new PostgresJobs(database);
     ownership = new PostgresOwnership(database);
@@ -62,12 +65,16 @@ public final class PostgresCoordination implements CoordinationStore {
     return publications;
   }
 
-  /** The catalog's, which tokens have; its incarnation tells also when the data went back alone. */
+  /**
+   * Returns the catalog's recovery epoch, which is the one that fencing tokens carry. In the
+   * separate layout the incarnation also covers the data database, so it changes if either database
+   * is restored.
+   */
   @Override
   public Epoch epoch(Deadline deadline) {
     Databases open = databases.get();
     Epoch epoch = epoch(open.catalog(), deadline);
-    return open.areOne()
+    return open.isShared()
         ? epoch
         : new Epoch(
             epoch.number(), epoch.incarnation() + " " + epoch(open.data(), deadline).incarnation());
@@ -88,6 +95,6 @@ public final class PostgresCoordination implements CoordinationStore {
 
   @Override
   public boolean hasOtherServers(Deadline deadline) {
-    return databases.get().catalog().read(Presence::hasOthers, deadline);
+    return databases.get().catalog().read(MembershipLock::hasOthers, deadline);
   }
 }

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Intents (COORD-3): a unique key, and a partial unique index on the scope of the active ones. Who
- * inserts at the same time as another waits for it, and finds what it left.
+ * Stores intents (COORD-3). A unique key makes {@code begin} idempotent, and a partial unique index
+ * allows one active intent per scope. Of two concurrent inserts, the second waits and then reads
+ * the first one's row.
  */
 final class PostgresIntents implements Intents {
   private static final String COLUMNS = "SELECT key, scope, kind, payload, active, result";
@@ -30,16 +31,16 @@ final class PostgresIntents implements Intents {
   public BeginResult begin(
       String key, String scope, String kind, Bytes payload, Deadline deadline) {
     while (true) {
-      Database now = database.get();
-      BeginResult begun = now.change(s -> begin(s, key, scope, kind, payload), deadline);
-      if (begun != null) {
-        if (begun instanceof BeginResult.Created) {
-          // Its end is another server's to see to if this one does not live so long.
-          now.presence().tell();
+      Database catalog = database.get();
+      BeginResult outcome = catalog.write(s -> begin(s, key, scope, kind, payload), deadline);
+      if (outcome != null) {
+        if (outcome instanceof BeginResult.Created) {
+          // Notify the other servers, which must complete the intent if this server crashes.
+          catalog.membership().notifyOthers();
         }
-        return begun;
+        return outcome;
       }
-      // The holder that was in the way has completed meanwhile.
+      // The conflicting intent completed before it could be read. Retry.
     }
   }
 
@@ -65,15 +66,15 @@ final class PostgresIntents implements Intents {
     if (existing != null) {
       return new BeginResult.Existing(existing);
     }
-    Intent holder = select(session, " FROM intents WHERE active AND scope = ?", scope);
-    return holder == null ? null : new BeginResult.Busy(holder);
+    Intent conflicting = select(session, " FROM intents WHERE active AND scope = ?", scope);
+    return conflicting == null ? null : new BeginResult.Busy(conflicting);
   }
 
   @Override
   public boolean complete(String key, Bytes result, Deadline deadline) {
     return database
         .get()
-        .change(
+        .write(
             session -> {
               try (PreparedStatement update =
                   session.prepare(

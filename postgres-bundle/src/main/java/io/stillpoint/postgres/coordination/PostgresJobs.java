@@ -6,7 +6,7 @@ import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Database;
-import io.stillpoint.postgres.database.Presence;
+import io.stillpoint.postgres.database.MembershipLock;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -17,33 +17,34 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The queue (COORD-5). {@code due} is a time of the server's clock: from when a READY job can be
- * claimed, the end of a CLAIMED one's lease, and when a DONE one was completed. Each change is one
- * statement, whose condition on the token or on eligibility is looked at again where it waited for
- * another's change of the row.
+ * Stores the job queue (COORD-5). Each change is one conditional statement. If the statement waits
+ * for a row lock, PostgreSQL re-evaluates its condition on the updated row.
+ *
+ * <p>The {@code due} column uses the database's clock. It holds the time at which a READY job
+ * becomes claimable, a CLAIMED job's lease expires, or a DONE job completed.
  */
 final class PostgresJobs implements JobQueue {
   private static final String COLUMNS =
       "id, queue, payload, state, generation, owner, progress, cancelled, result";
 
-  /** The clock itself: the transaction's start may be long ago. */
+  /** The current time. {@code now()} would return the start of the transaction. */
   private static final String NOW = "clock_timestamp()";
 
-  private static final String LATER = NOW + " + ? * interval '1 millisecond'";
+  private static final String NOW_PLUS_MILLIS = NOW + " + ? * interval '1 millisecond'";
 
   private static final String ELIGIBLE =
       "state <> 'DONE' AND (due <= "
           + NOW
           + " OR (state = 'CLAIMED' AND epoch < "
-          + Tokens.EPOCH
+          + FencingTokens.EPOCH
           + "))";
 
-  /** The first that no other claim has locked; eligibility is a condition of the write as well. */
+  /** Claims the oldest eligible job, skipping rows that concurrent claims have locked. */
   private static final String CLAIM =
       "UPDATE jobs SET state = 'CLAIMED', due = "
-          + LATER
+          + NOW_PLUS_MILLIS
           + ", owner = ?, epoch = "
-          + Tokens.EPOCH
+          + FencingTokens.EPOCH
           + ", generation = generation + 1, token = ? WHERE sequence = (SELECT sequence FROM jobs"
           + " WHERE queue = ? AND "
           + ELIGIBLE
@@ -53,11 +54,14 @@ final class PostgresJobs implements JobQueue {
           + COLUMNS
           + ", epoch";
 
-  private static final String HELD =
-      " WHERE id = ? AND state = 'CLAIMED' AND token = ? AND epoch = " + Tokens.EPOCH;
+  private static final String WHERE_TOKEN_IS_CURRENT =
+      " WHERE id = ? AND state = 'CLAIMED' AND token = ? AND epoch = " + FencingTokens.EPOCH;
 
-  /** A DONE job has no owner any more, so nobody records an action of it meanwhile. */
-  private static final String FORGET =
+  /**
+   * Deletes old DONE jobs and their actions. A DONE job has no owner, so no action can be added
+   * concurrently.
+   */
+  private static final String PURGE =
       "WITH old AS (DELETE FROM jobs WHERE sequence IN (SELECT sequence FROM jobs WHERE queue = ?"
           + " AND state = 'DONE' AND due <= "
           + NOW
@@ -72,23 +76,23 @@ final class PostgresJobs implements JobQueue {
   }
 
   @Override
-  public boolean add(String id, String queue, Bytes payload, Duration pause, Deadline deadline) {
-    Presence others = database.get().presence();
+  public boolean add(String id, String queue, Bytes payload, Duration delay, Deadline deadline) {
+    MembershipLock membership = database.get().membership();
     boolean added =
-        changed(
+        updateOne(
             "INSERT INTO jobs (due, id, queue, payload, state, owner, epoch, generation, token,"
                 + " progress, cancelled, result) VALUES ("
-                + LATER
+                + NOW_PLUS_MILLIS
                 + ", ?, ?, ?, 'READY', '', 0, 0, '', '', false, '') ON CONFLICT (id) DO NOTHING",
             insert -> {
-              insert.setLong(1, pause.toMillis());
+              insert.setLong(1, delay.toMillis());
               insert.setString(2, id);
               insert.setString(3, queue);
               insert.setBytes(4, payload.array());
             },
             deadline);
     if (added) {
-      others.tell();
+      membership.notifyOthers();
     }
     return added;
   }
@@ -118,10 +122,10 @@ final class PostgresJobs implements JobQueue {
 
   @Override
   public Optional<Claim> claim(String queue, String owner, Duration lease, Deadline deadline) {
-    String id = Tokens.freshId();
+    String id = FencingTokens.newId();
     return database
         .get()
-        .changeOne(
+        .writeOne(
             session -> {
               try (PreparedStatement update = session.prepare(CLAIM)) {
                 update.setLong(1, lease.toMillis());
@@ -154,17 +158,17 @@ final class PostgresJobs implements JobQueue {
       FencingToken token, Bytes progress, Duration lease, Deadline deadline) {
     return database
         .get()
-        .changeOne(
+        .writeOne(
             session -> {
               try (PreparedStatement update =
                   session.prepare(
                       "UPDATE jobs SET progress = ?, due = "
-                          + LATER
-                          + HELD
+                          + NOW_PLUS_MILLIS
+                          + WHERE_TOKEN_IS_CURRENT
                           + " RETURNING cancelled")) {
                 update.setBytes(1, progress.array());
                 update.setLong(2, lease.toMillis());
-                Tokens.bind(update, 3, token);
+                FencingTokens.bind(update, 3, token);
                 try (ResultSet row = update.executeQuery()) {
                   if (!row.next()) {
                     return ClaimStatus.FENCED;
@@ -177,12 +181,12 @@ final class PostgresJobs implements JobQueue {
   }
 
   @Override
-  public boolean release(FencingToken token, Duration pause, Deadline deadline) {
-    return changed(
-        "UPDATE jobs SET state = 'READY', due = " + LATER + HELD,
+  public boolean release(FencingToken token, Duration delay, Deadline deadline) {
+    return updateOne(
+        "UPDATE jobs SET state = 'READY', due = " + NOW_PLUS_MILLIS + WHERE_TOKEN_IS_CURRENT,
         update -> {
-          update.setLong(1, pause.toMillis());
-          Tokens.bind(update, 2, token);
+          update.setLong(1, delay.toMillis());
+          FencingTokens.bind(update, 2, token);
         },
         deadline);
   }
@@ -190,28 +194,31 @@ final class PostgresJobs implements JobQueue {
   @Override
   public boolean complete(FencingToken token, Bytes result, Deadline deadline) {
     boolean completed =
-        changed(
-            "UPDATE jobs SET state = 'DONE', due = " + NOW + ", result = ?" + HELD,
+        updateOne(
+            "UPDATE jobs SET state = 'DONE', due = "
+                + NOW
+                + ", result = ?"
+                + WHERE_TOKEN_IS_CURRENT,
             update -> {
               update.setBytes(1, result.array());
-              Tokens.bind(update, 2, token);
+              FencingTokens.bind(update, 2, token);
             },
             deadline);
-    // DONE is for good, so a look of its own sees it whenever it comes.
+    // A retried completion succeeds too. DONE is final, so a separate read is safe.
     return completed || isCompletedBy(token, deadline);
   }
 
   private boolean isCompletedBy(FencingToken token, Deadline deadline) {
     return !read(
             "SELECT " + COLUMNS + " FROM jobs WHERE id = ? AND token = ? AND state = 'DONE'",
-            select -> Tokens.bind(select, 1, token),
+            select -> FencingTokens.bind(select, 1, token),
             deadline)
         .isEmpty();
   }
 
   @Override
   public boolean cancel(String id, Deadline deadline) {
-    return changed(
+    return updateOne(
         "UPDATE jobs SET cancelled = true WHERE id = ? AND state <> 'DONE'",
         update -> update.setString(1, id),
         deadline);
@@ -221,9 +228,9 @@ final class PostgresJobs implements JobQueue {
   public int purge(String queue, Duration age, int limit, Deadline deadline) {
     return database
         .get()
-        .changeOne(
+        .writeOne(
             session -> {
-              try (PreparedStatement delete = session.prepare(FORGET)) {
+              try (PreparedStatement delete = session.prepare(PURGE)) {
                 delete.setString(1, queue);
                 delete.setLong(2, age.toMillis());
                 delete.setInt(3, limit);
@@ -236,34 +243,34 @@ final class PostgresJobs implements JobQueue {
             deadline);
   }
 
-  /** Fills a statement's arguments. */
+  /** Binds a statement's parameters. */
   @FunctionalInterface
-  private interface Arguments {
-    void fill(PreparedStatement statement) throws SQLException;
+  private interface Binder {
+    void bind(PreparedStatement statement) throws SQLException;
   }
 
-  /** Runs a statement that changes one row or none. */
-  private boolean changed(String sql, Arguments arguments, Deadline deadline) {
+  /** Runs a single-row change and returns whether it affected a row. */
+  private boolean updateOne(String sql, Binder binder, Deadline deadline) {
     return database
         .get()
-        .changeOne(
+        .writeOne(
             session -> {
               try (PreparedStatement statement = session.prepare(sql)) {
-                arguments.fill(statement);
+                binder.bind(statement);
                 return statement.executeUpdate() == 1;
               }
             },
             deadline);
   }
 
-  private List<Job> read(String sql, Arguments arguments, Deadline deadline) {
+  private List<Job> read(String sql, Binder binder, Deadline deadline) {
     return database
         .get()
         .read(
             session -> {
               List<Job> jobs = new ArrayList<>();
               try (PreparedStatement select = session.prepare(sql)) {
-                arguments.fill(select);
+                binder.bind(select);
                 try (ResultSet rows = select.executeQuery()) {
                   while (rows.next()) {
                     jobs.add(job(rows));

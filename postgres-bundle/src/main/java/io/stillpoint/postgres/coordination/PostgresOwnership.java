@@ -15,19 +15,21 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Owners (COORD-4). The statement that takes over compares the token that it replaces; the one that
- * records an action locks the owner's row, so that a takeover waits for it, and what waited for a
- * takeover compares with what that one left.
+ * Stores resource owners and their recorded actions (COORD-4).
+ *
+ * <p>A takeover is a compare-and-set on the fencing token. Recording an action locks the owner's
+ * row, so actions and takeovers are serialized: an action that waited for a takeover sees the new
+ * token and is fenced.
  */
 final class PostgresOwnership implements Ownership {
   private static final String BEGIN =
       "INSERT INTO owners (resource, owner, epoch, generation, token) VALUES (?, ?, "
-          + Tokens.EPOCH
+          + FencingTokens.EPOCH
           + ", 1, ?) ON CONFLICT (resource) DO NOTHING RETURNING owner, epoch, generation, token";
 
   private static final String TAKE_OVER =
       "UPDATE owners SET owner = ?, epoch = "
-          + Tokens.EPOCH
+          + FencingTokens.EPOCH
           + ", generation = generation + 1, token = ?"
           + " WHERE resource = ? AND token = ? AND owner = ? AND epoch = ? AND generation = ?"
           + " RETURNING owner, epoch, generation, token";
@@ -45,16 +47,16 @@ final class PostgresOwnership implements Ownership {
 
   @Override
   public AcquireResult acquire(String resource, String owner, Deadline deadline) {
-    String id = Tokens.freshId();
+    String id = FencingTokens.newId();
     return database
         .get()
-        .change(
+        .write(
             session -> {
               try (PreparedStatement insert = session.prepare(BEGIN)) {
                 insert.setString(1, resource);
                 insert.setString(2, owner);
                 insert.setString(3, id);
-                return taken(session, insert, resource);
+                return assignOwner(session, insert, resource);
               }
             },
             deadline);
@@ -62,10 +64,10 @@ final class PostgresOwnership implements Ownership {
 
   @Override
   public AcquireResult takeOver(FencingToken replaced, String owner, Deadline deadline) {
-    String id = Tokens.freshId();
+    String id = FencingTokens.newId();
     return database
         .get()
-        .change(
+        .write(
             session -> {
               try (PreparedStatement update = session.prepare(TAKE_OVER)) {
                 update.setString(1, owner);
@@ -75,15 +77,15 @@ final class PostgresOwnership implements Ownership {
                 update.setString(5, replaced.owner());
                 update.setLong(6, replaced.epoch());
                 update.setLong(7, replaced.generation());
-                return taken(session, update, replaced.subject());
+                return assignOwner(session, update, replaced.subject());
               }
             },
             deadline);
   }
 
-  /** Runs a statement that makes somebody the owner; if it does not, says who is. */
-  private static AcquireResult taken(Session session, PreparedStatement write, String resource)
-      throws SQLException {
+  /** Runs a statement that assigns an owner. Reports the current owner if no row was written. */
+  private static AcquireResult assignOwner(
+      Session session, PreparedStatement write, String resource) throws SQLException {
     try (ResultSet row = write.executeQuery()) {
       if (row.next()) {
         return new AcquireResult.Won(token(row, 1, FencingToken.Kind.RESOURCE, resource));
@@ -105,7 +107,7 @@ final class PostgresOwnership implements Ownership {
     }
   }
 
-  /** The token in four columns: owner, epoch, generation, id. */
+  /** Reads a fencing token from four consecutive columns: owner, epoch, generation and ID. */
   private static FencingToken token(
       ResultSet row, int first, FencingToken.Kind kind, String subject) throws SQLException {
     return new FencingToken(
@@ -119,7 +121,7 @@ final class PostgresOwnership implements Ownership {
 
   @Override
   public RecordResult record(FencingToken token, String action, Bytes value, Deadline deadline) {
-    return database.get().change(session -> record(session, token, action, value), deadline);
+    return database.get().write(session -> record(session, token, action, value), deadline);
   }
 
   private static RecordResult record(
@@ -129,7 +131,7 @@ final class PostgresOwnership implements Ownership {
             "INSERT INTO owned_actions"
                 + " (kind, subject, action, owner, epoch, generation, token, value)"
                 + " SELECT ?, ?, ?, ?, ?, ?, ?, ?"
-                + Tokens.locked(token.kind())
+                + FencingTokens.lockingClause(token.kind())
                 + " ON CONFLICT (kind, subject, action) DO NOTHING")) {
       insert.setString(1, token.kind().name());
       insert.setString(2, token.subject());
@@ -139,12 +141,12 @@ final class PostgresOwnership implements Ownership {
       insert.setLong(6, token.generation());
       insert.setString(7, token.id());
       insert.setBytes(8, value.array());
-      Tokens.bind(insert, 9, token);
+      FencingTokens.bind(insert, 9, token);
       if (insert.executeUpdate() == 1) {
         return RecordResult.RECORDED;
       }
     }
-    // Also if the token is fenced by now: an earlier attempt of its owner may have been the one.
+    // Check even if the token is now stale: an earlier attempt may have recorded the action.
     return isRecorded(session, token, action) ? RecordResult.EXISTING : RecordResult.FENCED;
   }
 
@@ -199,9 +201,9 @@ final class PostgresOwnership implements Ownership {
   public int purge(FencingToken token, long upTo, int limit, Deadline deadline) {
     return database
         .get()
-        .change(
+        .write(
             session -> {
-              if (!Tokens.holds(session, token)) {
+              if (!FencingTokens.lockIfCurrent(session, token)) {
                 return 0;
               }
               try (PreparedStatement delete =

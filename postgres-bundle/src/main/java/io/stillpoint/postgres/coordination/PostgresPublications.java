@@ -18,19 +18,19 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Publications (COORD-2): one transaction, which holds its owner and its sources as they are until
- * it commits, and whose name is a unique key. Who publishes a name at the same time as another
- * waits for it, and finds what it left.
+ * Stores publications (COORD-2). One transaction locks the publisher's fencing token and the source
+ * rows, validates them and inserts the publication. Names are unique: of two concurrent publishers,
+ * the second waits and then reads the first one's row.
  */
 final class PostgresPublications implements Publications {
   private static final String COLUMNS = "SELECT id, name, digest, epoch, parts FROM publications";
 
   private static final String INSERT =
       "INSERT INTO publications (id, name, digest, epoch, parts) VALUES (?, ?, ?, "
-          + Tokens.EPOCH
+          + FencingTokens.EPOCH
           + ", ?) ON CONFLICT (name) DO NOTHING RETURNING id, name, digest, epoch, parts";
 
-  private static final String FORGET =
+  private static final String DELETE =
       "WITH gone AS (DELETE FROM publications WHERE id = ? RETURNING id), sources AS (DELETE FROM"
           + " publication_sources s USING gone WHERE s.publication = gone.id), parts AS (DELETE"
           + " FROM publication_parts p USING gone WHERE p.publication = gone.id) SELECT id FROM"
@@ -45,56 +45,59 @@ final class PostgresPublications implements Publications {
   @Override
   public PublishResult publish(NewPublication publication, Deadline deadline) {
     publication.requireWithinLimits();
-    return database.get().change(session -> publish(session, publication), deadline);
+    return database.get().write(session -> publish(session, publication), deadline);
   }
 
-  private static PublishResult publish(Session session, NewPublication wanted) throws SQLException {
-    Optional<PublishResult> there = named(session, wanted);
-    if (there.isPresent()) {
-      return there.get();
+  private static PublishResult publish(Session session, NewPublication requested)
+      throws SQLException {
+    Optional<PublishResult> existing = findExisting(session, requested);
+    if (existing.isPresent()) {
+      return existing.get();
     }
-    Optional<PublishResult> refusal = refusal(session, wanted);
-    if (refusal.isPresent()) {
-      session.discard();
-      // What was waited for may have been this same publication, in an earlier attempt.
-      return named(session, wanted).orElseGet(refusal::get);
+    Optional<PublishResult> rejection = lockAndValidate(session, requested);
+    if (rejection.isPresent()) {
+      session.setRollbackOnly();
+      // The lock holder may have been an earlier attempt at this same publication.
+      return findExisting(session, requested).orElseGet(rejection::get);
     }
-    Publication publication = insert(session, wanted);
+    Publication publication = insert(session, requested);
     if (publication == null) {
-      session.discard();
-      return named(session, wanted).orElseThrow();
+      session.setRollbackOnly();
+      return findExisting(session, requested).orElseThrow();
     }
-    insertSources(session, publication.id(), wanted.sources());
-    insertParts(session, publication.id(), wanted.parts());
+    insertSources(session, publication.id(), requested.sources());
+    insertParts(session, publication.id(), requested.parts());
     return new PublishResult.Created(publication);
   }
 
-  private static Optional<PublishResult> named(Session session, NewPublication wanted)
+  private static Optional<PublishResult> findExisting(Session session, NewPublication requested)
       throws SQLException {
-    Optional<Publication> there = select(session, wanted.name());
-    return there.map(
+    Optional<Publication> existing = select(session, requested.name());
+    return existing.map(
         publication ->
-            publication.digest().equals(wanted.digest())
+            publication.digest().equals(requested.digest())
                 ? new PublishResult.Existing(publication)
                 : new PublishResult.Conflict(publication));
   }
 
-  /** Looks at the owner, then the sources, and holds them. */
-  private static Optional<PublishResult> refusal(Session session, NewPublication wanted)
+  /** Locks the fencing token and then the sources. Returns a rejection if either is stale. */
+  private static Optional<PublishResult> lockAndValidate(Session session, NewPublication requested)
       throws SQLException {
-    if (wanted.token().isPresent() && !Tokens.holds(session, wanted.token().get())) {
+    if (requested.token().isPresent()
+        && !FencingTokens.lockIfCurrent(session, requested.token().get())) {
       return Optional.of(new PublishResult.Fenced());
     }
-    return HeldSources.hold(session, wanted.sources()).map(stale -> (PublishResult) stale);
+    return SourceLocks.lockAndValidate(session, requested.sources())
+        .map(stale -> (PublishResult) stale);
   }
 
-  /** Null if the name is taken. */
-  private static Publication insert(Session session, NewPublication wanted) throws SQLException {
+  /** Inserts the publication's row. Returns null if the name is taken. */
+  private static Publication insert(Session session, NewPublication requested) throws SQLException {
     try (PreparedStatement insert = session.prepare(INSERT)) {
       insert.setString(1, UUID.randomUUID().toString());
-      insert.setString(2, wanted.name());
-      insert.setBytes(3, wanted.digest().array());
-      insert.setInt(4, wanted.parts().size());
+      insert.setString(2, requested.name());
+      insert.setBytes(3, requested.digest().array());
+      insert.setInt(4, requested.parts().size());
       try (ResultSet row = insert.executeQuery()) {
         return row.next() ? publication(row) : null;
       }
@@ -111,7 +114,7 @@ final class PostgresPublications implements Publications {
             "INSERT INTO publication_sources SELECT ?, s.collection, s.key, s.revision FROM"
                 + " unnest(?::text[], ?::text[], ?::bigint[]) s (collection, key, revision)")) {
       insert.setString(1, publication);
-      HeldSources.bind(session, insert, 2, sources);
+      SourceLocks.bind(session, insert, 2, sources);
       insert.setArray(
           4, session.array("int8", sources.stream().map(PinnedRevision::revision).toArray()));
       insert.executeUpdate();
@@ -208,9 +211,9 @@ final class PostgresPublications implements Publications {
   public boolean delete(String id, Deadline deadline) {
     return database
         .get()
-        .changeOne(
+        .writeOne(
             session -> {
-              try (PreparedStatement delete = session.prepare(FORGET)) {
+              try (PreparedStatement delete = session.prepare(DELETE)) {
                 delete.setString(1, id);
                 try (ResultSet row = delete.executeQuery()) {
                   return row.next();

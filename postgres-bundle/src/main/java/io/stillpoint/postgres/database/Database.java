@@ -17,107 +17,123 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * One database and its pool of connections. Calls come from any thread, wait at most until their
- * deadline for a connection, and are cancelled there when it passes. The pool heals itself: after
- * an outage the next calls find new connections.
+ * Runs reads and transactions on one database through a connection pool, with deadlines and
+ * retries.
+ *
+ * <p>Calls may come from any thread. A call waits for a connection until its deadline, at which
+ * point any running statement is canceled. After an outage the pool reconnects automatically.
  */
 public final class Database implements AutoCloseable {
   /**
-   * What is done on a connection; perhaps again, so it must not keep anything from a failed run.
+   * Statements to run on a connection. They may be retried, so a failed run must leave no state
+   * behind.
    */
   @FunctionalInterface
   public interface Work<T> {
-    /** Refusals are thrown as they are, after a rollback. */
+    /**
+     * Runs the statements. A runtime exception rolls back the transaction and reaches the caller
+     * unchanged.
+     */
     T run(Session session) throws SQLException;
   }
 
-  private record Refusal(String remedy, long nanos) {}
+  private record WriteFailure(String remedy, long nanos) {}
 
-  private static final int OLDEST_SERVER = 14;
+  private static final int MIN_MAJOR_VERSION = 14;
 
-  /** How long a refusal is told of: some writes may go through while others do not. */
-  private static final long TOLD_NANOS = Duration.ofMinutes(1).toNanos();
+  /**
+   * How long a write failure is reported. A later success does not clear it, because only some
+   * writes may fail.
+   */
+  private static final long FAILURE_REPORT_NANOS = Duration.ofMinutes(1).toNanos();
 
-  private static final Duration PROBE = Duration.ofSeconds(2);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-  /** How often a call is begun anew after it lost its connection; by then the others are new. */
-  private static final int ATTEMPTS = 3;
+  /** The attempt limit for a call that loses its connection. */
+  private static final int MAX_ATTEMPTS = 3;
 
   private final String instance;
   private final HikariDataSource pool;
-  private final Leases leases;
-  private final Presence presence;
+  private final ConnectionLeases leases;
+  private final MembershipLock membership;
 
-  /** Why writes were refused last, if that is to be mended at the database; or null. */
-  private volatile Refusal refusal;
+  /** The latest write failure that needs a database administrator, or null. */
+  private volatile WriteFailure recentWriteFailure;
 
-  /** What kept calls from going through at the last look; null if nothing did. */
+  /** The result of the latest health check: null if the database was available. */
   private DatabaseException outage;
 
-  private Database(String instance, HikariDataSource pool, int connections, Presence presence) {
+  private Database(
+      String instance, HikariDataSource pool, int connections, MembershipLock membership) {
     this.instance = instance;
     this.pool = pool;
-    this.presence = presence;
-    leases = new Leases(instance, pool, connections);
+    this.membership = membership;
+    leases = new ConnectionLeases(instance, pool, connections);
   }
 
-  /** Opens a database without a mark outside it; what was issued before a restore may go on. */
+  /**
+   * Opens a database without an epoch mark. Tokens issued before a restore may then remain valid.
+   */
   public static Database open(String instance, Address address, int connections)
       throws DatabaseException {
     return open(instance, address, connections, null);
   }
 
   /**
-   * Reaches a database, brings its schema up, joins those that have it open and opens the pool.
+   * Connects to a database, migrates its schema, takes the membership lock and opens the pool.
    *
-   * @param mark the highest epoch that was issued, kept outside the database; null for none
-   * @throws DatabaseException if it is not reached, or cannot be used as it is
+   * @param mark the record, outside the database, of the highest epoch issued; may be null
+   * @throws DatabaseException if the database is unreachable or unusable
    */
   public static Database open(String instance, Address address, int connections, EpochMark mark)
       throws DatabaseException {
-    Sessions sessions = new Sessions(instance, address);
-    try (Connection connection = sessions.open()) {
+    ConnectionFactory factory = new ConnectionFactory(instance, address);
+    try (Connection connection = factory.open()) {
       requireUsable(connection, address);
       Migrations.apply(connection, address);
     } catch (SQLException e) {
-      throw Failures.notReached(e, address);
+      throw SqlErrors.connectionFailure(e, address);
     }
     HikariConfig config = new HikariConfig();
-    config.setDataSource(sessions);
+    config.setDataSource(factory);
     config.setPoolName("stillpoint-postgres-" + instance);
     config.setMaximumPoolSize(connections);
     config.setInitializationFailTimeout(-1);
-    config.setConnectionTimeout(Leases.CONNECT_MILLIS);
-    config.setValidationTimeout(Leases.CONNECT_MILLIS);
-    Presence presence = Presence.join(sessions, address, mark);
-    return new Database(instance, new HikariDataSource(config), connections, presence);
+    config.setConnectionTimeout(ConnectionLeases.CONNECT_TIMEOUT_MILLIS);
+    config.setValidationTimeout(ConnectionLeases.CONNECT_TIMEOUT_MILLIS);
+    MembershipLock membership = MembershipLock.join(factory, address, mark);
+    return new Database(instance, new HikariDataSource(config), connections, membership);
   }
 
   private static void requireUsable(Connection connection, Address address)
       throws SQLException, DatabaseException {
-    if (connection.getMetaData().getDatabaseMajorVersion() < OLDEST_SERVER) {
+    if (connection.getMetaData().getDatabaseMajorVersion() < MIN_MAJOR_VERSION) {
       throw new DatabaseException(
           "The "
-              + address.place()
-              + " is on PostgreSQL "
+              + address.location()
+              + " runs PostgreSQL "
               + connection.getMetaData().getDatabaseProductVersion()
               + "; "
-              + OLDEST_SERVER
-              + " is the oldest that works: upgrade it.",
+              + MIN_MAJOR_VERSION
+              + " is the oldest supported version. Upgrade the database server.",
           false,
           null);
     }
-    String encoding = text(connection, "SHOW server_encoding");
+    String encoding = queryText(connection, "SHOW server_encoding");
     if (!encoding.equals("UTF8")) {
       throw new DatabaseException(
-          "The " + address.place() + " is encoded in " + encoding + ": use one in UTF8.",
+          "The "
+              + address.location()
+              + " is encoded in "
+              + encoding
+              + ": use a database encoded in UTF8.",
           false,
           null);
     }
     DatabaseIdentity.requirePrimary(connection, address);
   }
 
-  private static String text(Connection connection, String sql) throws SQLException {
+  private static String queryText(Connection connection, String sql) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(sql)) {
       rows.next();
@@ -125,45 +141,45 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /** The instance's name. */
+  /** Returns the instance name. */
   public String instance() {
     return instance;
   }
 
   /**
-   * Runs a read of one statement, and so of one instant; again if its connection was lost.
+   * Runs a read in auto-commit mode, retrying if the connection is lost. Use a single statement for
+   * a consistent result.
    *
-   * @throws UndefinedRelationException if it named a relation that is not there
+   * @throws UndefinedRelationException if the statement refers to a missing relation
    */
   public <T> T read(Work<T> work, Deadline deadline) {
     for (int attempt = 1; ; attempt++) {
-      try (Leases.Lease lease = leases.take(deadline)) {
+      try (ConnectionLeases.Lease lease = leases.acquire(deadline)) {
         return work.run(lease.session());
       } catch (SQLException e) {
-        if (!isAgain(e, attempt, deadline)) {
-          throw failure(e);
+        if (!shouldRetry(e, attempt, deadline)) {
+          throw translate(e);
         }
       }
     }
   }
 
   /**
-   * Runs statements in one transaction, with a new snapshot for each (READ COMMITTED); again where
-   * PostgreSQL undid it for another transaction's sake, or the connection was lost before COMMIT
-   * was sent.
+   * Runs work in a READ COMMITTED transaction. Retries after a conflict, or if the connection is
+   * lost before COMMIT is sent.
    *
-   * @throws UndefinedRelationException if it named a relation that is not there
+   * @throws UndefinedRelationException if a statement refers to a missing relation
    */
-  public <T> Written<T> submit(Work<T> work, Deadline deadline) {
+  public <T> WriteOutcome<T> submit(Work<T> work, Deadline deadline) {
     for (int attempt = 1; ; attempt++) {
-      try (Leases.Lease lease = leases.take(deadline)) {
+      try (ConnectionLeases.Lease lease = leases.acquire(deadline)) {
         Session session = lease.session();
         session.begin();
         return complete(session, work);
       } catch (TransientException e) {
-        return new Written.NotApplied<>(e.getMessage());
+        return new WriteOutcome.NotApplied<>(e.getMessage());
       } catch (SQLException e) {
-        if (!isAgain(e, attempt, deadline)) {
+        if (!shouldRetry(e, attempt, deadline)) {
           return notApplied(e);
         }
       }
@@ -171,13 +187,13 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Runs the last statements of a transaction that a held connection has open, and ends it.
+   * Runs work in a pinned connection's open transaction and ends the transaction. Does not retry.
    *
-   * @throws UndefinedRelationException if it named a relation that is not there
+   * @throws UndefinedRelationException if a statement refers to a missing relation
    */
-  public <T> Written<T> submit(Held held, Work<T> work) {
+  public <T> WriteOutcome<T> submit(PinnedConnection connection, Work<T> work) {
     try {
-      return complete(held.session(), work);
+      return complete(connection.session(), work);
     } catch (SQLException e) {
       evictIfLost(e);
       return notApplied(e);
@@ -185,56 +201,56 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Runs statements of a transaction, and commits it or discards it.
+   * Runs the work and commits, or rolls back if the work requested it.
    *
-   * @throws SQLException if it surely is not committed
+   * @throws SQLException if the transaction definitely did not commit
    */
-  private <T> Written<T> complete(Session session, Work<T> work) throws SQLException {
+  private <T> WriteOutcome<T> complete(Session session, Work<T> work) throws SQLException {
     T result = work.run(session);
-    if (session.isDiscarded()) {
+    if (session.isRollbackOnly()) {
       session.rollback();
-      return new Written.Done<>(result);
+      return new WriteOutcome.Completed<>(result);
     }
     try {
       session.commit();
-      return new Written.Done<>(result);
+      return new WriteOutcome.Completed<>(result);
     } catch (SQLException e) {
-      if (!Failures.leavesCommitUnknown(e)) {
+      if (!SqlErrors.leavesCommitUnknown(e)) {
         throw e;
       }
       evictIfLost(e);
-      return new Written.Unknown<>(sentence(e));
+      return new WriteOutcome.Unknown<>(errorMessage(e));
     }
   }
 
   /**
-   * Runs one statement that is a transaction by itself.
+   * Runs one statement as its own transaction, saving the round trip for COMMIT where that is safe.
    *
-   * @throws UndefinedRelationException if it named a relation that is not there
+   * @throws UndefinedRelationException if the statement refers to a missing relation
    */
-  public <T> Written<T> submitOne(Work<T> statement, Deadline deadline) {
-    if (presence.hasStandbys()) {
-      // Cancelled while it waits for a standby, it would answer as if it had been copied there. A
-      // COMMIT of its own is not cancelled.
+  public <T> WriteOutcome<T> submitOne(Work<T> statement, Deadline deadline) {
+    if (membership.hasStandbys()) {
+      // An auto-commit statement that is canceled while waiting for a synchronous standby reports
+      // success without being replicated. Use an explicit COMMIT, which is never canceled.
       return submit(statement, deadline);
     }
     for (int attempt = 1; ; attempt++) {
-      Leases.Lease taken;
+      ConnectionLeases.Lease taken;
       try {
-        taken = leases.take(deadline);
+        taken = leases.acquire(deadline);
       } catch (TransientException e) {
-        return new Written.NotApplied<>(e.getMessage());
+        return new WriteOutcome.NotApplied<>(e.getMessage());
       } catch (SQLException e) {
         return notApplied(e);
       }
-      try (Leases.Lease lease = taken) {
-        return new Written.Done<>(statement.run(lease.session()));
+      try (ConnectionLeases.Lease lease = taken) {
+        return new WriteOutcome.Completed<>(statement.run(lease.session()));
       } catch (SQLException e) {
-        if (Failures.leavesCommitUnknown(e)) {
+        if (SqlErrors.leavesCommitUnknown(e)) {
           evictIfLost(e);
-          return new Written.Unknown<>(sentence(e));
+          return new WriteOutcome.Unknown<>(errorMessage(e));
         }
-        if (!isAgain(e, attempt, deadline)) {
+        if (!shouldRetry(e, attempt, deadline)) {
           return notApplied(e);
         }
       }
@@ -242,86 +258,97 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Takes a connection for longer than a call.
+   * Borrows a connection for use across several calls. The caller must close it.
    *
-   * @param deadline what is done on it is cancelled then, unless {@link Held#untime} came first
-   * @throws TransientException if none was free by the deadline, or the instance left service
+   * @param deadline when to cancel work on the connection, unless {@link
+   *     PinnedConnection#clearDeadline} is called first
+   * @throws TransientException if no connection is free by the deadline, or the instance is out of
+   *     service
    */
-  public Held hold(Deadline deadline) {
+  public PinnedConnection pin(Deadline deadline) {
     try {
-      return new Held(leases.take(deadline));
+      return new PinnedConnection(leases.acquire(deadline));
     } catch (SQLException e) {
-      throw failure(e);
+      throw translate(e);
     }
   }
 
-  /** What an error of a held connection's means; for its user to throw. */
-  public RuntimeException failure(SQLException e) {
-    if (Failures.isUndefinedRelation(e)) {
+  /** Translates a driver exception into the exception that the caller should throw. */
+  public RuntimeException translate(SQLException e) {
+    if (SqlErrors.isUndefinedRelation(e)) {
       return new UndefinedRelationException(e);
     }
-    return Failures.isTransient(e)
-        ? new TransientException(sentence(e), e)
-        : new InternalException(sentence(e), e);
-  }
-
-  /** A change whose caller has no use for how it failed, only for the error. */
-  public <T> T change(Work<T> work, Deadline deadline) {
-    return result(submit(work, deadline));
-  }
-
-  /** The same for one statement that is a transaction by itself. */
-  public <T> T changeOne(Work<T> statement, Deadline deadline) {
-    return result(submitOne(statement, deadline));
-  }
-
-  private static <T> T result(Written<T> written) {
-    if (written instanceof Written.Done<T> done) {
-      return done.result();
-    }
-    if (written instanceof Written.NotApplied<T> not) {
-      throw new TransientException(not.reason());
-    }
-    throw new OutcomeUnknownException(((Written.Unknown<T>) written).reason());
+    return SqlErrors.isTransient(e)
+        ? new TransientException(errorMessage(e), e)
+        : new InternalException(errorMessage(e), e);
   }
 
   /**
-   * Whether what failed, and has left nothing behind, may be tried again: it was undone for another
-   * transaction's sake, or its connection was lost, and there is time.
+   * Runs work in a transaction and returns its result.
    *
-   * @param attempt how many there were
+   * @throws TransientException if the transaction was not applied
+   * @throws OutcomeUnknownException if the transaction may have committed
    */
-  public boolean isAgain(SQLException e, int attempt, Deadline deadline) {
-    evictIfLost(e);
-    boolean again = Failures.isRetried(e) || (Failures.isConnectionLost(e) && attempt < ATTEMPTS);
-    return again && !deadline.hasPassed() && !leases.isAborted();
+  public <T> T write(Work<T> work, Deadline deadline) {
+    return resultOrThrow(submit(work, deadline));
   }
 
-  /** Where one connection was lost the others of the pool may be dead too: they are replaced. */
+  /** Runs one statement as its own transaction, reporting failures as {@link #write} does. */
+  public <T> T writeOne(Work<T> statement, Deadline deadline) {
+    return resultOrThrow(submitOne(statement, deadline));
+  }
+
+  private static <T> T resultOrThrow(WriteOutcome<T> outcome) {
+    if (outcome instanceof WriteOutcome.Completed<T> done) {
+      return done.result();
+    }
+    if (outcome instanceof WriteOutcome.NotApplied<T> notApplied) {
+      throw new TransientException(notApplied.reason());
+    }
+    throw new OutcomeUnknownException(((WriteOutcome.Unknown<T>) outcome).reason());
+  }
+
+  /**
+   * Returns whether to retry an attempt that had no effect. Conflicts are retried until the
+   * deadline, and lost connections a limited number of times. A lost connection also refreshes the
+   * pool.
+   *
+   * @param attempt the number of attempts so far
+   */
+  public boolean shouldRetry(SQLException e, int attempt, Deadline deadline) {
+    evictIfLost(e);
+    boolean retryable =
+        SqlErrors.isConflict(e) || (SqlErrors.isConnectionLost(e) && attempt < MAX_ATTEMPTS);
+    return retryable && !deadline.hasPassed() && !leases.isAborted();
+  }
+
+  /** Replaces all pooled connections if one was lost, because the others are probably dead too. */
   private void evictIfLost(SQLException e) {
-    if (Failures.isConnectionLost(e)) {
+    if (SqlErrors.isConnectionLost(e)) {
       pool.getHikariPoolMXBean().softEvictConnections();
     }
   }
 
-  private <T> Written<T> notApplied(SQLException e) {
-    String remedy = Failures.remedy(e);
+  private <T> WriteOutcome<T> notApplied(SQLException e) {
+    String remedy = SqlErrors.remedy(e);
     if (remedy != null) {
-      refusal = new Refusal(remedy, System.nanoTime());
+      recentWriteFailure = new WriteFailure(remedy, System.nanoTime());
     }
-    if (Failures.isTransient(e)) {
-      return new Written.NotApplied<>(sentence(e));
+    if (SqlErrors.isTransient(e)) {
+      return new WriteOutcome.NotApplied<>(errorMessage(e));
     }
-    throw failure(e);
+    throw translate(e);
   }
 
-  /** An error in a sentence; after an abort, the abort's reason. */
-  public String sentence(SQLException e) {
+  /**
+   * Returns an error message for the exception, or the abort reason if the instance was aborted.
+   */
+  public String errorMessage(SQLException e) {
     return leases.isAborted()
-        ? leases.whyAborted()
+        ? leases.abortMessage()
         : "Instance '"
             + instance
-            + "': the database answered "
+            + "': the database reported "
             + e.getMessage()
             + " ("
             + e.getSQLState()
@@ -329,87 +356,94 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * How busy the pool is.
+   * Returns gauges of the connection pool.
    *
-   * @param prefix what the numbers' names begin with
+   * @param prefix the prefix of the gauge names, such as {@code catalog_}; may be empty
    */
-  public List<Gauge> numbers(String prefix) {
+  public List<Gauge> gauges(String prefix) {
     return List.of(
         new Gauge(
             prefix + "free_connections",
             leases.freeConnections(),
-            "connections to the database that no call has"),
+            "Free " + prefix.replace('_', ' ') + "connections"),
         new Gauge(
             prefix + "waiting_calls",
-            leases.waiting(),
-            "calls that wait for a connection to the database"));
+            leases.waitingCalls(),
+            "Calls waiting for a " + prefix.replace('_', ' ') + "connection"));
   }
 
   /**
-   * Why writes were refused within the last minute, and what to do, where that is up to whoever
-   * runs the database; null if none was.
+   * Returns the cause and remedy of a write failure within the last minute that needs a database
+   * administrator, such as a full disk. Returns null if there was none.
    */
-  public String refusal() {
-    Refusal last = refusal;
-    return last == null || System.nanoTime() - last.nanos() > TOLD_NANOS ? null : last.remedy();
+  public String recentWriteFailure() {
+    WriteFailure last = recentWriteFailure;
+    return last == null || System.nanoTime() - last.nanos() > FAILURE_REPORT_NANOS
+        ? null
+        : last.remedy();
   }
 
-  /** This server among those that have the database open. */
-  public Presence presence() {
-    return presence;
+  /** Returns this server's membership among the servers that use the database. */
+  public MembershipLock membership() {
+    return membership;
   }
 
   /**
-   * Joins again those that have the database open, if the session that says so was lost, and looks
-   * whether calls can go through if that does not succeed, or did not before: the pool takes up to
-   * 10 s longer to find a database that is back. For the instance's own thread, now and then; may
-   * take some seconds.
+   * Refreshes the membership lock and checks whether the database is available. After a failure it
+   * also probes the pool, which can take up to 10 s longer to reconnect. Only the instance's thread
+   * may call this method, which can block for several seconds.
    *
-   * @return why they cannot; null if they can
+   * @return the cause of the outage, or null if the database is available
    */
-  public DatabaseException outage() {
+  public DatabaseException checkOutage() {
     try {
-      presence.keep();
+      membership.refresh();
     } catch (DatabaseException e) {
       outage = e;
     }
-    if (outage != null && answers(outage)) {
+    if (outage != null && isPoolUsable(outage)) {
       outage = null;
     }
     return outage;
   }
 
   /**
-   * Whether calls have answers although the session that was just tried for has none: the server
-   * may take no more sessions.
+   * Returns whether pooled connections work although a new connection failed, as happens when
+   * PostgreSQL is at its connection limit.
    */
-  private boolean answers(DatabaseException refusal) {
+  private boolean isPoolUsable(DatabaseException connectFailure) {
     try {
       return read(
           session -> {
             session.execute("SELECT 1");
             return true;
           },
-          Deadline.after(PROBE));
+          Deadline.after(PROBE_TIMEOUT));
     } catch (StorageException e) {
-      // While calls have every connection, what was refused has to tell.
+      // If the pool is exhausted the probe proves nothing, so decide from the connection error.
       return leases.freeConnections() == 0
-          && !(refusal.getCause() instanceof SQLException cause
-              && Failures.isConnectionLost(cause));
+          && !(connectFailure.getCause() instanceof SQLException cause
+              && SqlErrors.isConnectionLost(cause));
     }
   }
 
-  /** Ends every call within a second, as transient or unknown, and refuses later ones. */
+  /**
+   * Fails running calls within a second, with a transient or unknown outcome, and rejects new
+   * calls.
+   */
   public void abort(String reason) {
     leases.abort(reason);
   }
 
-  /** Aborts, and closes every connection. May take some seconds if the database hangs. */
+  /**
+   * Aborts all calls and closes all connections. May block for several seconds if the database is
+   * unresponsive.
+   */
   @Override
   public void close() {
-    leases.abort("it left service");
+    leases.abort("it was taken out of service");
     pool.close();
     leases.close();
-    presence.close();
+    membership.close();
   }
 }

@@ -2,22 +2,25 @@ package io.stillpoint.postgres.database;
 
 import java.util.Objects;
 
-/** Why a database cannot be served from, in one sentence for people. */
+/** Signals that a database is unreachable or unusable. The message is shown to operators. */
 public final class DatabaseException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final boolean away;
+  private final boolean unavailable;
 
   /**
-   * @param away whether the database was not reached at all, so that it may come by itself
-   * @param cause may be null
+   * Creates an exception.
+   *
+   * @param unavailable true if the database is temporarily unreachable; false if an operator must
+   *     fix it or the configuration
+   * @param cause the cause, or null
    */
-  public DatabaseException(String message, boolean away, Throwable cause) {
+  public DatabaseException(String message, boolean unavailable, Throwable cause) {
     super(Objects.requireNonNull(message, "message"), cause);
-    this.away = away;
+    this.unavailable = unavailable;
   }
 
-  public boolean isAway() {
-    return away;
+  public boolean isUnavailable() {
+    return unavailable;
   }
 }

@@ -6,9 +6,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * Which database it is, whatever its name and data say: the cluster, its timeline and the
- * database's number in it. A dump that was loaded into a new database has another number, a base
- * backup that was recovered and a standby that was promoted have another timeline.
+ * Identifies a physical database by its system identifier, timeline and OID, in order to detect
+ * restores. Loading a dump into a new database changes the OID. Recovering a base backup or
+ * promoting a standby changes the timeline.
  */
 final class DatabaseIdentity {
   private static final String SELECT =
@@ -19,9 +19,10 @@ final class DatabaseIdentity {
   private DatabaseIdentity() {}
 
   /**
-   * Refuses a standby: it takes no writes, and has no identity before it is promoted.
+   * Rejects a standby, which accepts no writes and has no identity until it is promoted.
    *
-   * @throws DatabaseException away: a promotion, or the primary's return, is waited for
+   * @throws DatabaseException marked as unavailable, so that the instance waits for a promotion or
+   *     for the primary
    */
   static void requirePrimary(Connection connection, Address address)
       throws SQLException, DatabaseException {
@@ -30,7 +31,9 @@ final class DatabaseIdentity {
       row.next();
       if (row.getBoolean(1)) {
         throw new DatabaseException(
-            "The " + address.place() + " is a standby: name the primary, or promote it.",
+            "The "
+                + address.location()
+                + " is a standby: connect to the primary, or promote the standby.",
             true,
             null);
       }
@@ -46,15 +49,15 @@ final class DatabaseIdentity {
   }
 
   /**
-   * Checks that a connection is one to the database that is meant.
+   * Checks that a connection leads to the expected database.
    *
-   * @param identity null if any is
-   * @throws SQLException with a state of class 08
+   * @param identity the expected identity, or null to accept any
+   * @throws SQLException with SQLSTATE class 08 if the identity differs
    */
   static void require(Connection connection, String identity) throws SQLException {
     if (identity != null && !identity.equals(of(connection))) {
       throw new SQLException(
-          "another database is in the place of the one that was joined", "08006");
+          "the database was replaced or restored after this server connected to it", "08006");
     }
   }
 }

@@ -6,10 +6,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * {@code items('Music')}: a table's items as JSON, for people who look into the database. A
- * function and no view of each table, so that no relation has something that depends on it
- * (docs/decisions/postgres-layout.md). It is no part of the format: every server makes its own
- * again.
+ * Installs the SQL function {@code items('Music')}, which shows a table's items as JSON for manual
+ * inspection. Unlike a view, a function does not prevent a relation from being dropped (see
+ * docs/decisions/postgres-layout.md). It is not part of the stored format: each server replaces it
+ * at startup.
  */
 final class ItemsFunction {
   private static final String SQL =
@@ -35,8 +35,10 @@ final class ItemsFunction {
 
   private ItemsFunction() {}
 
-  /** Makes it in a connection's schema, in a transaction of the caller's. */
-  static void make(Connection connection) throws SQLException {
+  /**
+   * Creates or replaces the function in the connection's schema, within the caller's transaction.
+   */
+  static void install(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(SQL);
     }

@@ -10,20 +10,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The schema, version by version. Each version is one transaction under an advisory lock, so that
- * of several servers that start at once one brings the schema up and the others find it done.
+ * Creates and upgrades the schema. Each migration runs in one transaction under an advisory lock,
+ * so it is applied once even if several servers start together.
  */
 final class Migrations {
   /**
-   * What one version adds.
+   * The statements that upgrade the schema by one version.
    *
-   * @param version counts from 1
+   * @param version the resulting version, starting at 1
    */
   record Migration(int version, List<String> statements) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(Migrations.class);
 
-  /** Of the advisory locks: what it guards, and then the schema's hash. */
+  /** The first key of the migration lock. The second key is a hash of the schema name. */
   private static final int LOCK_CLASS = 0x5374506D;
 
   private static final List<Migration> ALL =
@@ -97,32 +97,37 @@ final class Migrations {
 
   private Migrations() {}
 
-  /** The version that this code writes, and the newest that it reads. */
-  static int newest() {
+  /** Returns the schema version that this release writes, which is also the newest it can read. */
+  static int latestVersion() {
     return ALL.get(ALL.size() - 1).version();
   }
 
   /**
-   * Brings a schema to {@link #newest}, making it if it is not there.
+   * Upgrades the schema to {@link #latestVersion}, creating it if necessary.
    *
-   * @throws DatabaseException if a newer version wrote it, or the schema holds something else
+   * @throws DatabaseException if the schema has a newer version or belongs to another application
    */
   static void apply(Connection connection, Address address) throws SQLException, DatabaseException {
     apply(connection, address, ALL);
-    makeItemsFunction(connection, address);
+    installItemsFunction(connection, address);
   }
 
-  /** Of use to people alone, so that nothing fails for its sake. */
-  private static void makeItemsFunction(Connection connection, Address address)
+  /**
+   * Installs {@link ItemsFunction}. The server does not depend on it, so a failure is only logged.
+   */
+  private static void installItemsFunction(Connection connection, Address address)
       throws SQLException {
     connection.setAutoCommit(false);
     try {
       lock(connection, address);
-      ItemsFunction.make(connection);
+      ItemsFunction.install(connection);
       connection.commit();
     } catch (SQLException e) {
       connection.rollback();
-      LOG.warn("The {} has no function items(): {}", address.place(), e.getMessage());
+      LOG.warn(
+          "Cannot install the optional function items() in the {}: {}",
+          address.location(),
+          e.getMessage());
     } finally {
       connection.setAutoCommit(true);
     }
@@ -135,12 +140,12 @@ final class Migrations {
       connection.setAutoCommit(false);
       try (Statement statement = connection.createStatement()) {
         lock(connection, address);
-        begin(connection, statement, address);
+        initializeSchema(connection, statement, address);
         int current = version(statement);
         if (current > newest) {
           throw new DatabaseException(
               "The "
-                  + address.place()
+                  + address.location()
                   + " has format "
                   + current
                   + "; this version of Stillpoint reads up to format "
@@ -174,8 +179,10 @@ final class Migrations {
     }
   }
 
-  /** Makes the schema if it is missing, and marks an empty one as ours. */
-  private static void begin(Connection connection, Statement statement, Address address)
+  /**
+   * Creates the schema if it is missing, and the {@code migrations} table if the schema is empty.
+   */
+  private static void initializeSchema(Connection connection, Statement statement, Address address)
       throws SQLException, DatabaseException {
     if (count(connection, "SELECT count(*) FROM pg_namespace WHERE nspname = ?", address) == 0) {
       statement.execute("CREATE SCHEMA " + address.schema());
@@ -189,8 +196,8 @@ final class Migrations {
     } else if (count(connection, relations + " AND c.relname = 'migrations'", address) == 0) {
       throw new DatabaseException(
           "The "
-              + address.place()
-              + " holds tables, but none of Stillpoint's: name another schema.",
+              + address.location()
+              + " contains tables that do not belong to Stillpoint: configure another schema.",
           false,
           null);
     }

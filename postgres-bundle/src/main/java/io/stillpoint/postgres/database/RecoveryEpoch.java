@@ -10,14 +10,14 @@ import java.sql.Statement;
 import java.util.UUID;
 
 /**
- * Raises the epoch where a server that joins finds no other, or finds that the database was
- * restored since the epoch was raised (COORD-7): it is not the database that it was, or the mark
- * outside is higher. The next epoch is 1 + the larger of the one inside and the mark.
+ * Raises the recovery epoch when a joining server is alone or detects a restore (COORD-7). A
+ * restore shows as a changed {@link DatabaseIdentity}, or as an epoch mark above the stored epoch.
+ * The new epoch exceeds both the stored epoch and the mark.
  *
- * <p>Whoever changes something under a token locks a row of {@code owners} or {@code jobs} first,
- * or changes it, and so has the table's lock before the snapshot that it reads the epoch with. The
- * raise locks both tables: changes that have seen the former epoch are over by then, and those that
- * come later see the next. So reading the epoch takes no lock.
+ * <p>Reading the epoch needs no lock. Every write guarded by a fencing token holds a lock on {@code
+ * owners} or {@code jobs} before it takes its snapshot, and raising the epoch locks both tables
+ * exclusively. Writes that saw the old epoch therefore finish first, and later writes see the new
+ * one.
  */
 final class RecoveryEpoch {
   private static final String RAISE =
@@ -28,29 +28,30 @@ final class RecoveryEpoch {
   private RecoveryEpoch() {}
 
   /**
-   * Raises it where that has to be, in a transaction of its own, or advances the mark to it.
+   * Raises the epoch if necessary, or else advances the mark to the stored epoch. Runs its own
+   * transaction.
    *
-   * @param alone whether no other server has the database open
-   * @param mark null for none
+   * @param alone whether no other server holds the membership lock
+   * @param mark the epoch mark, or null
    */
-  static void enter(Connection connection, String identity, boolean alone, EpochMark mark)
+  static void raiseIfNeeded(Connection connection, String identity, boolean alone, EpochMark mark)
       throws SQLException, DatabaseException {
     connection.setAutoCommit(false);
     try (Statement statement = connection.createStatement()) {
-      long inside = 0;
-      boolean same = false;
+      long storedEpoch = 0;
+      boolean sameDatabase = false;
       try (ResultSet row =
           statement.executeQuery("SELECT number, identity FROM recovery_epoch FOR UPDATE")) {
         if (row.next()) {
-          inside = row.getLong(1);
-          same = row.getString(2).equals(identity);
+          storedEpoch = row.getLong(1);
+          sameDatabase = row.getString(2).equals(identity);
         }
       }
-      long outside = mark == null ? 0 : mark.read();
-      if (alone || !same || outside > inside) {
-        raise(connection, 1 + Math.max(inside, outside), identity, mark);
-      } else if (mark != null && outside < inside) {
-        mark.write(inside);
+      long markedEpoch = mark == null ? 0 : mark.read();
+      if (alone || !sameDatabase || markedEpoch > storedEpoch) {
+        raise(connection, 1 + Math.max(storedEpoch, markedEpoch), identity, mark);
+      } else if (mark != null && markedEpoch < storedEpoch) {
+        mark.write(storedEpoch);
       }
       connection.commit();
     } catch (IOException e) {
@@ -67,7 +68,7 @@ final class RecoveryEpoch {
   private static void raise(Connection connection, long next, String identity, EpochMark mark)
       throws SQLException, IOException {
     if (mark != null) {
-      // First: who is killed between the two leaves a mark that is too high, and nothing worse.
+      // Write the mark first. A crash then leaves it too high, which is harmless.
       mark.write(next);
     }
     try (Statement statement = connection.createStatement()) {

@@ -1,5 +1,6 @@
 package io.stillpoint.postgres.database;
 
+import io.stillpoint.support.concurrent.CallWatchdog.Call;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -8,37 +9,37 @@ import java.sql.Statement;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 
-/** A connection for as long as one call has it. */
+/** Gives one call access to its borrowed connection. Not thread-safe. */
 public final class Session {
-  /** What a COPY statement reads. */
-  public interface Copied {
-    /** Writes it, in the format that the statement names, and does not end the copy. */
+  /** Supplies the input of a COPY statement. */
+  public interface CopySource {
+    /** Writes the rows in the statement's format, without ending the copy. */
     void writeTo(CopyIn copy) throws SQLException;
   }
 
   private final Connection connection;
   private final Call call;
-  private boolean discarded;
+  private boolean rollbackOnly;
 
   Session(Connection connection, Call call) {
     this.connection = connection;
     this.call = call;
   }
 
-  /** A statement, planned once for the connection's life; the caller closes it. */
+  /** Prepares a statement whose plan is cached on the connection. The caller must close it. */
   public PreparedStatement prepare(String sql) throws SQLException {
     return connection.prepareStatement(sql);
   }
 
-  /** Runs a statement that is not worth keeping. */
+  /** Runs a one-off statement without parameters. */
   public void execute(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(sql);
     }
   }
 
-  /** Gives a COPY statement what it reads; the server works on it while the rest is written. */
-  public void copy(String sql, Copied rows) throws SQLException {
+  /** Runs {@code COPY FROM STDIN}, streaming the rows to the database. */
+  public void copy(String sql, CopySource rows) throws SQLException {
     CopyIn copy = connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql);
     try {
       rows.writeTo(copy);
@@ -50,39 +51,39 @@ public final class Session {
     }
   }
 
-  /** A parameter of an array type. */
+  /** Creates an array parameter with the given SQL element type. */
   public Array array(String elementType, Object[] elements) throws SQLException {
     return connection.createArrayOf(elementType, elements);
   }
 
-  /** Whether the call's deadline passed, so that the server was asked to cancel its statement. */
-  public boolean isCancelled() {
-    return call.isCancelled();
+  /** Returns whether cancellation was requested because the call's deadline expired. */
+  public boolean isCanceled() {
+    return call.isCanceled();
   }
 
-  /** Has the transaction rolled back at its end; what its work answers stands all the same. */
-  public void discard() {
-    discarded = true;
+  /** Makes the transaction roll back instead of committing. The work's result is still returned. */
+  public void setRollbackOnly() {
+    rollbackOnly = true;
   }
 
-  /** Begins a transaction, with a new snapshot for each statement (READ COMMITTED). */
+  /** Begins a READ COMMITTED transaction, in which each statement takes a new snapshot. */
   public void begin() throws SQLException {
-    discarded = false;
+    rollbackOnly = false;
     connection.setAutoCommit(false);
   }
 
-  /** Begins a transaction whose first statement fixes the instant of all that follow. */
+  /** Begins a read-only REPEATABLE READ transaction, whose first query establishes the snapshot. */
   public void beginSnapshot() throws SQLException {
     connection.setAutoCommit(false);
     execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY");
   }
 
-  boolean isDiscarded() {
-    return discarded;
+  boolean isRollbackOnly() {
+    return rollbackOnly;
   }
 
   void commit() throws SQLException {
-    call.committing();
+    call.beginCommit();
     connection.commit();
   }
 

@@ -1,8 +1,8 @@
 package io.stillpoint.postgres.database;
 
 /**
- * A statement named a relation that is not there; nothing of its transaction was applied. Whoever
- * named it finds out whether the table is gone.
+ * Signals that a statement referred to a missing relation and its transaction was rolled back. The
+ * caller must check whether the table or index has been deleted.
  */
 public final class UndefinedRelationException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -1,2 +1,5 @@
-/** The database: how it is reached, its schema, its pool, and what its errors mean. */
+/**
+ * Provides database access: connections, transactions, schema migrations, server membership and
+ * error classification.
+ */
 package io.stillpoint.postgres.database;

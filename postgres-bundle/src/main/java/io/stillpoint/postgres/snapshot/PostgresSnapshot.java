@@ -6,41 +6,42 @@ import io.stillpoint.api.snapshot.SnapshotMarker;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.postgres.database.Database;
-import io.stillpoint.postgres.storage.SpaceRows;
-import io.stillpoint.postgres.storage.Wake;
+import io.stillpoint.postgres.storage.SpaceQuery;
+import io.stillpoint.support.drop.WakeReason;
 import java.sql.SQLException;
 
-/** An open snapshot, which ends with its transaction. */
+/** A table snapshot that reads all its spaces in one {@link SnapshotTransaction}. */
 final class PostgresSnapshot extends PagedSnapshot {
-  private final OpenSnapshot open;
+  private final SnapshotTransaction transaction;
   private final Database database;
-  private final Steps steps;
+  private final StepListener listener;
   private final StoredTable table;
   private final int pageEntries;
 
-  /**
-   * @param spaces those whose relations are there
-   */
   PostgresSnapshot(
-      OpenSnapshot open,
+      SnapshotTransaction transaction,
       Database database,
-      Steps steps,
+      StepListener listener,
       StoredTable table,
       boolean keyOrdered,
       SnapshotMarker marker) {
     super(table, keyOrdered, marker);
-    this.open = open;
+    this.transaction = transaction;
     this.database = database;
-    this.steps = steps;
+    this.listener = listener;
     this.table = table;
-    pageEntries = steps.pageEntries();
+    pageEntries = listener.pageEntries();
   }
 
-  /** In any order is as they lie in the relation: no look-up for each. */
+  /**
+   * Opens a reader. If any order is acceptable it uses a sequential scan, which is cheaper than an
+   * index scan.
+   */
   @Override
   protected PageReader reader(int space, boolean anyOrder) {
-    SpaceRows rows = new SpaceRows(table.id(), space, !anyOrder && isKeyOrdered(space));
-    return new SessionPages(open, database, steps, rows, "table " + table.name(), pageEntries);
+    SpaceQuery rows = new SpaceQuery(table.id(), space, !anyOrder && isKeyOrdered(space));
+    return new SnapshotPageReader(
+        transaction, database, listener, rows, "table " + table.name(), pageEntries);
   }
 
   private boolean isKeyOrdered(int space) {
@@ -48,23 +49,24 @@ final class PostgresSnapshot extends PagedSnapshot {
       return keyOrdered();
     }
     try {
-      Boolean keyOrdered = open.read(new SpaceRows(table.id(), space, true)::isKeyOrdered);
+      Boolean keyOrdered = transaction.read(new SpaceQuery(table.id(), space, true)::isKeyOrdered);
       if (keyOrdered == null) {
-        throw new SnapshotExpiredException(open.ended());
+        throw new SnapshotExpiredException(transaction.endReason());
       }
       return keyOrdered;
     } catch (SQLException e) {
-      throw new SnapshotExpiredException(database.sentence(e), e);
+      throw new SnapshotExpiredException(database.errorMessage(e), e);
     }
   }
 
   @Override
   protected String ended() {
-    return open.ended();
+    return transaction.endReason();
   }
 
   @Override
-  protected void end(End how, String why) {
-    open.end(how == End.DRAINED ? Wake.SNAPSHOT_DRAINED : Wake.SNAPSHOT_CLOSED, why);
+  protected void end(End how, String reason) {
+    transaction.end(
+        how == End.DRAINED ? WakeReason.SNAPSHOT_DRAINED : WakeReason.SNAPSHOT_CLOSED, reason);
   }
 }

@@ -9,16 +9,16 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
+import io.stillpoint.postgres.catalog.Databases;
+import io.stillpoint.postgres.catalog.DefinitionLock;
+import io.stillpoint.postgres.catalog.PinnedTable;
 import io.stillpoint.postgres.database.Database;
-import io.stillpoint.postgres.database.Failures;
-import io.stillpoint.postgres.database.Held;
-import io.stillpoint.postgres.database.Permits;
+import io.stillpoint.postgres.database.PinnedConnection;
 import io.stillpoint.postgres.database.Session;
-import io.stillpoint.postgres.storage.Barrier;
-import io.stillpoint.postgres.storage.Databases;
-import io.stillpoint.postgres.storage.PinnedTable;
-import io.stillpoint.postgres.storage.SpaceRows;
-import io.stillpoint.postgres.storage.Wake;
+import io.stillpoint.postgres.database.SqlErrors;
+import io.stillpoint.postgres.storage.SpaceQuery;
+import io.stillpoint.support.concurrent.Permits;
+import io.stillpoint.support.drop.WakeReason;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Set;
@@ -29,57 +29,61 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens snapshots. One REPEATABLE READ transaction reads the table's row first, or its fence where
- * the catalog is another database's, which fixes the instant, then locks the table's relations
- * against drops (ACCESS SHARE, which no writer and no change of a definition waits for), and
- * streams from there (PG-1, PG-2, PG-3).
+ * Opens table snapshots (PG-1, PG-2, PG-3).
+ *
+ * <p>Each snapshot is one REPEATABLE READ transaction. Its first query fixes the point in time by
+ * reading the table's catalog row or, in the separate layout, its fence. It then locks the table's
+ * relations in ACCESS SHARE mode, which blocks drops but not writes or definition changes.
  */
 public final class PostgresSnapshots implements SnapshotEngine {
   private static final String MARKER_KIND = "pg_current_snapshot";
-  private static final Duration OPENING = Duration.ofSeconds(30);
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
   private static final Logger LOG = LoggerFactory.getLogger(PostgresSnapshots.class);
 
   private final String instance;
   private final Supplier<Databases> current;
   private final Permits permits;
-  private final Consumer<Wake> onEnd;
-  private final Steps steps;
+  private final Consumer<WakeReason> onEnd;
+  private final StepListener listener;
 
   /**
-   * @param current the open databases; throws TransientException while there is none
-   * @param onEnd told when a snapshot has ended: what was held may be dropped now
+   * Creates the snapshot engine.
+   *
+   * @param current supplies the open databases, or throws {@code TransientException} if the
+   *     instance is not connected
+   * @param onEnd called when a snapshot ends, so that deferred drops can be retried
    */
   public PostgresSnapshots(
       String instance,
       Supplier<Databases> current,
       Permits permits,
-      Consumer<Wake> onEnd,
-      Steps steps) {
+      Consumer<WakeReason> onEnd,
+      StepListener listener) {
     this.instance = instance;
     this.current = current;
     this.permits = permits;
     this.onEnd = onEnd;
-    this.steps = steps;
+    this.listener = listener;
   }
 
   @Override
   public TableSnapshot openTableSnapshot(String accountId, String tableName) {
     Databases databases = current.get();
-    Deadline deadline = Deadline.after(OPENING);
+    Deadline deadline = Deadline.after(OPEN_TIMEOUT);
     for (int attempt = 1; ; attempt++) {
       try {
         return open(databases, accountId, tableName, deadline);
       } catch (SQLException e) {
-        if (Failures.isUndefinedRelation(e)) {
-          throw missing(accountId, tableName);
+        if (SqlErrors.isUndefinedRelation(e)) {
+          throw tableNotFound(accountId, tableName);
         }
-        // Nothing of an attempt is left, so it can begin anew on another connection.
-        boolean again = databases.data().isAgain(e, attempt, deadline);
-        if (!databases.areOne()) {
-          again = databases.catalog().isAgain(e, attempt, deadline) && again;
+        // A failed attempt releases everything, so it can be retried on another connection.
+        boolean retry = databases.data().shouldRetry(e, attempt, deadline);
+        if (!databases.isShared()) {
+          retry = databases.catalog().shouldRetry(e, attempt, deadline) && retry;
         }
-        if (!again) {
-          throw databases.data().failure(e);
+        if (!retry) {
+          throw databases.data().translate(e);
         }
       }
     }
@@ -87,76 +91,79 @@ public final class PostgresSnapshots implements SnapshotEngine {
 
   private TableSnapshot open(Databases databases, String account, String name, Deadline deadline)
       throws SQLException {
-    Runnable permit = permits.take();
+    Runnable releasePermit = permits.take(Permits.Kind.SNAPSHOT);
     Database database = databases.data();
-    Barrier barrier = null;
-    Held held = null;
+    DefinitionLock definitionLock = null;
+    PinnedConnection connection = null;
     try {
-      // The catalog's connection first, as everybody takes them.
-      barrier = Barrier.before(databases, account, name, deadline);
-      held = database.hold(deadline);
+      // Always borrow the catalog connection first, to avoid a deadlock between the pools.
+      definitionLock = DefinitionLock.prepare(databases, account, name, deadline);
+      connection = database.pin(deadline);
     } finally {
-      if (held == null) {
-        if (barrier != null) {
-          barrier.close();
+      if (connection == null) {
+        if (definitionLock != null) {
+          definitionLock.close();
         }
-        permit.run();
+        releasePermit.run();
       }
     }
-    OpenSnapshot open = new OpenSnapshot(held, permit, onEnd, steps.pagePatience());
+    SnapshotTransaction transaction =
+        new SnapshotTransaction(connection, releasePermit, onEnd, listener.pageTimeout());
     boolean opened = false;
     try {
-      TableSnapshot snapshot = open(database, open, held.session(), account, name, barrier);
-      held.untime();
+      TableSnapshot snapshot =
+          open(database, transaction, connection.session(), account, name, definitionLock);
+      connection.clearDeadline();
       opened = true;
       return snapshot;
     } finally {
-      barrier.close();
+      definitionLock.close();
       if (!opened) {
-        open.end(Wake.SNAPSHOT_NOT_OPENED, "it was not opened");
+        transaction.end(WakeReason.SNAPSHOT_NOT_OPENED, "the snapshot failed to open");
       }
     }
   }
 
-  private TableNotFoundException missing(String account, String name) {
+  private TableNotFoundException tableNotFound(String account, String name) {
     return new TableNotFoundException(
         "Instance '" + instance + "' has no table " + name + " of account " + account + ".");
   }
 
   private TableSnapshot open(
       Database database,
-      OpenSnapshot open,
+      SnapshotTransaction transaction,
       Session session,
       String account,
       String name,
-      Barrier barrier)
+      DefinitionLock definitionLock)
       throws SQLException {
     session.beginSnapshot();
-    PinnedTable pinned = barrier.pin(session, steps::definitionRead);
+    PinnedTable pinned = definitionLock.pin(session, listener::afterDefinitionRead);
     if (pinned == null) {
-      throw missing(account, name);
+      throw tableNotFound(account, name);
     }
     StoredTable table = pinned.table();
     if (table.state() != TableState.LIVE) {
       throw new TableInUseException("Table " + name + " is DELETING.");
     }
-    steps.instantFixed();
+    listener.beforeRelationLocks();
     Set<Integer> spaces = new TreeSet<>(table.spaces());
     spaces.retainAll(pinned.lock(session));
-    boolean keyOrdered = new SpaceRows(table.id(), Spaces.ITEMS, true).isKeyOrdered(session);
+    boolean keyOrdered = new SpaceQuery(table.id(), Spaces.ITEMS, true).isKeyOrdered(session);
     if (!keyOrdered) {
       LOG.warn(
-          "Instance {}: the items of table {} have no unique index of their keys' bytes; its"
-              + " snapshot is complete, but in no order. Copy the table to a new one to mend it.",
+          "Instance {}: the items relation of table {} has no usable unique key index, so"
+              + " its snapshot is complete but unordered. To fix this, copy the items to a new "
+              + "table.",
           instance,
           name);
     }
-    barrier.close();
-    steps.beforeItems();
+    definitionLock.close();
+    listener.beforeItems();
     return new PostgresSnapshot(
-        open,
+        transaction,
         database,
-        steps,
+        listener,
         table.withSpaces(spaces),
         keyOrdered,
         new SnapshotMarker(MARKER_KIND, pinned.marker()));

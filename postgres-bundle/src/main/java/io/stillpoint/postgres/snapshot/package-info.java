@@ -1,2 +1,2 @@
-/** Snapshots of tables on PostgreSQL: how they are opened, read in pages, limited and ended. */
+/** Implements table snapshots as REPEATABLE READ transactions that are read in pages. */
 package io.stillpoint.postgres.snapshot;

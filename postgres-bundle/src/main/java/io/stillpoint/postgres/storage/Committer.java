@@ -11,9 +11,12 @@ import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.postgres.catalog.Relation;
+import io.stillpoint.postgres.catalog.StoredKey;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.UndefinedRelationException;
-import io.stillpoint.postgres.database.Written;
+import io.stillpoint.postgres.database.WriteOutcome;
+import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -24,41 +27,47 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Commits batches for callers that do not wait. Puts that look at nothing and come at the same time
- * to one table are one statement, and so one commit; every other batch has a thread. What such a
- * statement leaves out, because somebody judges its key just then or the table has changed, is
- * committed by itself, which waits or says why not: nobody waits for another's key, but all for a
- * large batch, which has every key.
+ * Commits batches asynchronously.
+ *
+ * <p>Concurrent unconditional puts to a table are grouped into one {@link PutStatement} and share
+ * its commit. Every other batch runs on its own thread. The statement skips a put if its key is
+ * locked or the table's revision has changed. A skipped put is committed individually, so one
+ * locked key does not delay the group.
  */
 final class Committer {
-  /** While one statement is synced, the next is made. */
-  static final int PLACES = 2;
+  /** Statements per table: one can execute while the other waits for its WAL flush. */
+  static final int MAX_IN_FLIGHT = 2;
 
   private final Supplier<Database> database;
-  private final Executor threads;
-  private final Groups<Put> puts;
+  private final Executor executor;
+  private final RequestBatcher<Put> puts;
 
   /**
-   * @param database the open one; throws TransientException while there is none
-   * @param threads as {@link Groups} wants them
+   * Creates a committer.
+   *
+   * @param database supplies the open database, or throws {@code TransientException}
+   * @param executor runs each task without queuing it
    */
-  Committer(Supplier<Database> database, Executor threads) {
+  Committer(Supplier<Database> database, Executor executor) {
     this.database = database;
-    this.threads = threads;
-    puts = new Groups<>(PLACES, threads, this::write);
+    this.executor = executor;
+    puts = new RequestBatcher<>(MAX_IN_FLIGHT, executor, this::write);
   }
 
   private record Put(
-      Batch batch, Rows.Row row, Deadline deadline, CompletableFuture<CommitOutcome> outcome)
-      implements Groups.Call {
+      Batch batch,
+      RowStatements.Row row,
+      Deadline deadline,
+      CompletableFuture<CommitOutcome> outcome)
+      implements RequestBatcher.Request {
     @Override
-    public TableRevision lane() {
+    public TableRevision groupKey() {
       return batch.tables().get(0);
     }
 
-    /** A statement cannot write a row twice. */
+    /** Returns the key, because one statement cannot write the same row twice. */
     @Override
-    public Object part() {
+    public Object conflictKey() {
       return row.key();
     }
 
@@ -69,7 +78,7 @@ final class Committer {
 
     @Override
     public void expire() {
-      outcome.complete(new CommitOutcome.Transient("a put's deadline passed before it began"));
+      outcome.complete(new CommitOutcome.Transient("the deadline expired before the put started"));
     }
 
     @Override
@@ -78,21 +87,21 @@ final class Committer {
     }
   }
 
-  /** Commits a batch, as {@link io.stillpoint.api.storage.StorageEngine#commit}. Never blocks. */
+  /** Implements {@link io.stillpoint.api.storage.StorageEngine#commit} without blocking. */
   CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
     CompletableFuture<CommitOutcome> outcome = new CompletableFuture<>();
-    if (looksAtNothing(batch)) {
+    if (isUnconditionalPut(batch)) {
       Change change = batch.changes().get(0);
       StoredKey key = Relation.of(change.table(), change.space()).key(change.key());
-      Rows.Row row = new Rows.Row(key, batch.writeId(), change.value());
+      RowStatements.Row row = new RowStatements.Row(key, batch.writeId(), change.value());
       puts.submit(new Put(batch, row, deadline, outcome));
     } else {
-      later(outcome, commits -> commits.commit(batch, deadline));
+      completeAsync(outcome, writer -> writer.commit(batch, deadline));
     }
     return outcome;
   }
 
-  private static boolean looksAtNothing(Batch batch) {
+  private static boolean isUnconditionalPut(Batch batch) {
     if (batch.changes().size() != 1 || batch.tables().size() != 1) {
       return false;
     }
@@ -103,72 +112,72 @@ final class Committer {
         && !change.wantOld();
   }
 
-  /** Finds an outcome on a thread of its own. */
-  private void later(
-      CompletableFuture<CommitOutcome> outcome, Function<Commits, CommitOutcome> work) {
-    threads.execute(
+  /** Runs the work on the executor and completes the outcome with its result. */
+  private void completeAsync(
+      CompletableFuture<CommitOutcome> outcome, Function<BatchWriter, CommitOutcome> work) {
+    executor.execute(
         () -> {
           try {
-            outcome.complete(work.apply(new Commits(database.get())));
+            outcome.complete(work.apply(new BatchWriter(database.get())));
           } catch (TransientException e) {
             outcome.complete(new CommitOutcome.Transient(e.getMessage()));
           } catch (StorageException e) {
             outcome.completeExceptionally(e);
           } catch (RuntimeException | Error e) {
             outcome.completeExceptionally(
-                new InternalException("a batch failed: " + e.getMessage(), e));
+                new InternalException("cannot commit the batch: " + e.getMessage(), e));
           }
         });
   }
 
   /**
-   * Writes several puts to one table at once. Those that were cancelled for the sake of one that
-   * had less time go again, together: each by itself would take a connection. Nobody new joins
-   * them, so a put is cut short by those alone that it began with, once by each at most.
+   * Writes a group of puts to one table. If the earliest deadline cancels the statement, the other
+   * puts are retried together, because individual retries would each need a connection. No new puts
+   * join the group, so the number of retries is bounded by its size.
    */
   private void write(List<Put> group) {
-    List<Put> left = group;
-    while (!left.isEmpty()) {
-      left = writeOnce(left);
+    List<Put> remaining = group;
+    while (!remaining.isEmpty()) {
+      remaining = writeOnce(remaining);
     }
   }
 
   /**
-   * Writes them until the first has no more time.
+   * Makes one attempt, limited by the earliest deadline in the group.
    *
-   * @return those that have, and were surely not written
+   * @return the puts that were definitely not written and still have time
    */
   private List<Put> writeOnce(List<Put> group) {
-    Deadline earliest = Groups.earliest(group);
-    Written<Set<WriteId>> written;
+    Deadline earliest = RequestBatcher.earliestDeadline(group);
+    WriteOutcome<Set<WriteId>> written;
     try {
       PutStatement statement =
-          new PutStatement(group.get(0).lane(), group.stream().map(Put::row).toList());
+          new PutStatement(group.get(0).groupKey(), group.stream().map(Put::row).toList());
       written = database.get().submitOne(statement::run, earliest);
     } catch (StorageException | UndefinedRelationException e) {
-      // Which put it is about, each finds out.
-      written = new Written.Done<>(Set.of());
+      // Treat all puts as skipped, so that each gets its own error.
+      written = new WriteOutcome.Completed<>(Set.of());
     }
-    List<Put> cut = new ArrayList<>();
+    List<Put> toRetry = new ArrayList<>();
     for (Put put : group) {
-      if (written instanceof Written.Done<Set<WriteId>> done
+      if (written instanceof WriteOutcome.Completed<Set<WriteId>> done
           && done.result().contains(put.batch.writeId())) {
         put.outcome.complete(CommitOutcome.Applied.WITHOUT_OLD);
-      } else if (written instanceof Written.Unknown<Set<WriteId>> unknown) {
-        later(
+      } else if (written instanceof WriteOutcome.Unknown<Set<WriteId>> unknown) {
+        completeAsync(
             put.outcome,
-            commits -> commits.settled(put.batch, unknown, CommitOutcome.Applied.WITHOUT_OLD));
-      } else if (written instanceof Written.NotApplied<Set<WriteId>> not) {
+            writer -> writer.resolve(put.batch, unknown, CommitOutcome.Applied.WITHOUT_OLD));
+      } else if (written instanceof WriteOutcome.NotApplied<Set<WriteId>> notApplied) {
         if (earliest.hasPassed() && !put.deadline.hasPassed()) {
-          cut.add(put);
+          toRetry.add(put);
         } else {
-          put.outcome.complete(new CommitOutcome.Transient(not.reason()));
+          put.outcome.complete(new CommitOutcome.Transient(notApplied.reason()));
         }
       } else {
-        // Left out.
-        later(put.outcome, commits -> commits.commit(put.batch, put.deadline));
+        // The statement skipped this put.
+        completeAsync(put.outcome, writer -> writer.commit(put.batch, put.deadline));
       }
     }
-    return cut;
+    return toRetry;
   }
 }

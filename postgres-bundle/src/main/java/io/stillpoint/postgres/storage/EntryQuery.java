@@ -6,6 +6,9 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.postgres.catalog.Fence;
+import io.stillpoint.postgres.catalog.Relation;
+import io.stillpoint.postgres.catalog.StoredKey;
 import io.stillpoint.postgres.database.Session;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -21,35 +24,36 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * One statement that reads the fences of some tables and any entries of theirs, all of one instant.
+ * Builds and runs one statement that reads fences and entries of several tables from a single
+ * snapshot.
  */
 final class EntryQuery {
-  /** An entry to read. */
-  private record Wanted(int index, EntryKey key, StoredKey stored, boolean whole) {}
+  /** One requested entry. */
+  private record Lookup(int index, EntryKey key, StoredKey stored, boolean withValue) {}
 
   /**
-   * What it found.
+   * The result of the query.
    *
-   * @param fences of every table asked for
-   * @param spaces whether each table has the spaces asked for
-   * @param entries by index; those asked for without their value have an empty one
-   * @param transaction the id of the transaction, if that was asked for and there is a table
+   * @param fences the fence of every requested table
+   * @param spaces whether each table has all the requested spaces
+   * @param entries the entries found, by index; a value that was not requested is empty
+   * @param transactionId the transaction ID, or null if it was not requested or no fence was found
    */
-  record Found(
+  record Result(
       Map<TableId, Fence> fences,
       Map<TableId, Boolean> spaces,
       Map<Integer, Entry> entries,
-      String transaction) {
-    /** Lets a read through that was planned under these revisions. */
+      String transactionId) {
+    /** Throws unless every table is at the expected revision and has the requested spaces. */
     void require(List<TableRevision> tables) {
       tables.forEach(table -> fences.get(table.table()).require(table, spaces.get(table.table())));
     }
   }
 
   private final List<TableRevision> tables;
-  private final boolean ofWriter;
+  private final boolean withTransactionId;
   private final Map<TableId, Set<Integer>> spaces = new HashMap<>();
-  private final SortedMap<Relation, List<Wanted>> wanted = new TreeMap<>();
+  private final SortedMap<Relation, List<Lookup>> lookups = new TreeMap<>();
   private final Map<Integer, EntryKey> keys = new HashMap<>();
 
   EntryQuery(List<TableRevision> tables) {
@@ -57,32 +61,35 @@ final class EntryQuery {
   }
 
   /**
-   * @param ofWriter whether the transaction's id is wanted, which it has from then on
+   * Creates a query.
+   *
+   * @param withTransactionId whether to return the transaction ID, which makes PostgreSQL assign
+   *     one
    */
-  EntryQuery(List<TableRevision> tables, boolean ofWriter) {
+  EntryQuery(List<TableRevision> tables, boolean withTransactionId) {
     this.tables = tables;
-    this.ofWriter = ofWriter;
+    this.withTransactionId = withTransactionId;
     tables.forEach(table -> spaces.put(table.table(), new LinkedHashSet<>()));
   }
 
-  /** Asks whether a table has a space. */
-  void use(TableId table, int space) {
+  /** Adds a check that the table has the space. */
+  void checkSpace(TableId table, int space) {
     spaces.get(table).add(space);
   }
 
   /**
-   * Asks for an entry.
+   * Adds an entry to read.
    *
-   * @param index what the answer calls it
-   * @param whole false if its write id is enough
+   * @param index the entry's index in the result
+   * @param withValue false to read only the write ID
    */
-  void add(int index, TableId table, int space, EntryKey key, boolean whole) {
-    use(table, space);
+  void add(int index, TableId table, int space, EntryKey key, boolean withValue) {
+    checkSpace(table, space);
     Relation relation = Relation.of(table, space);
     keys.put(index, key);
-    wanted
+    lookups
         .computeIfAbsent(relation, r -> new ArrayList<>())
-        .add(new Wanted(index, key, relation.key(key), whole));
+        .add(new Lookup(index, key, relation.key(key), withValue));
   }
 
   private String sql() {
@@ -91,12 +98,14 @@ final class EntryQuery {
             "SELECT NULL::integer, f.table_id, "
                 + Fence.COLUMNS
                 + ", f.spaces @> a.spaces, "
-                + (ofWriter ? "convert_to(pg_current_xact_id()::text, 'UTF8')" : "NULL::bytea")
+                + (withTransactionId
+                    ? "convert_to(pg_current_xact_id()::text, 'UTF8')"
+                    : "NULL::bytea")
                 + ", NULL::bytea"
                 + " FROM unnest(?::uuid[]) AS n(id) JOIN fence f ON f.table_id = n.id"
                 + " CROSS JOIN LATERAL (SELECT coalesce(array_agg(s.space), '{}') AS spaces"
                 + " FROM unnest(?::uuid[], ?::integer[]) AS s(id, space) WHERE s.id = n.id) a");
-    for (Relation relation : wanted.keySet()) {
+    for (Relation relation : lookups.keySet()) {
       sql.append(
               " UNION ALL SELECT k.i, NULL, NULL, NULL, NULL, e.w, CASE WHEN k.whole THEN e.v END"
                   + " FROM unnest(?::integer[], ?::bytea[], ?::bytea[], ?::boolean[])"
@@ -109,48 +118,51 @@ final class EntryQuery {
 
   private void bind(Session session, PreparedStatement select) throws SQLException {
     int index = 1;
-    List<UUID> owners = new ArrayList<>();
+    List<UUID> tableIds = new ArrayList<>();
     List<Integer> numbers = new ArrayList<>();
     spaces.forEach(
         (table, used) ->
             used.forEach(
                 space -> {
-                  owners.add(table.value());
+                  tableIds.add(table.value());
                   numbers.add(space);
                 }));
     select.setArray(
         index++,
         session.array("uuid", tables.stream().map(table -> table.table().value()).toArray()));
-    select.setArray(index++, session.array("uuid", owners.toArray()));
+    select.setArray(index++, session.array("uuid", tableIds.toArray()));
     select.setArray(index++, session.array("int4", numbers.toArray()));
-    for (List<Wanted> group : wanted.values()) {
-      select.setArray(index++, session.array("int4", group.stream().map(Wanted::index).toArray()));
+    for (List<Lookup> group : lookups.values()) {
+      select.setArray(index++, session.array("int4", group.stream().map(Lookup::index).toArray()));
       select.setArray(
           index++,
-          session.array("bytea", group.stream().map(w -> w.stored().p()).toArray(byte[][]::new)));
+          session.array(
+              "bytea", group.stream().map(w -> w.stored().prefix()).toArray(byte[][]::new)));
       select.setArray(
           index++,
-          session.array("bytea", group.stream().map(w -> w.stored().d()).toArray(byte[][]::new)));
-      select.setArray(index++, session.array("bool", group.stream().map(Wanted::whole).toArray()));
+          session.array(
+              "bytea", group.stream().map(w -> w.stored().digest()).toArray(byte[][]::new)));
+      select.setArray(
+          index++, session.array("bool", group.stream().map(Lookup::withValue).toArray()));
     }
   }
 
-  private Found read(ResultSet rows) throws SQLException {
+  private Result read(ResultSet rows) throws SQLException {
     Map<TableId, Fence> fences = new HashMap<>();
-    Map<TableId, Boolean> has = new HashMap<>();
+    Map<TableId, Boolean> hasSpaces = new HashMap<>();
     for (TableRevision table : tables) {
       fences.put(table.table(), Fence.none(table.table()));
-      has.put(table.table(), false);
+      hasSpaces.put(table.table(), false);
     }
     Map<Integer, Entry> entries = new HashMap<>();
-    String transaction = null;
+    String transactionId = null;
     while (rows.next()) {
       int index = rows.getInt(1);
       if (rows.wasNull()) {
         TableId table = new TableId(rows.getObject(2, UUID.class));
         fences.put(table, Fence.of(table, rows, 3));
-        has.put(table, rows.getBoolean(5));
-        transaction = ofWriter ? Bytes.wrap(rows.getBytes(6)).utf8() : null;
+        hasSpaces.put(table, rows.getBoolean(5));
+        transactionId = withTransactionId ? Bytes.wrap(rows.getBytes(6)).utf8() : null;
       } else {
         byte[] value = rows.getBytes(7);
         entries.put(
@@ -161,10 +173,10 @@ final class EntryQuery {
                 value == null ? Bytes.EMPTY : Bytes.wrap(value)));
       }
     }
-    return new Found(fences, has, entries, transaction);
+    return new Result(fences, hasSpaces, entries, transactionId);
   }
 
-  Found run(Session session) throws SQLException {
+  Result run(Session session) throws SQLException {
     try (PreparedStatement select = session.prepare(sql())) {
       bind(session, select);
       try (ResultSet rows = select.executeQuery()) {

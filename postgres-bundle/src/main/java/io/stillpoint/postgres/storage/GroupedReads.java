@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.database.Database;
+import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,34 +15,37 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Reads of one entry, those of a relation that come at the same time in one statement. Each was
- * asked for before the statement began, so each sees what it must.
+ * Groups concurrent single-entry reads of a space into one statement. The reads remain strongly
+ * consistent, because the statement starts after all of them were requested.
  */
 final class GroupedReads {
-  /** A read waits for no disk and no lock: few statements are better than two at once. */
-  private static final int PLACES = 1;
+  /**
+   * Reads rarely wait for disk or locks, so larger groups are cheaper than concurrent statements.
+   */
+  private static final int MAX_IN_FLIGHT = 1;
 
   private final Supplier<Database> database;
-  private final Executor threads;
-  private final Groups<Read> groups;
+  private final Executor executor;
+  private final RequestBatcher<Read> batcher;
 
-  /** How many bytes an entry had lately, on average. */
-  private volatile long usualBytes;
+  /** The average value size in the latest group, used to estimate the size of new reads. */
+  private volatile long averageEntryBytes;
 
   /**
-   * @param database the open one; throws TransientException while there is none
-   * @param threads as {@link Groups} wants them
+   * Creates the reader.
+   *
+   * @param database supplies the open database, or throws {@code TransientException}
+   * @param executor runs each task without queuing it
    */
-  GroupedReads(Supplier<Database> database, Executor threads) {
+  GroupedReads(Supplier<Database> database, Executor executor) {
     this.database = database;
-    this.threads = threads;
-    groups = new Groups<>(PLACES, threads, this::make);
+    this.executor = executor;
+    batcher = new RequestBatcher<>(MAX_IN_FLIGHT, executor, this::execute);
   }
 
-  /** What reads must have in common. */
-  private record Lane(TableRevision table, int space) {}
+  private record GroupKey(TableRevision table, int space) {}
 
-  private static final class Read implements Groups.Call {
+  private static final class Read implements RequestBatcher.Request {
     private final TableRevision table;
     private final ReadKey key;
     private final Deadline deadline;
@@ -56,12 +60,12 @@ final class GroupedReads {
     }
 
     @Override
-    public Object lane() {
-      return new Lane(table, key.space());
+    public Object groupKey() {
+      return new GroupKey(table, key.space());
     }
 
     @Override
-    public Object part() {
+    public Object conflictKey() {
       return this;
     }
 
@@ -77,7 +81,7 @@ final class GroupedReads {
 
     @Override
     public void expire() {
-      fail(new TransientException("a read's deadline passed before it began"));
+      fail(new TransientException("the deadline expired before the read started"));
     }
 
     @Override
@@ -86,21 +90,17 @@ final class GroupedReads {
     }
   }
 
-  /** Begins to read an entry, as {@link Reads#read}; null if there is none. Does not block. */
-  CompletableFuture<Entry> begin(TableRevision table, ReadKey key, Deadline deadline) {
-    Read read = new Read(table, key, deadline, usualBytes);
-    groups.submit(read);
+  /** Starts a read without blocking. The future yields null if the entry does not exist. */
+  CompletableFuture<Entry> readAsync(TableRevision table, ReadKey key, Deadline deadline) {
+    Read read = new Read(table, key, deadline, averageEntryBytes);
+    batcher.submit(read);
     return read.entry;
   }
 
-  /**
-   * Reads an entry, as {@link Reads#read}.
-   *
-   * @return null if there is none
-   */
+  /** Reads an entry, returning null if it does not exist. */
   Entry read(TableRevision table, ReadKey key, Deadline deadline) {
-    Read read = new Read(table, key, deadline, usualBytes);
-    groups.run(read);
+    Read read = new Read(table, key, deadline, averageEntryBytes);
+    batcher.run(read);
     try {
       return read.entry.get();
     } catch (InterruptedException e) {
@@ -114,21 +114,21 @@ final class GroupedReads {
     }
   }
 
-  private void make(List<Read> reads) {
+  private void execute(List<Read> reads) {
     List<Entry> entries;
     try {
       entries =
-          new Reads(database.get())
+          new EntryReader(database.get())
               .read(
                   List.of(reads.get(0).table),
                   reads.stream().map(read -> read.key).toList(),
-                  Groups.earliest(reads));
+                  RequestBatcher.earliestDeadline(reads));
     } catch (RuntimeException | Error e) {
       if (reads.size() == 1) {
         reads.get(0).fail(e);
       } else {
-        // One may have had less time than the others, or ask for what cannot be read.
-        reads.forEach(read -> threads.execute(() -> make(Collections.singletonList(read))));
+        // Retry individually: one read's short deadline or invalid key must not fail the others.
+        reads.forEach(read -> executor.execute(() -> execute(Collections.singletonList(read))));
       }
       return;
     }
@@ -138,6 +138,6 @@ final class GroupedReads {
       bytes += entry == null ? 0 : entry.value().length();
       reads.get(i).entry.complete(entry);
     }
-    usualBytes = bytes / reads.size();
+    averageEntryBytes = bytes / reads.size();
   }
 }

@@ -22,8 +22,13 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.postgres.catalog.Databases;
+import io.stillpoint.postgres.catalog.Orphans;
 import io.stillpoint.postgres.database.Database;
-import io.stillpoint.postgres.database.Permits;
+import io.stillpoint.support.concurrent.Permits;
+import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.drop.DropPoller;
+import io.stillpoint.support.drop.WakeReason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,63 +43,65 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The storage that an instance registers. It keeps nothing: tables, fences and entries are in the
- * database, which other servers may use too. Calls go to the database that is open now, and are
- * transient while none is.
+ * Implements the storage contract on PostgreSQL. It caches nothing, because other servers may use
+ * the same database. Calls fail with a transient error while the instance is not connected.
+ * Thread-safe.
  */
 public final class PostgresStorage implements StorageEngine, AutoCloseable {
-  /** 100 items with 25 indexes, old and new entries, tokens, and a dirty key for each. */
+  /**
+   * Fits a transaction of 100 items, each with old and new entries in 25 indexes, plus idempotency
+   * tokens and dirty keys.
+   */
   static final int MAX_BATCH_ENTRIES = 100 * (2 + 2 * 25) + 2 * 100;
 
   static final long MAX_BATCH_BYTES = 64L << 20;
 
   private static final long IDLE_SECONDS = 10;
 
-  /** From this delay on a delete never happens at once (DROP-10). */
-  private static final Duration AT_ONCE = Duration.ofSeconds(1);
+  /** Deletes ignore a control-plane delay shorter than this (DROP-10). */
+  private static final Duration MIN_DELETE_DELAY = Duration.ofSeconds(1);
 
   private final Supplier<Databases> current;
   private final Permits permits;
   private final Duration controlPlaneDelay;
-  private final Poller poller;
+  private final DropPoller poller;
   private final Runnable onAbort;
-  private final ThreadPoolExecutor threads;
+  private final ThreadPoolExecutor executor;
   private final Committer committer;
   private final GroupedReads reads;
 
   /**
-   * @param current the open databases; throws TransientException while there is none
-   * @param poller told when there are relations to drop; its state is among the live numbers
+   * Creates the storage engine.
+   *
+   * @param current supplies the open databases, or throws {@code TransientException} if the
+   *     instance is not connected
+   * @param poller woken when there may be relations to drop
+   * @param onAbort aborts the instance's calls
    */
   public PostgresStorage(
       Supplier<Databases> current,
       Permits permits,
       Duration controlPlaneDelay,
-      Poller poller,
+      DropPoller poller,
       Runnable onAbort) {
     this.current = current;
     this.permits = permits;
     this.controlPlaneDelay = controlPlaneDelay;
     this.poller = poller;
     this.onAbort = onAbort;
-    threads =
+    executor =
         new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            task -> {
-              Thread thread = new Thread(task, "stillpoint-postgres-call");
-              thread.setDaemon(true);
-              return thread;
-            },
+            Threads.factory("stillpoint-postgres-call"),
             (task, closed) -> task.run());
-    committer = new Committer(this::data, threads);
-    reads = new GroupedReads(this::data, threads);
+    committer = new Committer(this::data, executor);
+    reads = new GroupedReads(this::data, executor);
   }
 
-  /** Where entries are read and written. */
   private Database data() {
     return current.get().data();
   }
@@ -106,15 +113,19 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
 
   @Override
   public StoredTable create(NewTable table, Deadline deadline) {
-    return orWake(Wake.TABLE_DELETED, () -> current.get().layout().create(table, deadline));
+    return wakePollerOnFailure(
+        WakeReason.TABLE_DELETED, () -> current.get().layout().create(table, deadline));
   }
 
-  /** A change that fails, or whose end is unknown, may have begun what is left to be dropped. */
-  private <T> T orWake(Wake why, Supplier<T> change) {
+  /**
+   * Runs a table operation and wakes the poller if it fails, because it may have left relations to
+   * drop.
+   */
+  private <T> T wakePollerOnFailure(WakeReason reason, Supplier<T> change) {
     try {
       return change.get();
     } catch (StorageException e) {
-      poller.wake(why);
+      poller.wake(reason);
       throw e;
     }
   }
@@ -139,43 +150,50 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
     try {
       return current.get().layout().alter(table, expectedRevision, document, spaces, deadline);
     } finally {
-      poller.wake(Wake.TABLE_CHANGED);
+      poller.wake(WakeReason.TABLE_CHANGED);
     }
   }
 
   @Override
   public Optional<StoredTable> delete(TableRevision table, Deadline deadline) {
-    long delay = controlPlaneDelay.compareTo(AT_ONCE) < 0 ? 0 : controlPlaneDelay.toMillis();
-    Optional<StoredTable> left =
-        orWake(Wake.TABLE_DELETED, () -> current.get().layout().delete(table, delay, deadline));
-    if (left.isPresent()) {
-      poller.wake(Wake.TABLE_DELETED);
+    long delay =
+        controlPlaneDelay.compareTo(MIN_DELETE_DELAY) < 0 ? 0 : controlPlaneDelay.toMillis();
+    Optional<StoredTable> deleting =
+        wakePollerOnFailure(
+            WakeReason.TABLE_DELETED, () -> current.get().layout().delete(table, delay, deadline));
+    if (deleting.isPresent()) {
+      poller.wake(WakeReason.TABLE_DELETED);
     }
-    return left;
+    return deleting;
   }
 
-  /** Every read sees what was acknowledged, whether or not it must. */
+  /** Reads entries. All reads are strongly consistent, regardless of {@code consistent}. */
   @Override
   public List<Entry> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     return tables.size() == 1 && keys.size() == 1
         ? Collections.singletonList(reads.read(tables.get(0), keys.get(0), deadline))
-        : new Reads(data()).read(tables, keys, deadline);
+        : new EntryReader(data()).read(tables, keys, deadline);
   }
 
-  /** One entry, whose statement others' reads share; more of them are one's own statement. */
+  /**
+   * Starts a grouped read of one entry. Returns empty for several entries, which need a blocking
+   * read.
+   */
   @Override
   public Optional<CompletionStage<List<Entry>>> beginRead(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     return tables.size() == 1 && keys.size() == 1
         ? Optional.of(
-            reads.begin(tables.get(0), keys.get(0), deadline).thenApply(Collections::singletonList))
+            reads
+                .readAsync(tables.get(0), keys.get(0), deadline)
+                .thenApply(Collections::singletonList))
         : Optional.empty();
   }
 
   @Override
   public Page range(RangeRequest request, Deadline deadline) {
-    return new Ranges(new Reads(data())).page(request, deadline);
+    return new RangeReader(new EntryReader(data())).page(request, deadline);
   }
 
   @Override
@@ -191,7 +209,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
     return committer.commit(batch, deadline);
   }
 
-  /** Refuses on the caller's thread what no other has to begin. */
+  /** Fails on the caller's thread if the instance is not connected, to avoid a needless handoff. */
   private void requireServing() {
     Databases unused = current.get();
   }
@@ -203,17 +221,17 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
 
   @Override
   public Optional<KeyLock> lock(List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
-    return Optional.of(LockedKeys.lock(data(), tables, keys, deadline));
+    return Optional.of(PostgresKeyLock.lock(data(), tables, keys, deadline));
   }
 
   @Override
   public void load(TableRevision table, int space, List<Entry> entries, Deadline deadline) {
-    new Loads(data()).load(table, space, entries, deadline);
+    new BulkLoader(data()).load(table, space, entries, deadline);
   }
 
   @Override
   public SpaceSize measure(TableRevision table, int space, Deadline deadline) {
-    return new Ranges(new Reads(data())).measure(table, space, deadline);
+    return new RangeReader(new EntryReader(data())).measure(table, space, deadline);
   }
 
   @Override
@@ -229,13 +247,13 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
       @Override
       public List<Gauge> gauges() {
         try {
-          Databases now = current.get();
-          List<Gauge> numbers = new ArrayList<>(now.data().numbers(""));
-          if (!now.areOne()) {
-            numbers.addAll(now.catalog().numbers("catalog_"));
+          Databases databases = current.get();
+          List<Gauge> gauges = new ArrayList<>(databases.data().gauges(""));
+          if (!databases.isShared()) {
+            gauges.addAll(databases.catalog().gauges("catalog_"));
           }
-          poller.state().ifPresent(state -> numbers.addAll(state.numbers()));
-          return numbers;
+          gauges.addAll(poller.state().gauges());
+          return gauges;
         } catch (TransientException e) {
           return List.of();
         }
@@ -243,13 +261,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
 
       @Override
       public List<DeferredDrop> deferredDrops() {
-        return poller.state().stream()
-            .flatMap(state -> state.deferred().stream())
-            .map(
-                one ->
-                    new DeferredDrop(
-                        one.table(), one.holders().stream().map(Holder::shown).toList()))
-            .toList();
+        return poller.state().deferred();
       }
 
       @Override
@@ -269,9 +281,9 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
     onAbort.run();
   }
 
-  /** Lets its threads end with their calls, after {@link #abort}. */
+  /** Lets the worker threads exit once their calls finish. Call after {@link #abort}. */
   @Override
   public void close() {
-    threads.shutdown();
+    executor.shutdown();
   }
 }

@@ -3,6 +3,7 @@ package io.stillpoint.postgres.storage;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.database.Session;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -13,31 +14,30 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Puts of items of one table, each without a look at what is there, as one statement. As {@link
- * SingleWrite} it sees the fence under the items' lock, and shares the keys' stripes; but it does
- * not wait for a stripe, and leaves its put out. For a large batch, which has all stripes, it
- * waits: left out, each put would wait on a connection of its own, and take them all from other
- * tables.
+ * Writes several unconditional puts to one table's items in a single statement.
+ *
+ * <p>Like {@link SingleWrite}, it checks the fence under the items relation's lock and takes shared
+ * {@link LockStripes}. It skips a put whose stripe is busy. It does wait for the table-wide lock of
+ * a large batch: if all puts were skipped, each would wait on its own connection and exhaust the
+ * pool.
  */
 final class PutStatement {
   private final TableRevision table;
   private final Relation relation;
-  private final List<Rows.Row> rows;
+  private final List<RowStatements.Row> rows;
 
-  /**
-   * @param rows no two of one key
-   */
-  PutStatement(TableRevision table, List<Rows.Row> rows) {
+  /** Creates a statement for rows with distinct keys. */
+  PutStatement(TableRevision table, List<RowStatements.Row> rows) {
     this.table = table;
     relation = Relation.of(table.table(), Spaces.ITEMS);
-    // In the order in which every batch writes them, so that no two wait for each other's rows.
-    this.rows = rows.stream().sorted(Comparator.comparing(Rows.Row::key)).toList();
+    // All batches write rows in key order to avoid deadlocks.
+    this.rows = rows.stream().sorted(Comparator.comparing(RowStatements.Row::key)).toList();
   }
 
-  /** The ids of those that were written. */
+  /** Runs the statement and returns the write IDs of the rows written. */
   Set<WriteId> run(Session session) throws SQLException {
     String sql =
-        Rows.put(
+        RowStatements.put(
                 relation.name(),
                 ", ?::bigint[]",
                 ", s",
@@ -46,13 +46,15 @@ final class PutStatement {
                     + " WHERE f.table_id = ? AND f.revision = ? AND f.state = 'LIVE')")
             + " RETURNING w";
     try (PreparedStatement put = session.prepare(sql)) {
-      int index = Rows.bindPut(session, put, 1, rows);
+      int index = RowStatements.bindPut(session, put, 1, rows);
       put.setArray(
           index++,
           session.array(
               "int8",
-              rows.stream().map(row -> Stripes.of(table.table(), relation, row.key())).toArray()));
-      put.setLong(index++, Stripes.all(table.table()));
+              rows.stream()
+                  .map(row -> LockStripes.keyLock(table.table(), relation, row.key()))
+                  .toArray()));
+      put.setLong(index++, LockStripes.tableLock(table.table()));
       put.setObject(index++, table.table().value());
       put.setLong(index, table.revision());
       Set<WriteId> written = new HashSet<>();

@@ -4,15 +4,18 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.postgres.catalog.Relation;
+import io.stillpoint.postgres.catalog.StoredKey;
 import io.stillpoint.postgres.database.Session;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
 /**
- * A batch of one change of an item that wants no old entry, as one statement. It joins the fence
- * under the items' lock, which a statement has from before its snapshot, and takes the key's stripe
- * on the way. A count of 1 means applied; 0 means that the whole path has to say what is the
- * matter.
+ * Applies a batch in one statement if it changes a single item and does not request the old entry.
+ *
+ * <p>PostgreSQL locks the items relation before it takes the statement's snapshot, so the fence
+ * that the statement joins is current. The statement also takes the key's lock stripe. If it
+ * affects no row, the caller falls back to {@link BatchTransaction} to find out why.
  */
 final class SingleWrite {
   private static final String FENCE =
@@ -31,44 +34,46 @@ final class SingleWrite {
     key = relation.key(change.key());
   }
 
-  /** Null if the batch is none. */
+  /** Returns the single-statement form of a batch, or null if the batch is not eligible. */
   static SingleWrite of(Batch batch) {
     if (batch.changes().size() != 1 || batch.tables().size() != 1) {
       return null;
     }
     Change change = batch.changes().get(0);
-    boolean fits =
+    boolean eligible =
         change.space() == Spaces.ITEMS
             && !change.wantOld()
             && (change.kind() == Change.Kind.PUT
                 || (change.kind() == Change.Kind.DELETE
                     && change.expectation() != Expectation.absent()));
-    return fits ? new SingleWrite(batch) : null;
+    return eligible ? new SingleWrite(batch) : null;
   }
 
-  /** Whether it was applied. */
+  /** Runs the statement and returns whether the change was applied. */
   boolean run(Session session) throws SQLException {
-    boolean written = change.expectation() instanceof Expectation.WrittenBy;
+    boolean expectsWriteId = change.expectation() instanceof Expectation.WrittenBy;
     String sql =
-        change.kind() == Change.Kind.DELETE ? delete(written) : written ? update() : insert();
+        change.kind() == Change.Kind.DELETE
+            ? delete(expectsWriteId)
+            : expectsWriteId ? update() : insert();
     try (PreparedStatement statement = session.prepare(sql)) {
       int index = 1;
-      if (change.kind() == Change.Kind.PUT && !written) {
-        statement.setBytes(index++, key.p());
-        statement.setBytes(index++, key.t());
-        statement.setBytes(index++, key.d());
+      if (change.kind() == Change.Kind.PUT && !expectsWriteId) {
+        statement.setBytes(index++, key.prefix());
+        statement.setBytes(index++, key.tail());
+        statement.setBytes(index++, key.digest());
       }
       if (change.kind() == Change.Kind.PUT) {
         statement.setBytes(index++, batch.writeId().bytes().array());
         statement.setBytes(index++, change.value().array());
       }
-      statement.setLong(index++, Stripes.all(change.table()));
-      statement.setLong(index++, Stripes.of(change.table(), relation, key));
+      statement.setLong(index++, LockStripes.tableLock(change.table()));
+      statement.setLong(index++, LockStripes.keyLock(change.table(), relation, key));
       statement.setObject(index++, change.table().value());
       statement.setLong(index++, batch.tables().get(0).revision());
-      if (change.kind() == Change.Kind.DELETE || written) {
-        statement.setBytes(index++, key.p());
-        statement.setBytes(index++, key.d());
+      if (change.kind() == Change.Kind.DELETE || expectsWriteId) {
+        statement.setBytes(index++, key.prefix());
+        statement.setBytes(index++, key.digest());
       }
       if (change.expectation() instanceof Expectation.WrittenBy expected) {
         statement.setBytes(index, expected.writeId().bytes().array());
@@ -95,12 +100,12 @@ final class SingleWrite {
         + " WHERE e.p = ? AND e.d = ? AND e.w = ?";
   }
 
-  private String delete(boolean written) {
+  private String delete(boolean expectsWriteId) {
     return "DELETE FROM "
         + relation.name()
         + " e USING "
         + FENCE
         + " WHERE e.p = ? AND e.d = ?"
-        + (written ? " AND e.w = ?" : "");
+        + (expectsWriteId ? " AND e.w = ?" : "");
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The storage contract on PostgreSQL: tables and their fence, the spaces' relations, reads,
- * batches, and the reclaiming of what nobody can reach any more.
+ * Implements the storage contract on PostgreSQL: reads, range scans, batches, key locks and bulk
+ * loads.
  */
 package io.stillpoint.postgres.storage;

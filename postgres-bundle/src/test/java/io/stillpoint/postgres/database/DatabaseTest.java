@@ -40,7 +40,7 @@ class DatabaseTest {
   void open() throws DatabaseException {
     name = TestServer.createDatabase();
     database = Database.open("test", TestServer.address(name), 2);
-    database.change(
+    database.write(
         session -> {
           session.execute("CREATE TABLE numbers (n integer PRIMARY KEY)");
           return null;
@@ -90,15 +90,15 @@ class DatabaseTest {
   @Test
   void aDiscardedTransactionAnswersAndChangesNothing() {
     assertEquals(
-        new Written.Done<>(1),
+        new WriteOutcome.Completed<>(1),
         database.submit(
             session -> {
-              session.discard();
+              session.setRollbackOnly();
               return insert(1).run(session);
             },
             soon()));
     assertEquals(0, count(), "[DDB-4/discarded] what is discarded is rolled back");
-    assertEquals(new Written.Done<>(1), database.submit(insert(1), soon()));
+    assertEquals(new WriteOutcome.Completed<>(1), database.submit(insert(1), soon()));
     assertEquals(1, count());
   }
 
@@ -118,7 +118,7 @@ class DatabaseTest {
 
   @Test
   void aConnectionThatTheCloseTookAwayIsGivenBackAllTheSame() throws SQLException {
-    Held held = database.hold(soon());
+    PinnedConnection held = database.pin(soon());
     held.session().begin();
     database.close();
     assertDoesNotThrow(held::close, "a call that has its answer keeps it when the pool is closed");
@@ -126,14 +126,14 @@ class DatabaseTest {
 
   @Test
   void aDeadlineCancelsWhatTheServerDoes() {
-    Written<Integer> slept =
+    WriteOutcome<Integer> slept =
         database.submit(
             session -> {
               insert(1).run(session);
               return number(session, "SELECT count(*) FROM pg_sleep(30)");
             },
             Deadline.after(Duration.ofMillis(200)));
-    assertInstanceOf(Written.NotApplied.class, slept);
+    assertInstanceOf(WriteOutcome.NotApplied.class, slept);
     assertEquals(0, count());
   }
 
@@ -184,7 +184,7 @@ class DatabaseTest {
   @Tag("DDB-12")
   void aTransactionIsRepeatedWhenItsConnectionEndsBeforeTheCommit() {
     AtomicInteger runs = new AtomicInteger();
-    Written<Integer> written =
+    WriteOutcome<Integer> written =
         database.submit(
             session -> {
               insert(1).run(session);
@@ -193,7 +193,7 @@ class DatabaseTest {
                   : number(session, "SELECT pg_terminate_backend(pg_backend_pid())::int");
             },
             soon());
-    assertEquals(new Written.Done<>(0), written);
+    assertEquals(new WriteOutcome.Completed<>(0), written);
     assertEquals(2, runs.get());
     assertEquals(1, count());
   }
@@ -201,14 +201,14 @@ class DatabaseTest {
   @Test
   @Tag("DDB-12")
   void aTransactionWhoseConnectionsAlwaysEndIsSurelyNotApplied() {
-    Written<Integer> written =
+    WriteOutcome<Integer> written =
         database.submit(
             session -> {
               insert(1).run(session);
               return number(session, "SELECT pg_terminate_backend(pg_backend_pid())::int");
             },
             soon());
-    assertInstanceOf(Written.NotApplied.class, written);
+    assertInstanceOf(WriteOutcome.NotApplied.class, written);
     assertEquals(0, count());
   }
 
@@ -216,7 +216,7 @@ class DatabaseTest {
   @Test
   @Tag("DDB-12")
   void aConnectionThatEndsInACommittingStatementIsUnknown() {
-    Written<Integer> written =
+    WriteOutcome<Integer> written =
         database.submitOne(
             session ->
                 number(
@@ -225,7 +225,9 @@ class DatabaseTest {
                         + " RETURNING n"),
             soon());
     assertInstanceOf(
-        Written.Unknown.class, written, "[DDB-12/unknown] nobody knows whether it was committed");
+        WriteOutcome.Unknown.class,
+        written,
+        "[DDB-12/unknown] nobody knows whether it was committed");
   }
 
   /** PostgreSQL answers a statement whose wait for a standby is cancelled as if it were done. */
@@ -240,17 +242,17 @@ class DatabaseTest {
         statement.execute("ALTER SYSTEM SET synchronous_standby_names = 'nobody'");
         statement.execute("SELECT pg_reload_conf()");
         Deadline deadline = soon();
-        while (!copied.presence().hasStandbys() && !deadline.hasPassed()) {
-          assertNull(copied.outage());
+        while (!copied.membership().hasStandbys() && !deadline.hasPassed()) {
+          assertNull(copied.checkOutage());
         }
         // The server's processes read their settings one after the other: until then none waits.
         int n = 0;
-        Written<Integer> written;
+        WriteOutcome<Integer> written;
         do {
           written = copied.submitOne(insert(n++), Deadline.after(Duration.ofSeconds(1)));
-        } while (!(written instanceof Written.Unknown) && !deadline.hasPassed());
+        } while (!(written instanceof WriteOutcome.Unknown) && !deadline.hasPassed());
         assertInstanceOf(
-            Written.Unknown.class,
+            WriteOutcome.Unknown.class,
             written,
             "[DDB-12/standby] what waits for a standby is not acknowledged at its deadline");
         try (ResultSet seen =
@@ -270,10 +272,10 @@ class DatabaseTest {
   void aTransactionOnAServerThatHangsIsGivenBackSoon() throws Exception {
     try (Wire wire = new Wire();
         Database far = Database.open("test", TestServer.address(wire.port(), name), 1)) {
-      Held held = far.hold(soon());
+      PinnedConnection held = far.pin(soon());
       held.session().begin();
       assertEquals(1, number(held.session(), "SELECT 1"));
-      held.untime();
+      held.clearDeadline();
       wire.arm(Bytes.utf8("ROLLBACK").array(), 1, 1, Wire.Fault.STALL);
       CompletableFuture<Void> closed = CompletableFuture.runAsync(held::close);
       assertDoesNotThrow(
@@ -288,7 +290,7 @@ class DatabaseTest {
   @Test
   @Tag("RT-4")
   void abortEndsACallOnTheServerAndOneThatWaits() throws Exception {
-    CompletableFuture<Written<Integer>> sleeps =
+    CompletableFuture<WriteOutcome<Integer>> sleeps =
         CompletableFuture.supplyAsync(
             () ->
                 database.submit(
@@ -296,7 +298,7 @@ class DatabaseTest {
     awaitSleeping();
     long began = System.nanoTime();
     database.abort("the test says so");
-    assertInstanceOf(Written.NotApplied.class, sleeps.get(10, TimeUnit.SECONDS));
+    assertInstanceOf(WriteOutcome.NotApplied.class, sleeps.get(10, TimeUnit.SECONDS));
     long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
     assertTrue(millis < 1000, "a call returned " + millis + " ms after abort");
     assertThrows(TransientException.class, this::count);

@@ -9,7 +9,7 @@ class FailuresTest {
   /** PostgreSQL has one state for both, and names the setting in a hint alone. */
   @Test
   void aFullLockTableIsNotOnlyCalledAWantOfMemory() {
-    String remedy = Failures.remedy(new SQLException("out of shared memory", "53200"));
+    String remedy = SqlErrors.remedy(new SQLException("out of shared memory", "53200"));
     assertTrue(remedy.contains("max_locks_per_transaction"), remedy);
   }
 }

@@ -80,7 +80,7 @@ class MigrationsTest {
     } finally {
       pool.shutdownNow();
     }
-    assertEquals(Migrations.newest(), versions("stillpoint"));
+    assertEquals(Migrations.latestVersion(), versions("stillpoint"));
   }
 
   @Test
@@ -88,7 +88,7 @@ class MigrationsTest {
     Address address = TestServer.address(name);
     Database.open("one", address, 2).close();
     Database.open("two", with(address, name, "postgres", "other"), 2).close();
-    assertEquals(Migrations.newest(), versions("other"));
+    assertEquals(Migrations.latestVersion(), versions("other"));
   }
 
   @Test
@@ -96,11 +96,13 @@ class MigrationsTest {
     Database.open("test", TestServer.address(name), 2).close();
     TestServer.execute(
         name,
-        "INSERT INTO stillpoint.migrations VALUES (" + (Migrations.newest() + 1) + ", now())");
+        "INSERT INTO stillpoint.migrations VALUES ("
+            + (Migrations.latestVersion() + 1)
+            + ", now())");
     DatabaseException refusal = refusal(TestServer.address(name));
-    assertFalse(refusal.isAway());
+    assertFalse(refusal.isUnavailable());
     assertTrue(
-        refusal.getMessage().contains("has format " + (Migrations.newest() + 1)),
+        refusal.getMessage().contains("has format " + (Migrations.latestVersion() + 1)),
         refusal.getMessage());
   }
 
@@ -108,7 +110,7 @@ class MigrationsTest {
   void aSchemaOfSomebodyElseIsRefused() {
     TestServer.execute(name, "CREATE SCHEMA stillpoint CREATE TABLE theirs (n integer)");
     DatabaseException refusal = refusal(TestServer.address(name));
-    assertFalse(refusal.isAway());
+    assertFalse(refusal.isUnavailable());
     assertTrue(refusal.getMessage().contains("name another schema"), refusal.getMessage());
   }
 
@@ -116,10 +118,10 @@ class MigrationsTest {
   void whatCannotBeReachedIsSaid() {
     Address address = TestServer.address(name);
     DatabaseException missing = refusal(with(address, "nowhere", "postgres", "stillpoint"));
-    assertFalse(missing.isAway());
+    assertFalse(missing.isUnavailable());
     assertTrue(missing.getMessage().contains("no database 'nowhere'"), missing.getMessage());
     DatabaseException unknown = refusal(with(address, name, "nobody", "stillpoint"));
-    assertFalse(unknown.isAway());
+    assertFalse(unknown.isUnavailable());
     assertTrue(unknown.getMessage().contains("Role 'nobody' cannot log in"), unknown.getMessage());
   }
 

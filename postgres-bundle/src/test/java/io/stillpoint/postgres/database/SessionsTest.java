@@ -54,7 +54,7 @@ class SessionsTest {
       throws SQLException {
     TestServer.execute(
         database, "ALTER DATABASE " + database + " SET " + setting + " = '" + configured + "'");
-    try (Connection session = new Sessions("test", TestServer.address(database)).open();
+    try (Connection session = new ConnectionFactory("test", TestServer.address(database)).open();
         Statement statement = session.createStatement()) {
       assertEquals(used, show(statement, setting), promise);
       try (ResultSet row =
@@ -69,7 +69,7 @@ class SessionsTest {
   @Tag("DDB-4")
   void aSessionKeepsWhatItBeganWith() throws Exception {
     try (OwnServer server = OwnServer.start(TestServer.folder());
-        Connection session = new Sessions("test", server.address("postgres")).open();
+        Connection session = new ConnectionFactory("test", server.address("postgres")).open();
         Connection operator = server.connect("postgres");
         Statement change = operator.createStatement();
         Statement statement = session.createStatement()) {
@@ -94,14 +94,14 @@ class SessionsTest {
   void aServerThatCannotWatchItsClientsIsUsedAllTheSame() throws SQLException {
     String setting = "client_connection_check_interval";
     Address address = TestServer.address(database);
-    try (Connection session = new Sessions("test", address).open();
+    try (Connection session = new ConnectionFactory("test", address).open();
         Statement statement = session.createStatement()) {
       assertEquals("500ms", show(statement, setting), "it watches them where it can");
     }
     try (Wire wire = new Wire()) {
       wire.replace("500", "-50");
       try (Connection session =
-              new Sessions("test", TestServer.address(wire.port(), database)).open();
+              new ConnectionFactory("test", TestServer.address(wire.port(), database)).open();
           Statement statement = session.createStatement()) {
         assertEquals("0", show(statement, setting), "the value was refused, and the login was not");
       }
@@ -129,7 +129,7 @@ class SessionsTest {
             + " LOOP EXECUTE format('ALTER DATABASE "
             + database
             + " SET %I = 2000', bound); END LOOP; END $$");
-    try (Connection session = new Sessions("test", TestServer.address(database)).open();
+    try (Connection session = new ConnectionFactory("test", TestServer.address(database)).open();
         Statement statement = session.createStatement();
         ResultSet row =
             statement.executeQuery("SELECT string_agg(DISTINCT setting, ' ')" + bounds)) {

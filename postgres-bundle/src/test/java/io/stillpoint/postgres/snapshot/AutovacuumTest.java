@@ -53,7 +53,7 @@ class AutovacuumTest {
   }
 
   private void start(Function<String, Address> address) {
-    cities = new Cities(Steps.STANDARD, layout(), address);
+    cities = new Cities(StepListener.NONE, layout(), address);
     deletes = new Deletes(cities);
   }
 

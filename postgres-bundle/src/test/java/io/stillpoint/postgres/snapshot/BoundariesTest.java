@@ -58,7 +58,7 @@ class BoundariesTest {
   private int met;
 
   private final Wire wire = new Wire();
-  private final Cities cities = new Cities(Steps.STANDARD, layout(), wire.port());
+  private final Cities cities = new Cities(StepListener.NONE, layout(), wire.port());
   private final Deletes deletes = new Deletes(cities);
 
   /** Where the instance keeps its catalog. */

@@ -30,8 +30,8 @@ import io.stillpoint.postgres.Settings;
 import io.stillpoint.postgres.Started;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.postgres.database.Address;
-import io.stillpoint.postgres.storage.PollerState;
-import io.stillpoint.postgres.storage.Wake;
+import io.stillpoint.support.drop.PollerState;
+import io.stillpoint.support.drop.WakeReason;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -51,23 +51,23 @@ final class Cities implements AutoCloseable {
 
   private final Settings settings;
   private Started started;
-  private final Steps steps;
+  private final StepListener steps;
 
-  Cities(Steps steps, TestLayout layout) {
+  Cities(StepListener steps, TestLayout layout) {
     this(steps, layout, TestServer.port());
   }
 
   /**
    * @param port where the instance reaches the server
    */
-  Cities(Steps steps, TestLayout layout, int port) {
+  Cities(StepListener steps, TestLayout layout, int port) {
     this(steps, layout, name -> TestServer.address(port, name));
   }
 
   /**
    * @param address how the instance reaches a database
    */
-  Cities(Steps steps, TestLayout layout, Function<String, Address> address) {
+  Cities(StepListener steps, TestLayout layout, Function<String, Address> address) {
     this.steps = steps;
     Settings shared = Settings.of("test", address.apply(database));
     catalog = layout == TestLayout.SHARED ? database : TestServer.createDatabase();
@@ -96,12 +96,12 @@ final class Cities implements AutoCloseable {
   }
 
   PollerState poller() {
-    return started.instance.poller().state().orElseThrow();
+    return started.instance.poller().state();
   }
 
   /** Makes the poller look, as the end of a snapshot would. */
   void wake() {
-    started.instance.poller().wake(Wake.SNAPSHOT_CLOSED);
+    started.instance.poller().wake(WakeReason.SNAPSHOT_CLOSED);
   }
 
   CoordinationStore coordination() {

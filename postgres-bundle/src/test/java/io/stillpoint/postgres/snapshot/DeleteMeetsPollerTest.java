@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** A table that is deleted while the poller drops one of its former indexes. */
 class DeleteMeetsPollerTest {
   private final Wire wire = new Wire();
-  private final Cities cities = new Cities(Steps.STANDARD, TestLayout.SHARED, wire.port());
+  private final Cities cities = new Cities(StepListener.NONE, TestLayout.SHARED, wire.port());
   private final Deletes deletes = new Deletes(cities);
 
   @AfterEach

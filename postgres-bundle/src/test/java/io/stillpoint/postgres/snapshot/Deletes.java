@@ -7,7 +7,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.postgres.Patience;
 import io.stillpoint.postgres.TestServer;
-import io.stillpoint.postgres.storage.PollerState;
+import io.stillpoint.support.drop.PollerState;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 class DropWaitsTest {
   private static final Duration SOON = Duration.ofSeconds(5);
 
-  final Cities cities = new Cities(Steps.STANDARD, layout());
+  final Cities cities = new Cities(StepListener.NONE, layout());
   final Deletes deletes = new Deletes(cities);
 
   /** Where the instance keeps its catalog. */

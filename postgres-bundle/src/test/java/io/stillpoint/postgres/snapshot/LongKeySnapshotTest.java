@@ -49,8 +49,8 @@ class LongKeySnapshotTest {
 
   @Test
   void theyComeInTheirOrder() {
-    Steps smallPages =
-        new Steps() {
+    StepListener smallPages =
+        new StepListener() {
           @Override
           public int pageEntries() {
             return 7;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("DDB-12")
 class LostCommitTest {
   private final Wire wire = new Wire();
-  private final Cities cities = new Cities(Steps.STANDARD, TestLayout.SHARED, wire.port());
+  private final Cities cities = new Cities(StepListener.NONE, TestLayout.SHARED, wire.port());
   private final StoredTable table = cities.create("Cities");
 
   @AfterEach

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Many deletes at once, and opens beside them, on the ten connections of a pool. */
 @Tag("PG-5")
 class ManyDeletesTest {
-  private final Cities cities = new Cities(Steps.STANDARD, layout());
+  private final Cities cities = new Cities(StepListener.NONE, layout());
   private final Deletes deletes = new Deletes(cities);
 
   /** Where the instance keeps its catalog. */

@@ -40,11 +40,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A snapshot's transaction: what it holds, what it keeps out, and how it ends. */
 class OneTransactionTest {
   /** Runs another statement before a fetch where it is told to. */
-  private static final class Disturbed implements Steps {
+  private static final class Disturbed implements StepListener {
     private final CountDownLatch fetching = new CountDownLatch(1);
     private volatile String first;
     private volatile int most = 10;
-    private Duration patience = STANDARD.pagePatience();
+    private Duration patience = NONE.pageTimeout();
 
     @Override
     public int pageEntries() {
@@ -52,12 +52,12 @@ class OneTransactionTest {
     }
 
     @Override
-    public Duration pagePatience() {
+    public Duration pageTimeout() {
       return patience;
     }
 
     @Override
-    public void fetching(Session session) throws SQLException {
+    public void beforeFetch(Session session) throws SQLException {
       if (first != null) {
         fetching.countDown();
         session.execute(first);

@@ -39,7 +39,7 @@ class OpenAndDeleteTest {
   private static final int PAIRS = Integer.getInteger("stillpoint.rounds", 1) > 1 ? 80 : 20;
 
   /** Deletes a table where an open passes by, on the opening thread itself. */
-  static final class Deleting implements Steps {
+  static final class Deleting implements StepListener {
     volatile Runnable afterDefinition = () -> {};
     volatile Runnable beforeLocks = () -> {};
     volatile Runnable beforeItems = () -> {};
@@ -51,12 +51,12 @@ class OpenAndDeleteTest {
     }
 
     @Override
-    public void definitionRead() {
+    public void afterDefinitionRead() {
       afterDefinition.run();
     }
 
     @Override
-    public void instantFixed() {
+    public void beforeRelationLocks() {
       beforeLocks.run();
     }
 
@@ -66,7 +66,7 @@ class OpenAndDeleteTest {
     }
 
     @Override
-    public void readersLookedFor() {
+    public void beforeDrop() {
       beforeDrops.run();
     }
   }

@@ -29,7 +29,7 @@ class OrphansTest {
   private static final int LEAST_STATEMENTS = 3;
 
   private final Wire wire = new Wire();
-  final Cities cities = new Cities(Steps.STANDARD, layout(), wire.port());
+  final Cities cities = new Cities(StepListener.NONE, layout(), wire.port());
 
   TestLayout layout() {
     return TestLayout.SHARED;

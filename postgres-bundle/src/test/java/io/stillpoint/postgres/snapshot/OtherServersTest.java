@@ -7,8 +7,8 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.postgres.Started;
-import io.stillpoint.postgres.storage.PollerState;
-import io.stillpoint.postgres.storage.Wake;
+import io.stillpoint.support.drop.PollerState;
+import io.stillpoint.support.drop.WakeReason;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the servers of one database tell each other, long before they would look by themselves. */
 class OtherServersTest {
-  private final Cities cities = new Cities(Steps.STANDARD, TestLayout.SHARED);
+  private final Cities cities = new Cities(StepListener.NONE, TestLayout.SHARED);
   private final Deletes deletes = new Deletes(cities);
 
   @AfterEach
@@ -27,7 +27,7 @@ class OtherServersTest {
   }
 
   private static PollerState poller(Started server) {
-    return server.instance.poller().state().orElseThrow();
+    return server.instance.poller().state();
   }
 
   private static void await(BooleanSupplier isSo, String promise) {
@@ -68,7 +68,7 @@ class OtherServersTest {
     try (Started other = cities.another()) {
       cities.coordination().jobs().add("a", "queue", Bytes.EMPTY, Duration.ZERO, Cities.soon());
       await(
-          () -> poller(other).wakes().containsKey(Wake.OTHER_SERVER),
+          () -> poller(other).wakes().containsKey(WakeReason.OTHER_SERVER),
           "[COORD-5/told] a server learns that another has added a job");
     }
   }

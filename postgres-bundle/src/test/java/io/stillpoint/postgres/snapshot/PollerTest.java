@@ -12,8 +12,8 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.postgres.Started;
 import io.stillpoint.postgres.database.Session;
-import io.stillpoint.postgres.storage.PollerState;
-import io.stillpoint.postgres.storage.Wake;
+import io.stillpoint.support.drop.PollerState;
+import io.stillpoint.support.drop.WakeReason;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -41,8 +41,8 @@ class PollerTest {
   private static final Duration SOON = Duration.ofSeconds(3);
 
   /** What an instance's snapshots and its poller do in a test. */
-  private static final class Script implements Steps {
-    private volatile Duration heldLook = Steps.STANDARD.heldLook();
+  private static final class Script implements StepListener {
+    private volatile Duration heldLook = StepListener.NONE.dropRetryInterval();
     private volatile boolean failing;
     private volatile Runnable beforeItems = () -> {};
 
@@ -52,7 +52,7 @@ class PollerTest {
     }
 
     @Override
-    public Duration heldLook() {
+    public Duration dropRetryInterval() {
       return heldLook;
     }
 
@@ -62,7 +62,7 @@ class PollerTest {
     }
 
     @Override
-    public void fetching(Session session) throws SQLException {
+    public void beforeFetch(Session session) throws SQLException {
       if (failing) {
         session.execute("SELECT 1 / 0");
       }
@@ -104,7 +104,7 @@ class PollerTest {
   }
 
   /** With a timer that is far away, so that nothing but the wake can have done it. */
-  private void requireWoken(StoredTable table, Wake why) throws SQLException {
+  private void requireWoken(StoredTable table, WakeReason why) throws SQLException {
     deletes.awaitGone(
         table.id(), SOON, "[DROP-8/woken] a table goes when its snapshot ends: " + why);
     assertTrue(
@@ -122,7 +122,7 @@ class PollerTest {
     items.next();
     defer(table);
     assertEquals(24, Cities.drain(items).size());
-    requireWoken(table, Wake.SNAPSHOT_DRAINED);
+    requireWoken(table, WakeReason.SNAPSHOT_DRAINED);
   }
 
   @Test
@@ -133,7 +133,7 @@ class PollerTest {
     TableSnapshot snapshot = cities.open("Cities");
     defer(table);
     snapshot.close();
-    requireWoken(table, Wake.SNAPSHOT_CLOSED);
+    requireWoken(table, WakeReason.SNAPSHOT_CLOSED);
   }
 
   /** What is to be dropped is in the database, so the reader's server does it. */
@@ -163,7 +163,7 @@ class PollerTest {
     defer(table);
     script.failing = true;
     assertThrows(StorageException.class, () -> Cities.drain(items));
-    requireWoken(table, Wake.SNAPSHOT_FAILED);
+    requireWoken(table, WakeReason.SNAPSHOT_FAILED);
   }
 
   @Test
@@ -177,7 +177,7 @@ class PollerTest {
           throw new IllegalStateException("cut off");
         };
     assertThrows(IllegalStateException.class, () -> cities.open("Cities"));
-    requireWoken(table, Wake.SNAPSHOT_NOT_OPENED);
+    requireWoken(table, WakeReason.SNAPSHOT_NOT_OPENED);
   }
 
   /** Nobody tells of a plain reader's end; it is longer than any burst of looks would last. */
@@ -185,7 +185,7 @@ class PollerTest {
   @Tag("DROP-8")
   @Tag("properties")
   void aPlainReaderIsLookedForEverySecondForAsLongAsItReads() throws Exception {
-    start(Steps.STANDARD.heldLook());
+    start(StepListener.NONE.dropRetryInterval());
     StoredTable table = table("Cities");
     try (Connection reader = deletes.holding(Cities.relation(table, 16), "ACCESS SHARE")) {
       defer(table);
@@ -208,7 +208,7 @@ class PollerTest {
   @Tag("DROP-7")
   @Tag("DROP-8")
   void aReaderAcrossARestartIsNotForgotten() throws Exception {
-    start(Steps.STANDARD.heldLook());
+    start(StepListener.NONE.dropRetryInterval());
     StoredTable table = table("Cities");
     try (Connection reader = deletes.holding(Cities.relation(table, 0), "ACCESS SHARE")) {
       defer(table);
@@ -217,7 +217,7 @@ class PollerTest {
           deletes.awaitPoller(
               seen -> seen.passes() > 0 && seen.active(),
               "[DROP-7/restart] a deferred drop keeps the poller active after a restart");
-      assertEquals(1, state.wakes().get(Wake.START));
+      assertEquals(1, state.wakes().get(WakeReason.START));
       assertEquals(
           TableState.DELETING,
           cities.storage().describe(table.id(), Cities.soon()).orElseThrow().state());
@@ -231,7 +231,7 @@ class PollerTest {
   @Test
   @Tag("DROP-7")
   void ofFourHeldTablesTheFirstReleasedGoesFirst() throws Exception {
-    start(Steps.STANDARD.heldLook());
+    start(StepListener.NONE.dropRetryInterval());
     List<StoredTable> tables = new ArrayList<>();
     List<Connection> readers = new ArrayList<>();
     try {
@@ -278,7 +278,7 @@ class PollerTest {
   @Tag("DROP-1")
   @Tag("DROP-9")
   void itNamesEveryHolderOfEveryRelation() throws Exception {
-    start(Steps.STANDARD.heldLook());
+    start(StepListener.NONE.dropRetryInterval());
     StoredTable table = table("Cities");
     try (Connection reader = deletes.holding(Cities.relation(table, 16), "ACCESS SHARE");
         Connection writer = deletes.holding(Cities.relation(table, 0), "ROW EXCLUSIVE")) {
@@ -291,9 +291,13 @@ class PollerTest {
       assertEquals(
           List.of("RowExclusiveLock", "AccessShareLock"),
           state.deferred().get(0).holders().stream().map(h -> h.mode()).toList());
-      assertEquals("the reader", state.deferred().get(0).holders().get(1).application());
-      assertTrue(state.deferred().get(0).holders().stream().allMatch(h -> h.pid() > 0));
-      assertTrue(state.deferred().get(0).holders().stream().allMatch(h -> h.since() != null));
+      assertEquals(
+          "pid " + deletes.pid(reader) + " the reader",
+          state.deferred().get(0).holders().get(1).session());
+      assertTrue(
+          state.deferred().get(0).holders().stream()
+              .allMatch(h -> h.session().matches("pid [1-9].*")));
+      assertTrue(state.deferred().get(0).holders().stream().allMatch(h -> h.since().isPresent()));
       Map<String, Long> numbers =
           cities.storage().diagnostics().gauges().stream()
               .collect(Collectors.toMap(Gauge::name, Gauge::value));
@@ -319,7 +323,7 @@ class PollerTest {
   @Test
   @Tag("DROP-9")
   void thePagesStatementsFindTheHolder() throws Exception {
-    start(Steps.STANDARD.heldLook());
+    start(StepListener.NONE.dropRetryInterval());
     StoredTable table = table("Cities");
     List<String> statements =
         Pattern.compile("(?m)^ +SELECT [^;]+;")
@@ -343,7 +347,7 @@ class PollerTest {
   @Test
   @Tag("DROP-3")
   void aTableWithoutRelationsLosesItsRow() throws Exception {
-    start(Steps.STANDARD.heldLook());
+    start(StepListener.NONE.dropRetryInterval());
     StoredTable table = table("Cities");
     try (Connection reader = deletes.holding(Cities.relation(table, 0), "ACCESS SHARE")) {
       defer(table);

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** A snapshot whose database is stopped while it is read, and what the instance does after. */
 class StoppedDatabaseTest {
-  static final Steps SMALL_PAGES =
-      new Steps() {
+  static final StepListener SMALL_PAGES =
+      new StepListener() {
         @Override
         public int pageEntries() {
           return 10;

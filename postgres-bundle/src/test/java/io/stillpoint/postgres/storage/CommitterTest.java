@@ -17,6 +17,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.postgres.catalog.Relation;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -61,10 +62,10 @@ class CommitterTest {
   /** Lets puts wait for a row each, so that those begun afterwards gather. */
   private List<CompletableFuture<CommitOutcome>> fill(Connection other) throws SQLException {
     List<CompletableFuture<CommitOutcome>> puts = new ArrayList<>();
-    for (int i = 0; i < Committer.PLACES; i++) {
+    for (int i = 0; i < Committer.MAX_IN_FLIGHT; i++) {
       TestTable.hold(other, test.table, TestTable.key("first " + i));
     }
-    for (int i = 0; i < Committer.PLACES; i++) {
+    for (int i = 0; i < Committer.MAX_IN_FLIGHT; i++) {
       puts.add(begin("first " + i));
       test.awaitWaiting("transactionid", i + 1, puts.get(i), "a put waits for the other's row");
     }
@@ -91,7 +92,7 @@ class CommitterTest {
         assertInstanceOf(CommitOutcome.Applied.class, end(put));
       }
       String items = " FROM " + Relation.items(test.table.id());
-      assertEquals(Committer.PLACES + 4, one(other, "SELECT count(*)" + items));
+      assertEquals(Committer.MAX_IN_FLIGHT + 4, one(other, "SELECT count(*)" + items));
       assertEquals(
           1,
           one(other, "SELECT count(DISTINCT xmin::text)" + items + " WHERE p >= 'b' AND p < 'e'"),
@@ -135,7 +136,9 @@ class CommitterTest {
         1,
         one(
             large,
-            "SELECT count(pg_advisory_xact_lock(" + Stripes.all(test.table.id()) + ")::text)"));
+            "SELECT count(pg_advisory_xact_lock("
+                + LockStripes.tableLock(test.table.id())
+                + ")::text)"));
   }
 
   private void assertReads(StoredTable second) throws Exception {
@@ -156,7 +159,8 @@ class CommitterTest {
       for (int i = 0; i < 20; i++) {
         puts.add(begin("k" + i));
       }
-      test.awaitWaiting("advisory", Committer.PLACES, puts.get(0), "puts wait for a large batch");
+      test.awaitWaiting(
+          "advisory", Committer.MAX_IN_FLIGHT, puts.get(0), "puts wait for a large batch");
       assertReads(second);
     }
     for (CompletableFuture<CommitOutcome> put : puts) {
@@ -174,7 +178,7 @@ class CommitterTest {
       takeAll(large);
       // While these have the places, the others gather.
       Deadline first = Deadline.after(Duration.ofSeconds(1));
-      for (int i = 0; i < Committer.PLACES; i++) {
+      for (int i = 0; i < Committer.MAX_IN_FLIGHT; i++) {
         hasty.add(begin("first " + i, first));
       }
       for (int i = 0; i < 20; i++) {

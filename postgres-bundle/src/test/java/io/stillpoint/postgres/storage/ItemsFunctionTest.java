@@ -17,7 +17,7 @@ import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.postgres.Settings;
 import io.stillpoint.postgres.Started;
 import io.stillpoint.postgres.TestServer;
-import io.stillpoint.postgres.snapshot.Steps;
+import io.stillpoint.postgres.snapshot.StepListener;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -86,7 +86,7 @@ class ItemsFunctionTest {
     String data = TestServer.createDatabase();
     Settings settings =
         Settings.of("test", TestServer.address(data)).withCatalog(TestServer.address(catalog));
-    try (Started started = Started.serving(settings, Steps.STANDARD)) {
+    try (Started started = Started.serving(settings, StepListener.NONE)) {
       StoredTable table = table(started.instance.storage());
       assertEquals(List.of(ZERO, OTHER), items(data, "'" + table.id() + "'"));
     } finally {

@@ -9,6 +9,7 @@ import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.postgres.catalog.Relation;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -121,7 +122,7 @@ class LocksTest {
   @Test
   void aLargeBatchWaitsForNoVacuum() throws Exception {
     List<Change> changes = new ArrayList<>();
-    for (int i = 0; i <= Stripes.MOST; i++) {
+    for (int i = 0; i <= LockStripes.MAX_KEYS; i++) {
       changes.add(test.put(TestTable.key("k" + i)));
     }
     try (Connection vacuum = test.begin();
@@ -141,7 +142,7 @@ class LocksTest {
     List<Change> changes = new ArrayList<>();
     changes.add(check(Expectation.absent()));
     changes.add(test.put(written));
-    for (int i = 0; i < Stripes.MOST; i++) {
+    for (int i = 0; i < LockStripes.MAX_KEYS; i++) {
       changes.add(test.put(TestTable.key("k" + i)));
     }
     try (Connection other = test.begin()) {

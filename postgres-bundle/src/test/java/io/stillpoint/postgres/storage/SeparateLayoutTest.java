@@ -26,7 +26,8 @@ import io.stillpoint.postgres.Patience;
 import io.stillpoint.postgres.Settings;
 import io.stillpoint.postgres.Started;
 import io.stillpoint.postgres.TestServer;
-import io.stillpoint.postgres.snapshot.Steps;
+import io.stillpoint.postgres.snapshot.StepListener;
+import io.stillpoint.support.drop.WakeReason;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -56,7 +57,7 @@ class SeparateLayoutTest {
 
   @BeforeEach
   void start() {
-    started = Started.serving(settings(catalog, data), Steps.STANDARD);
+    started = Started.serving(settings(catalog, data), StepListener.NONE);
   }
 
   @AfterEach
@@ -108,11 +109,11 @@ class SeparateLayoutTest {
   }
 
   private void wake() {
-    started.instance.poller().wake(Wake.SNAPSHOT_CLOSED);
+    started.instance.poller().wake(WakeReason.SNAPSHOT_CLOSED);
   }
 
   private long passes() {
-    return started.instance.poller().state().orElseThrow().passes();
+    return started.instance.poller().state().passes();
   }
 
   private void awaitPassAfter(long passes) {
@@ -223,7 +224,7 @@ class SeparateLayoutTest {
       awaitPassAfter(passes);
       assertEquals(
           List.of(),
-          started.instance.poller().state().orElseThrow().deferred(),
+          started.instance.poller().state().deferred(),
           "[DROP-3/live] nothing of a table that is being changed is listed as to be dropped");
       late.commit();
     }

@@ -18,6 +18,8 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.postgres.LockWaits;
 import io.stillpoint.postgres.Started;
 import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.catalog.Relation;
+import io.stillpoint.postgres.catalog.StoredKey;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -97,7 +99,7 @@ final class TestTable implements AutoCloseable {
     try (PreparedStatement put =
         other.prepareStatement(
             "INSERT INTO " + Relation.items(table.id()) + " VALUES (?, '', '', ?, 'theirs')")) {
-      put.setBytes(1, stored.p());
+      put.setBytes(1, stored.prefix());
       put.setBytes(2, WriteId.fresh().bytes().array());
       put.executeUpdate();
     }

@@ -6,7 +6,7 @@ import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.database.Failures;
 import io.stillpoint.sqlite.database.LongReader;
 import io.stillpoint.sqlite.database.NewFile;
-import io.stillpoint.sqlite.database.Slots;
+import io.stillpoint.support.concurrent.Permits;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -21,12 +21,12 @@ import java.util.function.Supplier;
 public final class SqliteCopies implements OnlineCopy {
   private final String instance;
   private final Supplier<Database> current;
-  private final Slots slots;
+  private final Permits slots;
 
   /**
    * @param current the open database; throws TransientException while there is none
    */
-  public SqliteCopies(String instance, Supplier<Database> current, Slots slots) {
+  public SqliteCopies(String instance, Supplier<Database> current, Permits slots) {
     this.instance = instance;
     this.current = current;
     this.slots = slots;
@@ -38,7 +38,7 @@ public final class SqliteCopies implements OnlineCopy {
       throw new FileAlreadyExistsException(target.toString());
     }
     Database database = current.get();
-    Runnable slot = slots.take(Slots.Kind.COPY);
+    Runnable slot = slots.take(Permits.Kind.COPY);
     try {
       return NewFile.write(target, part -> copy(database, target, part, progress));
     } finally {

@@ -8,8 +8,8 @@ import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.sqlite.database.Database;
-import io.stillpoint.sqlite.database.Slots;
 import io.stillpoint.sqlite.storage.TableRow;
+import io.stillpoint.support.concurrent.Permits;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.UUID;
@@ -26,14 +26,14 @@ public final class SqliteSnapshots implements SnapshotEngine {
 
   private final String instance;
   private final Supplier<Database> current;
-  private final Slots slots;
+  private final Permits slots;
   private final SnapshotParts parts;
 
   /**
    * @param current the open database; throws TransientException while there is none
    */
   public SqliteSnapshots(
-      String instance, Supplier<Database> current, Slots slots, SnapshotParts parts) {
+      String instance, Supplier<Database> current, Permits slots, SnapshotParts parts) {
     this.instance = instance;
     this.current = current;
     this.slots = slots;
@@ -43,7 +43,7 @@ public final class SqliteSnapshots implements SnapshotEngine {
   @Override
   public TableSnapshot openTableSnapshot(String accountId, String tableName) {
     Database database = current.get();
-    Runnable slot = slots.take(Slots.Kind.SNAPSHOT);
+    Runnable slot = slots.take(Permits.Kind.SNAPSHOT);
     boolean opened = false;
     try {
       TableSnapshot snapshot =

@@ -18,7 +18,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
-import io.stillpoint.sqlite.database.Slots;
+import io.stillpoint.support.concurrent.Permits;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,13 +32,13 @@ import java.util.function.Supplier;
  */
 public final class CurrentStorage implements StorageEngine {
   private final Supplier<SqliteStorage> current;
-  private final Slots slots;
+  private final Permits slots;
   private final Runnable onAbort;
 
   /**
    * @param current the open one; throws TransientException while there is none
    */
-  public CurrentStorage(Supplier<SqliteStorage> current, Slots slots, Runnable onAbort) {
+  public CurrentStorage(Supplier<SqliteStorage> current, Permits slots, Runnable onAbort) {
     this.current = current;
     this.slots = slots;
     this.onAbort = onAbort;

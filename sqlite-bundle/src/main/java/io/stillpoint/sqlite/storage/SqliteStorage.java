@@ -19,8 +19,8 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
-import io.stillpoint.sqlite.database.Slots;
 import io.stillpoint.sqlite.database.Written;
+import io.stillpoint.support.concurrent.Permits;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -234,7 +234,7 @@ public final class SqliteStorage {
   }
 
   /** Limits that belong to the instance and not to the database that is open now. */
-  static Limits limits(Slots slots) {
+  static Limits limits(Permits slots) {
     int free = slots.free();
     return new Limits(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES, slots.total(), free, slots.total(), free);
   }

@@ -6,8 +6,8 @@ import io.stillpoint.bench.server.ServerKind;
 import io.stillpoint.postgres.PostgresInstance;
 import io.stillpoint.postgres.Settings;
 import io.stillpoint.postgres.database.Address;
-import io.stillpoint.postgres.database.PasswordReference;
-import io.stillpoint.postgres.snapshot.Steps;
+import io.stillpoint.postgres.snapshot.StepListener;
+import io.stillpoint.support.config.SecretReference;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -116,14 +116,14 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /** Opens the database in this process. */
-  public PostgresInstance open(Steps steps) throws IOException, InterruptedException {
+  public PostgresInstance open(StepListener steps) throws IOException, InterruptedException {
     Address address =
         new Address(
             "localhost",
             port(),
             database,
             "postgres",
-            PasswordReference.NONE,
+            SecretReference.NONE,
             "stillpoint",
             "disable",
             "");

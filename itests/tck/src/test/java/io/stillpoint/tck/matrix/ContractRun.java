@@ -1,7 +1,7 @@
 package io.stillpoint.tck.matrix;
 
 import io.stillpoint.postgres.database.Address;
-import io.stillpoint.postgres.database.PasswordReference;
+import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.tck.matrix.Judge.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +52,7 @@ public final class ContractRun {
     }
     Path work = Files.createDirectories(folder.resolve("work"));
     Address address = address(settings);
-    LeakScan scan = new LeakScan(folder, address == null ? null : address.password().resolve());
+    LeakScan scan = new LeakScan(folder, address == null ? null : address.resolvePassword());
     List<Matrix.Outcome> outcomes;
     try (ScratchServer server = address == null ? null : new ScratchServer(address, false)) {
       // Whoever asked may go away in the middle.
@@ -96,7 +96,7 @@ public final class ContractRun {
         Integer.parseInt(settings.getOrDefault(SETTING + "port", "5432")),
         settings.getOrDefault(SETTING + "database", ""),
         settings.getOrDefault(SETTING + "user", ""),
-        PasswordReference.of(settings.getOrDefault(SETTING + "password", "")),
+        SecretReference.parse("password", settings.getOrDefault(SETTING + "password", "")),
         "stillpoint",
         settings.getOrDefault(SETTING + "sslMode", "prefer"),
         settings.getOrDefault(SETTING + "sslRootCertificate", ""));

@@ -45,7 +45,7 @@ final class Reader implements AutoCloseable {
         plain || version("psql").isEmpty()
             ? null
             : List.of("psql", "-XAtqw", "-v", "ON_ERROR_STOP=1", "-d", place.toString(), "-c"),
-        address.password().resolve(),
+        address.resolvePassword(),
         WorkerProcess.postgres(address, Path.of("none")));
   }
 

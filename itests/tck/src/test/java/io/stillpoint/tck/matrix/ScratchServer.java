@@ -73,7 +73,7 @@ final class ScratchServer implements AutoCloseable {
   static Connection connect(Address to) throws SQLException {
     Properties properties = new Properties();
     properties.setProperty("user", to.user());
-    String password = to.password().resolve();
+    String password = to.resolvePassword();
     if (password != null) {
       properties.setProperty("password", password);
     }

@@ -25,7 +25,7 @@ public enum MutantModule {
       Set.of(
           "io.stillpoint.postgres.TestServer",
           "io.stillpoint.postgres.database.Address",
-          "io.stillpoint.postgres.database.PasswordReference");
+          "io.stillpoint.support.config.SecretReference");
 
   private static final String MAIN = "/src/main/java/io/stillpoint/";
 

@@ -65,7 +65,7 @@ final class PostgresBatchMutants {
                 LOCKS + "aPutInABatchWaitsForWhoFoundItsKeyAbsent",
                 JUDGED)
             .edit(
-                "storage/Stripes.java",
+                "storage/LockStripes.java",
                 "lock + \" IN ROW EXCLUSIVE MODE; \" + sql()",
                 "lock + \" IN ROW EXCLUSIVE MODE\""),
         Mutant.ofPostgres(
@@ -73,14 +73,15 @@ final class PostgresBatchMutants {
                 LOCKS + "aPutWaitsForALargeBatch",
                 JUDGED)
             .edit(
-                "storage/Stripes.java",
+                "storage/LockStripes.java",
                 "locks.put(all(table.table()), alone)",
                 "locks.put(all(table.table()), false)"),
         Mutant.ofPostgres(
                 "a batch that does not lock the items",
                 FENCE + "alterWaitsForABatchThatWritesToAnIndexAlone",
                 WAITS)
-            .edit("storage/Stripes.java", "lock + \" IN ROW EXCLUSIVE MODE; \" + sql()", "sql()"),
+            .edit(
+                "storage/LockStripes.java", "lock + \" IN ROW EXCLUSIVE MODE; \" + sql()", "sql()"),
         Mutant.ofPostgres(
                 "a change of a definition that locks nothing",
                 FENCE + "alterWaitsForAWriterThatHasSeenTheOldRevision",
@@ -138,7 +139,7 @@ final class PostgresBatchMutants {
                 CONTRACT + "Reads#aStaleRevisionIsRefusedAndNamesTheCurrentOne",
                 "DDB-5/read-fence")
             .edit(
-                "storage/Fence.java",
+                "catalog/Fence.java",
                 "state == TableState.LIVE && revision == planned.revision()",
                 "state == TableState.LIVE"),
         Mutant.ofPostgres(
@@ -179,19 +180,19 @@ final class PostgresBatchMutants {
                 "batch.writeId().bytes().array()",
                 "io.stillpoint.api.storage.WriteId.fresh().bytes().array()"),
         Mutant.ofPostgres("an upper bound that is inclusive", RANGE, "DDB-3/range")
-            .edit("storage/Bounds.java", ": \" AND p < ?\"", ": \" AND p <= ?\""),
+            .edit("storage/KeyBounds.java", ": \" AND p < ?\"", ": \" AND p <= ?\""),
         Mutant.ofPostgres("a lower bound that is exclusive", RANGE, "DDB-3/range")
-            .edit("storage/Bounds.java", "\" WHERE p >= ?\"", "\" WHERE p > ?\""),
+            .edit("storage/KeyBounds.java", "\" WHERE p >= ?\"", "\" WHERE p > ?\""),
         Mutant.ofPostgres(
                 "a page that does not end at its bytes",
                 CONTRACT + "Ranges#aPageEndsAfterTheEntryThatReachesItsBytes",
                 "DDB-3/page-bytes")
             .edit("storage/Ranges.java", " || bytes >= request.maxBytes()", ""),
         Mutant.ofPostgres("an order by the prefix alone", LONG, "PG-10/order")
-            .edit("storage/Bounds.java", "\"p DESC, t DESC\" : \"p, t\"", "\"p DESC\" : \"p\""),
+            .edit("storage/KeyBounds.java", "\"p DESC, t DESC\" : \"p, t\"", "\"p DESC\" : \"p\""),
         Mutant.ofPostgres("keys of one prefix that are one", LONG, "PG-10/unique")
             .edit(
-                "storage/StoredKey.java",
+                "catalog/StoredKey.java",
                 "Arrays.copyOf(MessageDigest.getInstance(\"SHA-256\").digest(rest), DIGEST)",
                 "Arrays.copyOf(MessageDigest.getInstance(\"SHA-256\").digest(NONE), DIGEST)"),
         Mutant.ofPostgres(
@@ -207,7 +208,7 @@ final class PostgresBatchMutants {
                 CONTRACT + "RevisionRows#aRevisionIsNeverUsedAgain",
                 "COORD-1/never-again")
             .edit(
-                "coordination/PostgresRevisions.java",
+                "coordination/PostgresKeyValueStore.java",
                 "create.setLong(3, revision);",
                 "revision = 1;\n                create.setLong(3, revision);"),
         Mutant.ofPostgres(
@@ -228,7 +229,7 @@ final class PostgresBatchMutants {
                 CONTRACT + "Locks#nobodyElseChangesKeysThatAreHeld",
                 "DDB-4/locked")
             .edit(
-                "storage/LockedKeys.java",
+                "storage/PostgresKeyLock.java",
                 "relation.key(key.key()), true);",
                 "relation.key(key.key()), false);"),
         Mutant.ofPostgres(
@@ -236,7 +237,7 @@ final class PostgresBatchMutants {
                 CONTRACT + "Ranges#aLoadOfManyReplacesThoseThatAreThere",
                 "DDB-3/load")
             .edit(
-                "storage/Loads.java",
+                "storage/BulkLoader.java",
                 "ROLLBACK TO SAVEPOINT copy\");\n      return false;",
                 "ROLLBACK TO SAVEPOINT copy\");\n      return true;"),
         Mutant.ofPostgres(

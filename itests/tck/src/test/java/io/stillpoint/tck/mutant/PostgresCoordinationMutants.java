@@ -12,7 +12,7 @@ final class PostgresCoordinationMutants {
   private static final String TOKENS = "coordination/Tokens.java";
   private static final String OWNERSHIP = "coordination/PostgresOwnership.java";
   private static final String PUBLICATIONS = "coordination/PostgresPublications.java";
-  private static final String SOURCES = "coordination/HeldSources.java";
+  private static final String SOURCES = "coordination/SourceLocks.java";
   private static final String EPOCH = "database/RecoveryEpoch.java";
   private static final String LEASE = TEST + "Jobs#aLeaseIsKeptAndThenTheNextWorkerGoesOn";
   private static final String REOPENED =
@@ -26,7 +26,7 @@ final class PostgresCoordinationMutants {
                 "commits that a crash takes back",
                 "io.stillpoint.postgres.database.SessionsTest#everySessionWaitsForTheDisk",
                 "DDB-12/synchronous")
-            .edit("database/Sessions.java", "      statement.execute(PROMISES);\n", ""),
+            .edit("database/ConnectionFactory.java", "      statement.execute(PROMISES);\n", ""),
         Mutant.ofPostgres(
                 "all of an owner's actions are forgotten at once",
                 TEST + "Owners#whatTheOwnerNeedsNoMoreIsForgotten",
@@ -131,7 +131,7 @@ final class PostgresCoordinationMutants {
                 PROCESSES + "eightProcessesLoseNoUpdate",
                 "COORD-1/none-lost")
             .edit(
-                "coordination/PostgresRevisions.java",
+                "coordination/PostgresKeyValueStore.java",
                 "\" WHERE collection = ? AND key = ? AND revision = ?\";\n\n"
                     + "  private static final String DELETE",
                 "\" WHERE collection = ? AND key = ? AND revision > ? - 1000000\";\n\n"

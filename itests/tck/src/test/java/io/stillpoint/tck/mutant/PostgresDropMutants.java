@@ -31,7 +31,7 @@ final class PostgresDropMutants {
                 MANY + "manyDeletesAtOnceAllFinish",
                 "PG-5/all-finish")
             .edit(
-                "storage/SharedLayout.java",
+                "catalog/SharedLayout.java",
                 "session -> Tables.delete(",
                 "session -> database.read(probe -> null, deadline) != null ? null :"
                     + " Tables.delete("),
@@ -48,7 +48,7 @@ final class PostgresDropMutants {
                 DELETE + "aReaderOfAnIndexThatComesAfterTheProbeDefersTheDelete",
                 "PG-6/all-or-none")
             .edit(
-                "storage/Drops.java",
+                "catalog/RelationDrops.java",
                 "        session.execute(\"SET LOCAL lock_timeout = \" + millis);",
                 "        session.execute(\"SAVEPOINT drops\");\n"
                     + "        session.execute(\"SET LOCAL lock_timeout = \" + millis);"),
@@ -92,7 +92,7 @@ final class PostgresDropMutants {
         Mutant.ofPostgres(
                 "a failed fetch that ends nothing", POLLER + "aFetchErrorWakesIt", "DROP-8/woken")
             .edit(
-                "snapshot/SessionPages.java",
+                "snapshot/SnapshotPageReader.java",
                 "    snapshot.end(Wake.SNAPSHOT_FAILED, why);\n    return earlier",
                 "    return earlier")
             .edit("api/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
@@ -143,20 +143,20 @@ final class PostgresDropMutants {
                 POLLER + "ofFourHeldTablesTheFirstReleasedGoesFirst",
                 "DROP-7/no-wait")
             .edit(
-                "storage/Leftovers.java",
+                "catalog/PendingDrops.java",
                 "if (!holders.stream().allMatch(Holder::yields)) {",
                 "if (holders == null) {"),
         Mutant.ofPostgres(
                 "a poller that waits too briefly for autovacuum to let go",
                 VACUUM + "aDeletedTableIsNotKeptUntilItIsVacuumed",
                 "DROP-7/autovacuum")
-            .edit("storage/Drops.java", "yielding == 0 ?", "yielding >= 0 ?"),
+            .edit("catalog/RelationDrops.java", "yielding == 0 ?", "yielding >= 0 ?"),
         Mutant.ofPostgres(
                 "a worker of autovacuum that only a superuser tells from others",
                 VACUUM + "aDeletedTableIsNotKeptUntilItIsVacuumed",
                 "DROP-7/autovacuum")
             .edit(
-                "storage/Holder.java",
+                "catalog/BlockingSession.java",
                 "coalesce(a.backend_type, 'autovacuum worker') = 'autovacuum worker'",
                 "coalesce(a.backend_type, '') = 'autovacuum worker'"),
         Mutant.ofPostgres(
@@ -191,7 +191,7 @@ final class PostgresDropMutants {
                 POLLER + "itNamesEveryHolderOfEveryRelation",
                 "DROP-9/holders")
             .edit(
-                "storage/Holder.java",
+                "catalog/BlockingSession.java",
                 "+ \" AND c.relname = ANY (?::text[])\";",
                 "+ \" AND l.mode = 'AccessShareLock' AND c.relname = ANY (?::text[])\";"),
         Mutant.ofPostgres(
@@ -212,7 +212,7 @@ final class PostgresDropMutants {
                 POLLER + "aTableWithoutRelationsLosesItsRow",
                 "DROP-3/row")
             .edit(
-                "storage/Leftovers.java",
+                "catalog/PendingDrops.java",
                 "WHERE state = 'DELETING') AS leftovers",
                 "WHERE state = 'GONE') AS leftovers"),
         Mutant.ofPostgres(
@@ -234,37 +234,37 @@ final class PostgresDropMutants {
                 "database/Failures.java",
                 "private static final String DEADLOCK = \"40P01\";",
                 "private static final String DEADLOCK = \"40P99\";")
-            .edit("storage/Drops.java", "      return Result.FAILED;", "      throw e;"),
+            .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
                 "57014 unclassified", WAITS + "aStatementsTimeDefers", "DROP-2/statement-timeout")
             .edit(
                 "database/Failures.java",
                 "DEADLOCK.equals(state(e)) || QUERY_CANCELED.equals(state(e));",
                 "DEADLOCK.equals(state(e));")
-            .edit("storage/Drops.java", "      return Result.FAILED;", "      throw e;"),
+            .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
                 "55P03 unclassified",
                 WAITS + "whoKeepsWritersOutIsWaitedForASecond",
                 "DROP-2/share")
             .edit(
                 "database/Failures.java", "return isLockTimeout(e) || DEADLOCK", "return DEADLOCK")
-            .edit("storage/Drops.java", "      return Result.FAILED;", "      throw e;"),
+            .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
                 "every drop failure counted as deferred",
                 WAITS + "whatIsNoWaitIsLoggedAndLeftToTheNormalCadence",
                 "DROP-2/normal-cadence")
-            .edit("storage/Drops.java", "return Result.FAILED;", "return Result.HELD;"),
+            .edit("catalog/RelationDrops.java", "return Result.FAILED;", "return Result.HELD;"),
         Mutant.ofPostgres(
                 "a failed drop that fails the delete",
                 WAITS + "whatIsNoWaitIsLoggedAndLeftToTheNormalCadence",
                 "DROP-2/view")
-            .edit("storage/Drops.java", "      return Result.FAILED;", "      throw e;"),
+            .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
                 "a cancelled delete that goes on",
                 WAITS + "aDeleteThatIsCancelledChangesNothing",
                 "DROP-10/cancelled")
             .edit(
-                "storage/Drops.java",
+                "catalog/RelationDrops.java",
                 "Failures.isConnectionLost(e) || session.isCancelled()",
                 "Failures.isConnectionLost(e)"),
         Mutant.ofPostgres(
@@ -272,7 +272,7 @@ final class PostgresDropMutants {
                 ORPHANS + "whatBelongsToNoTableIsFoundAndRemoved",
                 "DROP-11/kept")
             .edit(
-                "storage/Orphans.java",
+                "catalog/Orphans.java",
                 "    if (!takeId(catalog, table)) {",
                 "    if (!takeId(catalog, table) && table == null) {"),
         Mutant.ofPostgres(
@@ -280,14 +280,14 @@ final class PostgresDropMutants {
                 SEPARATE_ORPHANS + "aTableThatIsBeingCreatedIsNeverNamed",
                 "DROP-11/creating")
             .edit(
-                "storage/Orphans.java",
+                "catalog/Orphans.java",
                 "WHERE id = ANY (?::uuid[])",
                 "WHERE id = ANY (?::uuid[]) AND state <> 'CREATING'"),
         Mutant.ofPostgres(
                 "an orphan's id that a creation can take meanwhile",
                 SEPARATE_ORPHANS + "aCreationThatIsTriedAgainMeanwhileIsWholeOrRefused",
                 "DROP-11/id")
-            .edit("storage/Orphans.java", "return insert.executeUpdate() == 1;", "return true;"),
+            .edit("catalog/Orphans.java", "return insert.executeUpdate() == 1;", "return true;"),
         Mutant.ofPostgres(
                 "a deferred drop that no other server learns of",
                 PACKAGE + "OtherServersTest#aTableThatOneCannotDropIsDroppedByAnother",
@@ -300,6 +300,9 @@ final class PostgresDropMutants {
                 "a server that hears nothing",
                 PACKAGE + "OtherServersTest#aJobIsToldToTheOthers",
                 "COORD-5/told")
-            .edit("database/Presence.java", "one.getPID() != session", "one.getPID() == session"));
+            .edit(
+                "database/MembershipLock.java",
+                "one.getPID() != session",
+                "one.getPID() == session"));
   }
 }

@@ -15,13 +15,13 @@ final class PostgresSeparateMutants {
                 "no FOR SHARE",
                 DELETE + "aDeleteBetweenTheInstantAndTheLockMakesTheTableNotFound",
                 "PG-2/barrier")
-            .edit("storage/Barrier.java", "                + \"' FOR SHARE\"", "+ \"'\""),
+            .edit("catalog/DefinitionLock.java", "                + \"' FOR SHARE\"", "+ \"'\""),
         Mutant.ofPostgres(
                 "a barrier that is released early",
                 DELETE + "aDeleteBetweenTheInstantAndTheLockMakesTheTableNotFound",
                 "PG-2/barrier")
             .edit(
-                "storage/Barrier.java",
+                "catalog/DefinitionLock.java",
                 "    definitionRead.run();\n    return row == null",
                 "    close();\n    definitionRead.run();\n    return row == null"),
         Mutant.ofPostgres(
@@ -37,11 +37,11 @@ final class PostgresSeparateMutants {
                 DELETE + "anOpenThatWaitsForAConnectionHoldsNobodyUp",
                 "SNAP-8/no-lock")
             .edit(
-                "storage/Barrier.java",
+                "catalog/DefinitionLock.java",
                 "Deadline deadline) {",
                 "Deadline deadline) throws SQLException {")
             .edit(
-                "storage/Barrier.java",
+                "catalog/DefinitionLock.java",
                 "    return new Barrier(account, name, databases.catalog().hold(deadline));",
                 "    Barrier early = new Barrier(account, name,"
                     + " databases.catalog().hold(deadline));\n"
@@ -60,7 +60,7 @@ final class PostgresSeparateMutants {
                 LAYOUT + "aDeleteWhileTheDataIsAwayIsDeletingAndGoesOn",
                 "DROP-3/row-last")
             .edit(
-                "storage/SeparateLayout.java",
+                "catalog/SeparateLayout.java",
                 "    try {\n      if (data.change(\n",
                 "    try {\n"
                     + "      catalog.change(session -> CatalogRows.endDeletion(session, deleting),"
@@ -71,25 +71,25 @@ final class PostgresSeparateMutants {
                 LAYOUT + "aDeleteWhileTheDataIsAwayIsDeletingAndGoesOn",
                 "DROP-3/no-orphan")
             .edit(
-                "storage/SeparateLayout.java",
+                "catalog/SeparateLayout.java",
                 "deleting ? DataRows.goOn(session, table, probed) : Leftovers.drop(session, id)",
                 "Leftovers.drop(session, id)"),
         Mutant.ofPostgres(
                 "a row that stays when its data is gone",
                 LAYOUT + "aDeleteThatEndedBetweenAnyTwoCommitsGoesOnAfterAStart",
                 "DROP-3/restart")
-            .edit("storage/SeparateLayout.java", "if (deleting && left.isAll()) {", "if (false) {"),
+            .edit("catalog/SeparateLayout.java", "if (deleting && left.isAll()) {", "if (false) {"),
         Mutant.ofPostgres(
                 "a deletion that takes the next table of its id along",
                 LAYOUT + "aDeletionThatStalledSparesTheTableThatCameAfterIt",
                 "DROP-3/spared")
-            .edit("storage/DataRows.java", "fence.revision() > deleting.revision()", "false"),
+            .edit("catalog/DataSteps.java", "fence.revision() > deleting.revision()", "false"),
         Mutant.ofPostgres(
                 "a row that is removed whatever it says by now",
                 LAYOUT + "aDeletionThatStalledSparesTheTableThatCameAfterIt",
                 "DROP-3/spared")
             .edit(
-                "storage/SeparateLayout.java",
+                "catalog/SeparateLayout.java",
                 "session -> CatalogRows.endDeletion(session, table)",
                 "session -> { Catalog.removeRow(session, id); return null; }"),
         Mutant.ofPostgres(
@@ -97,7 +97,7 @@ final class PostgresSeparateMutants {
                 LAYOUT + "aChangeThatReachedTheDataIsTheDefinitionForEverybody",
                 "DDB-5/pending")
             .edit(
-                "storage/Pending.java",
+                "catalog/PendingDefinition.java",
                 "return row.state() == TableState.LIVE && row.revision() < revision;",
                 "return false;"),
         Mutant.ofPostgres(
@@ -105,7 +105,7 @@ final class PostgresSeparateMutants {
                 LAYOUT + "aChangeThatDidNotReachTheDataIsEndedByThePoller",
                 "DDB-5/ended")
             .edit(
-                "storage/SeparateLayout.java",
+                "catalog/SeparateLayout.java",
                 "catalog.read(Pending::tables, deadline).forEach(table -> due.put(table, 0L));",
                 ""),
         Mutant.ofPostgres(
@@ -113,7 +113,7 @@ final class PostgresSeparateMutants {
                 LAYOUT + "aChangeIsTakenBackWhileTheDataIsAway",
                 "DDB-5/taken-back")
             .edit(
-                "storage/PendingChanges.java",
+                "catalog/DefinitionChanges.java",
                 "    Pending.remove(session, id);\n    if (written",
                 "    if (written"),
         Mutant.ofPostgres(
@@ -121,7 +121,7 @@ final class PostgresSeparateMutants {
                 LAYOUT + "aChangeWhoseCommitIsLateIsNotTakenBackByOthers",
                 "DDB-5/late")
             .edit(
-                "storage/PendingChanges.java",
+                "catalog/DefinitionChanges.java",
                 "pending.writer().equals(untried.getAndSet(null))",
                 "true"),
         Mutant.ofPostgres(
@@ -129,7 +129,7 @@ final class PostgresSeparateMutants {
                 LAYOUT + "aChangeThatOthersWentOnWithIsNotTakenBackByItsOwner",
                 "DDB-5/unknown")
             .edit(
-                "storage/PendingChanges.java",
+                "catalog/DefinitionChanges.java",
                 "pending.writer().equals(untried.getAndSet(null))",
                 "untried.getAndSet(null) != null"),
         Mutant.ofPostgres(
@@ -137,33 +137,33 @@ final class PostgresSeparateMutants {
                 LAYOUT + "whoGoesOnWithAChangeTellsItsOwnerEvenIfItFails",
                 "DDB-5/told")
             .edit(
-                "storage/PendingChanges.java",
+                "catalog/DefinitionChanges.java",
                 "catalog.change(own -> Pending.rewrite(own, id), deadline);",
                 ""),
         Mutant.ofPostgres(
                 "a deletion that has not seen the relations that came late",
                 LAYOUT + "relationsThatComeWhileTheirTableIsDeletedGoWithIt",
                 "DROP-3/no-orphan")
-            .edit("storage/DataRows.java", "{ fence = locked(session, deleting.id());", "{"),
+            .edit("catalog/DataSteps.java", "{ fence = locked(session, deleting.id());", "{"),
         Mutant.ofPostgres(
                 "a creation that is called undone though the data has it",
                 LAYOUT + "aCreationWhoseCatalogGoesAwayMidwayIsUnknownAndCanBeRepeated",
                 "DDB-1/unknown")
             .edit(
-                "storage/SeparateLayout.java",
+                "catalog/SeparateLayout.java",
                 "      throw unknown(created, e);",
                 "      throw e;"),
         Mutant.ofPostgres(
                 "a creation that gives up and leaves its row",
                 LAYOUT + "aCreationWhileTheDataIsAwayLeavesNothing",
                 "DDB-1/given-up")
-            .edit("storage/SeparateLayout.java", "      giveUp(creation, e);\n", ""),
+            .edit("catalog/SeparateLayout.java", "      giveUp(creation, e);\n", ""),
         Mutant.ofPostgres(
                 "a creation that is forgotten though others went on with it",
                 LAYOUT + "aCreationThatOthersWentOnWithIsNotForgottenByWhoGivesItUp",
                 "DROP-3/row-last")
             .edit(
-                "storage/CatalogRows.java",
+                "catalog/CatalogSteps.java",
                 "UPDATE tables SET state = state WHERE id = ? AND state = ?\"\n"
                     + "                + \" RETURNING id, account, name, revision, 'LIVE', spaces,"
                     + " document",

@@ -74,12 +74,12 @@ final class PostgresSnapshotMutants {
                 "a pause before the instant",
                 CONTRACT + "PausedOpens#afterTheDefinitionWasRead",
                 "CONF-2/second-write")
-            .edit("storage/Barrier.java", PINNED, PAUSED_BEFORE),
+            .edit("catalog/DefinitionLock.java", PINNED, PAUSED_BEFORE),
         Mutant.ofPostgres(
                 "the same with a change of the definition that takes 2.5 s",
                 CONTRACT + "PausedOpens#afterTheDefinitionWasRead",
                 "CONF-2/second-write")
-            .edit("storage/Barrier.java", PINNED, PAUSED_BEFORE)
+            .edit("catalog/DefinitionLock.java", PINNED, PAUSED_BEFORE)
             .edit(
                 "storage/Tables.java",
                 "session.execute(SHORT_WAIT);\n    StoredTable",
@@ -88,13 +88,16 @@ final class PostgresSnapshotMutants {
                 "the separate layout's barrier on the shared one",
                 MANY + "anOpenCompletesWhileNineDeletesWait",
                 "PG-5/one-connection")
-            .edit("storage/Barrier.java", "if (databases.areOne()) {", "if (databases == null) {"),
+            .edit(
+                "catalog/DefinitionLock.java",
+                "if (databases.areOne()) {",
+                "if (databases == null) {"),
         Mutant.ofPostgres(
                 "no lock of the relations",
                 DELETE + "aDeleteAfterTheLockIsDeferred",
                 "PG-6/deferred")
             .edit(
-                "storage/PinnedTable.java",
+                "catalog/PinnedTable.java",
                 "\"LOCK TABLE \" + relation + \" IN ACCESS SHARE MODE\"",
                 "\"SELECT 1\""),
         Mutant.ofPostgres(
@@ -102,19 +105,19 @@ final class PostgresSnapshotMutants {
                 CONTRACT + "Endings#itIsOpenedUnderADeleteThatFoundNoReader",
                 "CONF-6/late-open")
             .edit(
-                "storage/PinnedTable.java",
+                "catalog/PinnedTable.java",
                 "\"LOCK TABLE \" + relation + \" IN ACCESS SHARE MODE\"",
                 "\"SELECT 1\""),
         Mutant.ofPostgres(
                 "a lock that holds writers up",
                 ONE + "itHoldsTheRelationsAgainstDropsAndNothingElse",
                 "PG-3/locks")
-            .edit("storage/PinnedTable.java", "IN ACCESS SHARE MODE", "IN SHARE MODE"),
+            .edit("catalog/PinnedTable.java", "IN ACCESS SHARE MODE", "IN SHARE MODE"),
         Mutant.ofPostgres(
                 "an open that waits for writers",
                 CONTRACT + "HeldCommits#anOpenWhileACommitIsHeld",
                 "CONF-2/held-commit")
-            .edit("storage/PinnedTable.java", "IN ACCESS SHARE MODE", "IN SHARE MODE"),
+            .edit("catalog/PinnedTable.java", "IN ACCESS SHARE MODE", "IN SHARE MODE"),
         Mutant.ofPostgres(
                 "42P01 not mapped",
                 DELETE + "aDeleteBetweenTheInstantAndTheLockMakesTheTableNotFound",
@@ -157,7 +160,7 @@ final class PostgresSnapshotMutants {
                 RELEASES + "aFailedFetchEndsTheStreamOnceAndReleasesAll",
                 "SNAP-2/failed")
             .edit(
-                "snapshot/SessionPages.java",
+                "snapshot/SnapshotPageReader.java",
                 "    snapshot.end(Wake.SNAPSHOT_FAILED, why);\n    return earlier",
                 "    return earlier")
             .edit("api/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
@@ -200,7 +203,7 @@ final class PostgresSnapshotMutants {
                 ONE + "aSessionThatIsEndedExpiresTheSnapshotOnce",
                 "PG-7/expired")
             .edit(
-                "snapshot/SessionPages.java",
+                "snapshot/SnapshotPageReader.java",
                 "earlier != null || Failures.endsSnapshot(e)",
                 "earlier != null"),
         Mutant.ofPostgres(
@@ -208,7 +211,7 @@ final class PostgresSnapshotMutants {
                 ONE + "anEntryThatCannotBeReadEndsTheStreamWithThatError",
                 "PG-7/freed")
             .edit(
-                "snapshot/SessionPages.java",
+                "snapshot/SnapshotPageReader.java",
                 "      snapshot.end(Wake.SNAPSHOT_FAILED, why);\n      throw new",
                 "throw new")
             .edit("api/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
@@ -229,12 +232,12 @@ final class PostgresSnapshotMutants {
                 "a probe that finds no reader",
                 DELETE + "aTableThatIsReadIsDeletingUntilItsReaderIsDone",
                 "DROP-1/at-once")
-            .edit("storage/Holder.java", "return rows.getBoolean(1);", "return false;"),
+            .edit("catalog/BlockingSession.java", "return rows.getBoolean(1);", "return false;"),
         Mutant.ofPostgres(
                 "a budget for each relation",
                 WAITS + "writersOfSeveralRelationsAreWaitedForASecondInAll",
                 "DROP-2/one-budget")
-            .edit("storage/Drops.java", "(end - System.nanoTime()) / 1_000_000", "1000"),
+            .edit("catalog/RelationDrops.java", "(end - System.nanoTime()) / 1_000_000", "1000"),
         Mutant.ofPostgres(
                 "a dropped index that keeps its relation",
                 DELETE + "anIndexThatIsDroppedLeavesNoRelation",
@@ -244,6 +247,6 @@ final class PostgresSnapshotMutants {
                 "a deferred table whose row stays",
                 DELETE + "aTableThatIsReadIsDeletingUntilItsReaderIsDone",
                 "DROP-6/goes-away")
-            .edit("storage/Leftovers.java", "      Catalog.remove(session, table);\n", ""));
+            .edit("catalog/PendingDrops.java", "      Catalog.remove(session, table);\n", ""));
   }
 }

@@ -1,7 +1,7 @@
 package io.stillpoint.tck.postgres;
 
 import io.stillpoint.postgres.database.Session;
-import io.stillpoint.postgres.snapshot.Steps;
+import io.stillpoint.postgres.snapshot.StepListener;
 import io.stillpoint.tck.snapshot.PausePoint;
 import io.stillpoint.tck.snapshot.SnapshotHooks;
 import io.stillpoint.tck.snapshot.StandardHooks;
@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 
 /** The kit's hooks where one instance's snapshots pass by. */
-final class PostgresHooks implements Steps {
+final class PostgresHooks implements StepListener {
   private final StandardHooks hooks;
 
   /**
@@ -20,7 +20,7 @@ final class PostgresHooks implements Steps {
     hooks =
         new StandardHooks(
             EnumSet.allOf(PausePoint.class),
-            Steps.STANDARD.pageEntries(),
+            StepListener.NONE.pageEntries(),
             table -> Optional.of(CommitTrigger.on(database, table)));
   }
 
@@ -34,7 +34,7 @@ final class PostgresHooks implements Steps {
   }
 
   @Override
-  public void definitionRead() {
+  public void afterDefinitionRead() {
     hooks.reached(PausePoint.AFTER_DEFINITION);
   }
 
@@ -44,20 +44,20 @@ final class PostgresHooks implements Steps {
   }
 
   @Override
-  public void readersLookedFor() {
+  public void beforeDrop() {
     hooks.dropTried();
     hooks.reached(PausePoint.BETWEEN_PROBE_AND_DROPS);
   }
 
   @Override
-  public void fetching(Session session) throws SQLException {
+  public void beforeFetch(Session session) throws SQLException {
     if (hooks.fails()) {
       session.execute("SELECT v FROM a_table_that_is_not_there");
     }
   }
 
   @Override
-  public void fetched() {
+  public void afterFetch() {
     hooks.fetched();
   }
 }

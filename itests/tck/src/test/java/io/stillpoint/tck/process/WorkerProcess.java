@@ -2,7 +2,7 @@ package io.stillpoint.tck.process;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Address;
-import io.stillpoint.postgres.database.PasswordReference;
+import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.tck.mutant.MutantLoader;
 import java.io.BufferedReader;
 import java.io.File;
@@ -61,7 +61,7 @@ public final class WorkerProcess implements AutoCloseable {
         Integer.parseInt(arguments[3]),
         arguments[4],
         arguments[5],
-        PasswordReference.of(arguments[6]),
+        SecretReference.parse("password", arguments[6]),
         "stillpoint",
         arguments[7],
         arguments[8]);

@@ -2,7 +2,7 @@ package io.stillpoint.engine.swap;
 
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.postgres.database.Address;
-import io.stillpoint.postgres.database.PasswordReference;
+import io.stillpoint.support.config.SecretReference;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +43,6 @@ record Places(Path folder, int port, String database, boolean onPostgres) {
 
   private Address address(String schema) {
     return new Address(
-        "localhost", port, database, "postgres", PasswordReference.NONE, schema, "disable", "");
+        "localhost", port, database, "postgres", SecretReference.NONE, schema, "disable", "");
   }
 }

@@ -1,0 +1,112 @@
+package io.stillpoint.postgres.catalog;
+
+import io.stillpoint.api.storage.DeferredDrop;
+import io.stillpoint.postgres.database.Session;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Another session's lock on a relation, which can block a drop or a definition change.
+ *
+ * @param relation the relation name
+ * @param pid the session's process ID, or 0 for a prepared transaction
+ * @param application the application name or process type; empty if not visible to this role
+ * @param mode the lock mode, as in {@code pg_locks}
+ * @param since the start of the session's transaction; null if not visible to this role
+ * @param yields whether the session is an autovacuum worker that PostgreSQL cancels for a waiter
+ *     (see {@link #yieldMillis}). Most roles cannot see the process type, in which case the lock
+ *     mode decides.
+ */
+record BlockingSession(
+    String relation, int pid, String application, String mode, Instant since, boolean yields) {
+  /** Selects other sessions' granted locks on the named relations and their TOAST relations. */
+  private static final String LOCKS =
+      " FROM pg_locks l JOIN pg_class c ON l.relation IN (c.oid, c.reltoastrelid)"
+          + " LEFT JOIN pg_stat_activity a ON a.pid = l.pid"
+          + " WHERE l.locktype = 'relation' AND l.granted"
+          + " AND l.pid IS DISTINCT FROM pg_backend_pid()"
+          + " AND l.database = (SELECT oid FROM pg_database WHERE datname = current_database())"
+          + " AND c.relnamespace = to_regnamespace(current_schema())"
+          + " AND c.relname = ANY (?::text[])";
+
+  /** Recognizes autovacuum workers, except anti-wraparound vacuums, which are never canceled. */
+  private static final String YIELDS =
+      "l.mode = 'ShareUpdateExclusiveLock'"
+          + " AND coalesce(a.backend_type, 'autovacuum worker') = 'autovacuum worker'"
+          + " AND coalesce(a.query, '') NOT LIKE '%(to prevent wraparound)'";
+
+  /** Time allowed beyond {@code deadlock_timeout} for a canceled worker to release its lock. */
+  private static final long YIELD_MARGIN_MILLIS = 500;
+
+  /** Converts this lock to the form shown to operators. */
+  DeferredDrop.Holder toDiagnostics() {
+    return new DeferredDrop.Holder(
+        pid == 0 ? "a prepared transaction" : "pid " + pid + " " + application,
+        relation,
+        mode,
+        Optional.ofNullable(since));
+  }
+
+  /** Returns other sessions' locks on the relations, in any mode. */
+  static List<BlockingSession> find(Session session, List<String> relations) throws SQLException {
+    List<BlockingSession> blockers = new ArrayList<>();
+    try (PreparedStatement select =
+        session.prepare(
+            "SELECT DISTINCT c.relname, coalesce(l.pid, 0), coalesce(nullif(a.application_name,"
+                + " ''), nullif(a.backend_type, 'client backend'), ''), l.mode, a.xact_start, "
+                + YIELDS
+                + LOCKS
+                + " ORDER BY 1, 2, 4")) {
+      select.setArray(1, session.array("text", relations.toArray()));
+      try (ResultSet rows = select.executeQuery()) {
+        while (rows.next()) {
+          OffsetDateTime since = rows.getObject(5, OffsetDateTime.class);
+          blockers.add(
+              new BlockingSession(
+                  rows.getString(1),
+                  rows.getInt(2),
+                  rows.getString(3),
+                  rows.getString(4),
+                  since == null ? null : since.toInstant(),
+                  rows.getBoolean(6)));
+        }
+      }
+    }
+    return blockers;
+  }
+
+  /**
+   * Returns how long to wait for an autovacuum worker's lock. PostgreSQL cancels the worker only
+   * after another session has waited for {@code deadlock_timeout}.
+   */
+  static long yieldMillis(Session session) throws SQLException {
+    try (PreparedStatement select =
+            session.prepare(
+                "SELECT setting::bigint FROM pg_settings WHERE name = 'deadlock_timeout'");
+        ResultSet rows = select.executeQuery()) {
+      rows.next();
+      return rows.getLong(1) + YIELD_MARGIN_MILLIS;
+    }
+  }
+
+  /**
+   * Returns whether another session is reading any of the relations. This only avoids a lock wait
+   * that would probably time out; correctness relies on the lock that DROP TABLE takes.
+   */
+  static boolean hasReader(Session session, List<String> relations) throws SQLException {
+    try (PreparedStatement select =
+        session.prepare("SELECT EXISTS (SELECT" + LOCKS + " AND l.mode = 'AccessShareLock')")) {
+      select.setArray(1, session.array("text", relations.toArray()));
+      try (ResultSet rows = select.executeQuery()) {
+        rows.next();
+        return rows.getBoolean(1);
+      }
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.stillpoint.postgres.catalog;
+
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableState;
+import io.stillpoint.postgres.database.Session;
+import io.stillpoint.support.drop.DropAttempt;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Performs the data database's steps of creating, altering and deleting a table in the {@link
+ * SeparateLayout}. Each method runs in the caller's transaction. The lock on a table's fence row
+ * serializes them.
+ */
+final class DataSteps {
+  private DataSteps() {}
+
+  /**
+   * Creates the fence and relations unless they exist. Returns false if the ID has a conflicting
+   * fence.
+   */
+  static boolean create(Session session, StoredTable created) throws SQLException {
+    if (insertFence(session, created, created.state().name())) {
+      TableDdl.createRelations(session, created);
+      return true;
+    }
+    return Fence.find(session, created.id()).admits(created.at());
+  }
+
+  private static boolean insertFence(Session session, StoredTable table, String state)
+      throws SQLException {
+    try (PreparedStatement insert = session.prepare(Fence.INSERT)) {
+      insert.setObject(1, table.id().value());
+      insert.setLong(2, table.revision());
+      insert.setString(3, state);
+      insert.setArray(4, Catalog.spaces(session, table));
+      return insert.executeUpdate() == 1;
+    }
+  }
+
+  /** Locks and returns the fence. Its state is null if the table does not exist. */
+  private static Fence lockFence(Session session, TableId table) throws SQLException {
+    try (PreparedStatement select =
+        session.prepare(
+            "SELECT " + Fence.COLUMNS + " FROM fence f WHERE f.table_id = ? FOR UPDATE")) {
+      select.setObject(1, table.value());
+      try (ResultSet rows = select.executeQuery()) {
+        return rows.next() ? Fence.of(table, rows, 1) : Fence.none(table);
+      }
+    }
+  }
+
+  /**
+   * Applies a new definition to the fence and relations, unless they already have it or a later
+   * one.
+   */
+  static Void alter(Session session, StoredTable table, StoredTable altered) throws SQLException {
+    Fence fence = lockFence(session, altered.id());
+    if (fence.state() != TableState.LIVE || fence.revision() > altered.revision()) {
+      return null;
+    }
+    Set<Integer> existing = spaces(session, altered.id());
+    // A fence with the same revision but different spaces comes from a change that the catalog has
+    // no record of.
+    if (fence.revision() < altered.revision() || !existing.equals(altered.spaces())) {
+      // Do not recreate an index relation that such a change dropped: it would be empty.
+      existing.addAll(table.spaces());
+      List<String> dropped = TableDdl.changeRelationsWithTimeout(session, existing, altered);
+      Catalog.updateFence(session, altered);
+      Catalog.scheduleDrop(session, altered.id(), dropped, 0);
+    }
+    return null;
+  }
+
+  /** Returns the spaces listed in the table's fence, which must exist. */
+  private static Set<Integer> spaces(Session session, TableId table) throws SQLException {
+    try (PreparedStatement select =
+        session.prepare("SELECT spaces FROM fence WHERE table_id = ?")) {
+      select.setObject(1, table.value());
+      try (ResultSet rows = select.executeQuery()) {
+        rows.next();
+        return Catalog.spaces(rows.getArray(1));
+      }
+    }
+  }
+
+  /**
+   * Drops the data of a DELETING table, or defers the drop to the poller. Safe to repeat or to run
+   * late: a table recreated with the same ID has a higher revision and is left alone.
+   *
+   * @param beforeDrop see {@link TableDdl#dropOrDefer}
+   * @return whether all the table's data has been dropped
+   */
+  static boolean delete(
+      Session session, StoredTable deleting, long delayMillis, Runnable beforeDrop)
+      throws SQLException {
+    Fence fence = lockFence(session, deleting.id());
+    if (fence.state() == null && !insertFence(session, deleting, Fence.GONE)) {
+      // Either a tombstone exists, or a delayed creation inserted the fence concurrently.
+      fence = lockFence(session, deleting.id());
+    }
+    // Nothing to drop: the tombstone rejects any delayed creation, and a higher revision is a newer
+    // table.
+    if (fence.state() == null || fence.revision() > deleting.revision()) {
+      return true;
+    }
+    if (fence.state() == TableState.LIVE) {
+      Catalog.updateFence(session, deleting);
+      if (!TableDdl.dropOrDefer(session, deleting, delayMillis, beforeDrop)) {
+        return false;
+      }
+      Catalog.markFenceDeleted(session, deleting.id());
+      return true;
+    }
+    return false;
+  }
+
+  /** Continues a deletion by dropping the relations that are due, unless they are in use. */
+  static DropAttempt resumeDelete(Session session, StoredTable deleting, Runnable beforeDrop)
+      throws SQLException {
+    boolean dropped = delete(session, deleting, 0, beforeDrop);
+    DropAttempt attempt =
+        dropped ? DropAttempt.COMPLETE : PendingDrops.drop(session, deleting.id());
+    if (!dropped && attempt.isComplete()) {
+      Catalog.markFenceDeleted(session, deleting.id());
+    }
+    return attempt;
+  }
+}

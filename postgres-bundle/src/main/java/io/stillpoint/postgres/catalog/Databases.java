@@ -1,0 +1,27 @@
+package io.stillpoint.postgres.catalog;
+
+import io.stillpoint.postgres.database.Database;
+
+/**
+ * The open databases of an instance. A caller that needs a connection to each must borrow the
+ * catalog's first, to avoid a deadlock between the pools.
+ *
+ * @param catalog holds table definitions and the metadata store; the same object as {@code data} in
+ *     the shared layout
+ * @param data holds fences and entries
+ * @param beforeDrop a test hook that runs when a delete has found no reader and is about to drop
+ *     relations
+ */
+public record Databases(Database catalog, Database data, Runnable beforeDrop) {
+  /** Returns whether the catalog and the data share one database. */
+  public boolean isShared() {
+    return catalog == data;
+  }
+
+  /** Returns the table operations for this layout. */
+  public Layout layout() {
+    return isShared()
+        ? new SharedLayout(data, beforeDrop)
+        : new SeparateLayout(catalog, data, beforeDrop);
+  }
+}

@@ -1,0 +1,186 @@
+package io.stillpoint.postgres.catalog;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TableInUseException;
+import io.stillpoint.api.error.TableNotFoundException;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.api.storage.TableState;
+import io.stillpoint.postgres.database.Session;
+import io.stillpoint.support.drop.DropAttempt;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Creates, alters and deletes tables and their relations within the caller's transaction. The lock
+ * order is the table's catalog row first and then, if writers must be excluded, its items relation.
+ */
+final class TableDdl {
+  /** Limits each lock wait of a definition change, because new writers queue behind it. */
+  private static final String SHORT_LOCK_TIMEOUT = "SET LOCAL lock_timeout = '500ms'";
+
+  private TableDdl() {}
+
+  static StoredTable create(Session session, NewTable table) throws SQLException {
+    StoredTable existing = Catalog.find(session, table.id(), false);
+    if (existing != null) {
+      return existing;
+    }
+    StoredTable created = StoredTable.created(table);
+    if (!Catalog.insert(session, created)) {
+      // The ID or name is taken. If it is the ID, a concurrent attempt at the same creation
+      // succeeded.
+      existing = Catalog.find(session, table.id(), false);
+      if (existing != null) {
+        return existing;
+      }
+      throw inUse(table.name());
+    }
+    createRelations(session, created);
+    return created;
+  }
+
+  static TableInUseException inUse(String name) {
+    return new TableInUseException("Table already exists: " + name);
+  }
+
+  static TableNotFoundException notFound(TableId id) {
+    return new TableNotFoundException("no table " + id);
+  }
+
+  static void createRelations(Session session, StoredTable table) throws SQLException {
+    for (String relation : Relation.names(table.id(), table.spaces())) {
+      for (String statement : Relation.createStatements(relation)) {
+        session.execute(statement);
+      }
+    }
+  }
+
+  static StoredTable alter(
+      Session session, TableId id, long expected, Bytes document, Set<Integer> spaces)
+      throws SQLException {
+    session.execute(SHORT_LOCK_TIMEOUT);
+    StoredTable table = Catalog.find(session, id, true);
+    if (table == null) {
+      throw notFound(id);
+    }
+    StoredTable altered = table.altered(expected, document, spaces);
+    List<String> dropped = changeRelations(session, table.spaces(), altered);
+    Catalog.update(session, altered);
+    Catalog.scheduleDrop(session, id, dropped, 0);
+    return altered;
+  }
+
+  /** Calls {@link #changeRelations} with a short lock timeout. */
+  static List<String> changeRelationsWithTimeout(
+      Session session, Set<Integer> currentSpaces, StoredTable altered) throws SQLException {
+    session.execute(SHORT_LOCK_TIMEOUT);
+    return changeRelations(session, currentSpaces, altered);
+  }
+
+  /**
+   * Creates the relations that a new definition adds, and blocks writers until the transaction
+   * ends.
+   *
+   * @return the relations that are no longer needed, which the caller must schedule for dropping
+   */
+  private static List<String> changeRelations(
+      Session session, Set<Integer> currentSpaces, StoredTable altered) throws SQLException {
+    TableId id = altered.id();
+    List<String> before = Relation.names(id, currentSpaces);
+    List<String> after = Relation.names(id, altered.spaces());
+    for (String relation : after) {
+      if (!before.contains(relation)) {
+        for (String statement : Relation.createStatements(relation)) {
+          session.execute(statement);
+        }
+      }
+    }
+    String items = Relation.items(id);
+    if (BlockingSession.find(session, List.of(items)).stream().anyMatch(BlockingSession::yields)) {
+      // Autovacuum can run for hours, and the short timeout expires before PostgreSQL would cancel
+      // it. Wait longer first, in a lock mode that does not block writers.
+      session.execute("SET LOCAL lock_timeout = " + BlockingSession.yieldMillis(session));
+      session.execute("LOCK TABLE " + items + " IN SHARE UPDATE EXCLUSIVE MODE");
+      session.execute(SHORT_LOCK_TIMEOUT);
+    }
+    // Writers lock this relation before reading the fence, so this waits for all that saw the old
+    // revision.
+    session.execute("LOCK TABLE " + items + " IN SHARE ROW EXCLUSIVE MODE");
+    List<String> dropped = new ArrayList<>(before);
+    dropped.removeAll(after);
+    return dropped;
+  }
+
+  /**
+   * Deletes a table if it is still at the expected revision. If its relations cannot be dropped
+   * now, the table becomes DELETING and the poller finishes the deletion.
+   *
+   * @param delayMillis the minimum time in state DELETING; 0 allows an immediate drop
+   * @param beforeDrop see {@link #dropOrDefer}
+   * @return the DELETING table, or null if the deletion is complete
+   */
+  static StoredTable delete(
+      Session session, TableRevision expected, long delayMillis, Runnable beforeDrop)
+      throws SQLException {
+    TableId id = expected.table();
+    StoredTable table = Catalog.find(session, id, true);
+    if (table == null) {
+      throw notFound(id);
+    }
+    if (table.state() == TableState.DELETING) {
+      return table;
+    }
+    StoredTable deleting = table.deleting(expected.revision());
+    Catalog.update(session, deleting);
+    if (dropOrDefer(session, deleting, delayMillis, beforeDrop)) {
+      Catalog.remove(session, id);
+      return null;
+    }
+    return deleting;
+  }
+
+  /**
+   * Drops a table's relations now if there is no delay and their locks are granted promptly.
+   * Otherwise defers the drop to the poller.
+   *
+   * @param beforeDrop a test hook that runs between the check for readers and the drop
+   * @return whether all the table's relations have been dropped
+   */
+  static boolean dropOrDefer(
+      Session session, StoredTable table, long delayMillis, Runnable beforeDrop)
+      throws SQLException {
+    TableId id = table.id();
+    List<String> relations = Relation.names(id, table.spaces());
+    if (delayMillis == 0 && !BlockingSession.hasReader(session, relations)) {
+      beforeDrop.run();
+      if (RelationDrops.tryDrop(session, relations) == DropAttempt.Result.DROPPED) {
+        // The relation of a previously deleted index may still be waiting to be dropped.
+        return PendingDrops.checkRemaining(session, id).isComplete();
+      }
+    }
+    Catalog.scheduleDrop(session, id, relations, delayMillis);
+    return false;
+  }
+
+  /** Records the cluster ID unless one is stored, and returns the stored ID. */
+  static String join(Session session, String cluster) throws SQLException {
+    try (PreparedStatement insert =
+        session.prepare("INSERT INTO meta VALUES ('cluster', ?) ON CONFLICT DO NOTHING")) {
+      insert.setString(1, cluster);
+      insert.executeUpdate();
+    }
+    try (PreparedStatement select =
+            session.prepare("SELECT value FROM meta WHERE name = 'cluster'");
+        ResultSet rows = select.executeQuery()) {
+      rows.next();
+      return rows.getString(1);
+    }
+  }
+}

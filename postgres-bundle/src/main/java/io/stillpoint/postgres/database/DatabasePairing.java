@@ -1,0 +1,123 @@
+package io.stillpoint.postgres.database;
+
+import io.stillpoint.api.storage.Deadline;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.UUID;
+
+/**
+ * Permanently links a catalog database to its data database, to detect misconfiguration. On first
+ * use, both store the same random ID in their {@code meta} tables.
+ */
+public final class DatabasePairing {
+  private static final String CATALOG_OF = "catalog of";
+  private static final String DATA_OF = "data of";
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private DatabasePairing() {}
+
+  /**
+   * Checks that a database can be used with the shared layout.
+   *
+   * @throws DatabaseException if it belongs to a pair
+   */
+  public static void requireUnpaired(Database database, String location) throws DatabaseException {
+    String half =
+        database.read(
+            session -> {
+              String catalog = value(session, CATALOG_OF);
+              return catalog != null ? "catalog" : value(session, DATA_OF) != null ? "data" : null;
+            },
+            Deadline.after(TIMEOUT));
+    if (half != null) {
+      throw new DatabaseException(
+          "The "
+              + location
+              + " is the "
+              + half
+              + " half of an instance with two databases: set both database and "
+              + "catalogDatabase, or use another database.",
+          false,
+          null);
+    }
+  }
+
+  /**
+   * Pairs two empty databases, or verifies an existing pair.
+   *
+   * @throws DatabaseException if either belongs to another pair or is in use with the shared layout
+   */
+  public static void pairOrVerify(
+      Database catalog, String catalogLocation, Database data, String dataLocation)
+      throws DatabaseException {
+    requireEmptyOrInRole(catalog, CATALOG_OF, catalogLocation);
+    requireEmptyOrInRole(data, DATA_OF, dataLocation);
+    String pairId =
+        catalog.write(
+            session -> putIfAbsent(session, CATALOG_OF, UUID.randomUUID().toString()),
+            Deadline.after(TIMEOUT));
+    String storedId =
+        data.write(session -> putIfAbsent(session, DATA_OF, pairId), Deadline.after(TIMEOUT));
+    if (!pairId.equals(storedId)) {
+      throw new DatabaseException(
+          "The "
+              + dataLocation
+              + " holds the data of another catalog, not of the "
+              + catalogLocation
+              + ": configure the two databases that were first used together.",
+          false,
+          null);
+    }
+  }
+
+  /** Rejects a database that is already in use in another role or with the shared layout. */
+  private static void requireEmptyOrInRole(Database database, String role, String location)
+      throws DatabaseException {
+    boolean usable =
+        database.read(
+            session -> value(session, role) != null || isEmpty(session), Deadline.after(TIMEOUT));
+    if (!usable) {
+      throw new DatabaseException(
+          "The "
+              + location
+              + " is already in use, but not as the "
+              + role.substring(0, role.indexOf(' '))
+              + " half of an instance with two databases: configure an empty database.",
+          false,
+          null);
+    }
+  }
+
+  private static boolean isEmpty(Session session) throws SQLException {
+    try (PreparedStatement select =
+            session.prepare(
+                "SELECT NOT EXISTS (SELECT FROM meta) AND NOT EXISTS (SELECT FROM tables)"
+                    + " AND NOT EXISTS (SELECT FROM fence)");
+        ResultSet rows = select.executeQuery()) {
+      rows.next();
+      return rows.getBoolean(1);
+    }
+  }
+
+  private static String putIfAbsent(Session session, String role, String pairId)
+      throws SQLException {
+    try (PreparedStatement insert =
+        session.prepare("INSERT INTO meta VALUES (?, ?) ON CONFLICT DO NOTHING")) {
+      insert.setString(1, role);
+      insert.setString(2, pairId);
+      insert.executeUpdate();
+    }
+    return value(session, role);
+  }
+
+  private static String value(Session session, String name) throws SQLException {
+    try (PreparedStatement select = session.prepare("SELECT value FROM meta WHERE name = ?")) {
+      select.setString(1, name);
+      try (ResultSet rows = select.executeQuery()) {
+        return rows.next() ? rows.getString(1) : null;
+      }
+    }
+  }
+}

@@ -1,0 +1,212 @@
+package io.stillpoint.postgres.database;
+
+import io.stillpoint.api.coordination.EpochMark;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
+
+/**
+ * Registers this server as a user of a database by holding a shared advisory lock on a dedicated
+ * connection.
+ *
+ * <p>A joining server first tries to take the lock exclusively. If that succeeds, it is the only
+ * server and raises the recovery epoch. This fences any server that is still running but has lost
+ * its connection.
+ *
+ * <p>The same connection carries wake-up notifications between servers (LISTEN and NOTIFY). They
+ * are never sent from data transactions, because PostgreSQL serializes the commits of notifying
+ * transactions. Notifications have no payload and can be lost, so receivers must also poll.
+ *
+ * <p>Thread-safe. The instance's thread calls {@link #refresh} periodically.
+ */
+public final class MembershipLock implements AutoCloseable {
+  private static final int VALIDATION_TIMEOUT_SECONDS = 1;
+
+  /** Must exceed the two 3 s lock waits that joining can involve. */
+  private static final int NETWORK_TIMEOUT_MILLIS = 8_000;
+
+  /** The advisory lock's keys. The relation OID distinguishes schemas within one database. */
+  private static final String LOCK = "(" + 0x53745045 + ", 'recovery_epoch'::regclass::oid::int)";
+
+  private static final String COUNT_SERVERS =
+      "SELECT count(DISTINCT pid) FROM pg_locks WHERE locktype = 'advisory' AND granted"
+          + " AND database = (SELECT oid FROM pg_database WHERE datname = current_database())"
+          + " AND objsubid = 2 AND classid = "
+          + 0x53745045
+          + " AND objid = 'recovery_epoch'::regclass::oid";
+
+  private final ConnectionFactory factory;
+  private final Address address;
+  private final EpochMark mark;
+  private final String channel;
+  private final AtomicBoolean notifyRequested = new AtomicBoolean();
+  private final AtomicBoolean notified = new AtomicBoolean();
+  private volatile boolean hasStandbys;
+  private Connection connection;
+
+  /** Whether the lock has been held before, so that the next connection is a reconnect. */
+  private boolean hasJoined;
+
+  private boolean closed;
+
+  private MembershipLock(ConnectionFactory factory, Address address, EpochMark mark) {
+    this.factory = factory;
+    this.address = address;
+    this.mark = mark;
+    channel = "stillpoint:" + address.schema();
+  }
+
+  /**
+   * Takes the lock and raises the recovery epoch if necessary.
+   *
+   * @param mark the epoch mark, or null
+   * @throws DatabaseException if the database is unreachable or the mark cannot be read or written
+   */
+  static MembershipLock join(ConnectionFactory factory, Address address, EpochMark mark)
+      throws DatabaseException {
+    MembershipLock membership = new MembershipLock(factory, address, mark);
+    membership.refresh();
+    return membership;
+  }
+
+  /** Requests that the next refresh tell the other servers to check for work. Does not block. */
+  public void notifyOthers() {
+    notifyRequested.set(true);
+  }
+
+  /**
+   * Returns whether a notification has arrived, or may have been missed, since the previous call.
+   */
+  public boolean pollNotification() {
+    return notified.getAndSet(false);
+  }
+
+  /** Returns whether more than one server holds the lock for the session's schema. */
+  public static boolean hasOthers(Session session) throws SQLException {
+    try (PreparedStatement select = session.prepare(COUNT_SERVERS);
+        ResultSet row = select.executeQuery()) {
+      row.next();
+      return row.getInt(1) > 1;
+    }
+  }
+
+  /** Returns whether synchronous standbys were configured at the latest refresh. */
+  boolean hasStandbys() {
+    return hasStandbys;
+  }
+
+  /** Reacquires the lock if the connection was lost, then sends and receives notifications. */
+  synchronized void refresh() throws DatabaseException {
+    try {
+      if (closed) {
+        return;
+      }
+      if (connection == null || !connection.isValid(VALIDATION_TIMEOUT_SECONDS)) {
+        disconnect();
+        connection = connectAndLock();
+        if (hasJoined) {
+          // Notifications may have been missed while disconnected.
+          notified.set(true);
+        }
+        hasJoined = true;
+      }
+      try (Statement statement = connection.createStatement()) {
+        hasStandbys =
+            isTrue(statement, "SELECT current_setting('synchronous_standby_names') <> ''");
+      }
+      exchangeNotifications();
+    } catch (SQLException e) {
+      throw SqlErrors.connectionFailure(e, address);
+    }
+  }
+
+  private void exchangeNotifications() throws SQLException {
+    if (notifyRequested.getAndSet(false)) {
+      boolean sent = false;
+      try (PreparedStatement notify = connection.prepareStatement("SELECT pg_notify(?, '')")) {
+        notify.setString(1, channel);
+        notify.execute();
+        sent = true;
+      } finally {
+        if (!sent) {
+          notifyRequested.set(true);
+        }
+      }
+    }
+    PGConnection session = connection.unwrap(PGConnection.class);
+    PGNotification[] notifications = session.getNotifications();
+    if (notifications != null) {
+      for (PGNotification notification : notifications) {
+        if (notification.getPID() != session.getBackendPID()) {
+          notified.set(true);
+        }
+      }
+    }
+  }
+
+  private Connection connectAndLock() throws SQLException, DatabaseException {
+    Connection candidate = factory.open();
+    boolean joined = false;
+    try (Statement statement = candidate.createStatement()) {
+      DatabaseIdentity.requirePrimary(candidate, address);
+      String identity = DatabaseIdentity.of(candidate);
+      candidate.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+      statement.execute("SET lock_timeout = 3000");
+      boolean alone = isTrue(statement, "SELECT pg_try_advisory_lock" + LOCK);
+      // Blocks while another server holds the exclusive lock to raise the epoch.
+      statement.execute("SELECT pg_advisory_lock_shared" + LOCK);
+      RecoveryEpoch.raiseIfNeeded(candidate, identity, alone, mark);
+      if (alone) {
+        statement.execute("SELECT pg_advisory_unlock" + LOCK);
+      }
+      statement.execute("LISTEN \"" + channel + "\"");
+      factory.expectIdentity(identity);
+      joined = true;
+      return candidate;
+    } finally {
+      if (!joined) {
+        candidate.close();
+      }
+    }
+  }
+
+  private static boolean isTrue(Statement statement, String sql) throws SQLException {
+    try (ResultSet row = statement.executeQuery(sql)) {
+      row.next();
+      return row.getBoolean(1);
+    }
+  }
+
+  private void disconnect() {
+    if (connection != null) {
+      try {
+        connection.close();
+      } catch (SQLException e) {
+        // PostgreSQL releases the lock when the session ends.
+      }
+      connection = null;
+    }
+  }
+
+  /**
+   * Releases the lock explicitly, so that a server that joins immediately afterward finds it free.
+   */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    if (connection != null) {
+      try (Statement statement = connection.createStatement()) {
+        statement.setQueryTimeout(VALIDATION_TIMEOUT_SECONDS);
+        statement.execute("SELECT pg_advisory_unlock_all()");
+      } catch (SQLException e) {
+        // PostgreSQL releases the lock once it detects that the session has ended.
+      }
+      disconnect();
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package io.stillpoint.postgres.database;
+
+import java.sql.SQLException;
+import java.util.Set;
+
+/**
+ * Classifies PostgreSQL errors by SQLSTATE, never by message text. See the appendix "PostgreSQL
+ * Error Codes" in the PostgreSQL manual.
+ */
+public final class SqlErrors {
+  static final String INVALID_AUTHORIZATION = "28000";
+  private static final String UNDEFINED_TABLE = "42P01";
+  private static final String UNIQUE_VIOLATION = "23505";
+  private static final String LOCK_NOT_AVAILABLE = "55P03";
+  private static final String QUERY_CANCELED = "57014";
+  private static final String DEADLOCK = "40P01";
+  private static final String READ_ONLY_TRANSACTION = "25006";
+  private static final String DISK_FULL = "53100";
+
+  /** Also reported when the shared lock table is full. */
+  private static final String OUT_OF_MEMORY = "53200";
+
+  private static final String SNAPSHOT_TOO_OLD = "72000";
+  private static final String INVALID_VALUE = "22023";
+
+  /** PostgreSQL terminated the session or is not yet accepting connections. */
+  private static final Set<String> SHUTDOWN = Set.of("57P01", "57P02", "57P03", "57P05");
+
+  /** Serialization failure and deadlock. */
+  private static final Set<String> CONFLICT = Set.of("40001", DEADLOCK);
+
+  /**
+   * Authentication failures. The driver reports 08004 if a password is required but none is
+   * configured.
+   */
+  private static final Set<String> LOGIN = Set.of(INVALID_AUTHORIZATION, "28P01", "08004");
+
+  private SqlErrors() {}
+
+  private static String state(SQLException e) {
+    return e.getSQLState() == null ? "" : e.getSQLState();
+  }
+
+  /** Returns whether the connection was lost, leaving the outcome of its statement unknown. */
+  public static boolean isConnectionLost(SQLException e) {
+    return state(e).startsWith("08") || SHUTDOWN.contains(state(e));
+  }
+
+  /**
+   * Returns whether the transaction failed because of another one and can be retried immediately.
+   */
+  public static boolean isConflict(SQLException e) {
+    return CONFLICT.contains(state(e)) || isLockTimeout(e);
+  }
+
+  /**
+   * Returns whether the error is one that ends a lock wait: a lock timeout, deadlock or statement
+   * timeout.
+   */
+  public static boolean isLockWaitFailure(SQLException e) {
+    return isLockTimeout(e) || DEADLOCK.equals(state(e)) || QUERY_CANCELED.equals(state(e));
+  }
+
+  /** Returns whether a lock was not granted within {@code lock_timeout}. */
+  public static boolean isLockTimeout(SQLException e) {
+    return LOCK_NOT_AVAILABLE.equals(state(e));
+  }
+
+  /** Returns whether a statement referred to a missing relation. */
+  public static boolean isUndefinedRelation(SQLException e) {
+    return UNDEFINED_TABLE.equals(state(e));
+  }
+
+  /** Returns whether PostgreSQL rejected the value of a setting. */
+  static boolean isInvalidValue(SQLException e) {
+    return INVALID_VALUE.equals(state(e));
+  }
+
+  public static boolean isUniqueViolation(SQLException e) {
+    return UNIQUE_VIOLATION.equals(state(e));
+  }
+
+  /** Returns whether the same statement may succeed later. */
+  public static boolean isTransient(SQLException e) {
+    return isConnectionLost(e)
+        || isConflict(e)
+        || QUERY_CANCELED.equals(state(e))
+        || READ_ONLY_TRANSACTION.equals(state(e))
+        || state(e).startsWith("53");
+  }
+
+  /**
+   * Returns the cause and remedy if a reachable database is rejecting writes, or null for any other
+   * error.
+   */
+  static String remedy(SQLException e) {
+    return switch (state(e)) {
+      case DISK_FULL -> "its disk is full; free up disk space on the database server";
+      case OUT_OF_MEMORY ->
+          "it is out of memory or its lock table is full; add memory or raise "
+              + "max_locks_per_transaction";
+      case READ_ONLY_TRANSACTION ->
+          "it is read-only; check default_transaction_read_only for the database and the role";
+      default -> null;
+    };
+  }
+
+  /**
+   * Returns whether the error means that a snapshot has expired, for example through a lost
+   * connection, a recovery conflict (40001) or "snapshot too old" (72000).
+   */
+  public static boolean endsSnapshot(SQLException e) {
+    return isTransient(e) || SNAPSHOT_TOO_OLD.equals(state(e));
+  }
+
+  /**
+   * Returns whether a commit that failed with this error may still have taken effect. Ordinary
+   * errors precede the commit record; system errors, internal errors and lost connections can
+   * follow it.
+   */
+  public static boolean leavesCommitUnknown(SQLException e) {
+    return isConnectionLost(e)
+        || state(e).isEmpty()
+        || state(e).startsWith("58")
+        || state(e).startsWith("XX");
+  }
+
+  /**
+   * Translates a failure to open a database into an exception that tells the operator what to do.
+   */
+  static DatabaseException connectionFailure(SQLException e, Address address) {
+    String state = state(e);
+    if (LOGIN.contains(state)) {
+      return new DatabaseException(
+          "Role '"
+              + address.user()
+              + "' cannot log in at "
+              + address.host()
+              + ":"
+              + address.port()
+              + " ("
+              + e.getMessage()
+              + "): check user, password and pg_hba.conf.",
+          false,
+          e);
+    }
+    if (state.equals("3D000")) {
+      return new DatabaseException(
+          "There is no database '"
+              + address.database()
+              + "' at "
+              + address.host()
+              + ":"
+              + address.port()
+              + ": create it, encoded in UTF-8.",
+          false,
+          e);
+    }
+    if (state.equals("42501")) {
+      return new DatabaseException(
+          "Role '"
+              + address.user()
+              + "' lacks permission to initialize "
+              + address.location()
+              + " ("
+              + e.getMessage()
+              + "): grant it CREATE on the database, or make it the schema's owner.",
+          false,
+          e);
+    }
+    if (isTransient(e)) {
+      return new DatabaseException(
+          "The "
+              + address.location()
+              + " is unreachable ("
+              + e.getMessage()
+              + "): start it or check the network. The instance reconnects automatically.",
+          true,
+          e);
+    }
+    return new DatabaseException(
+        "The " + address.location() + " cannot be used: " + e.getMessage() + " (" + state + ").",
+        false,
+        e);
+  }
+}

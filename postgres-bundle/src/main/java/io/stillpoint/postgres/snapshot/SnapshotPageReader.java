@@ -1,0 +1,101 @@
+package io.stillpoint.postgres.snapshot;
+
+import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.error.SnapshotExpiredException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.snapshot.PagedSnapshot;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.postgres.database.Database;
+import io.stillpoint.postgres.database.SqlErrors;
+import io.stillpoint.postgres.storage.SpaceQuery;
+import io.stillpoint.support.drop.WakeReason;
+import java.sql.SQLException;
+import java.util.Queue;
+
+/**
+ * Reads the pages of one space within a snapshot's transaction. Any error ends the whole snapshot.
+ */
+final class SnapshotPageReader implements PagedSnapshot.PageReader {
+  private final SnapshotTransaction snapshot;
+  private final Database database;
+  private final StepListener listener;
+  private final SpaceQuery space;
+  private final String table;
+  private final int pageEntries;
+  private PageCursor cursor;
+
+  SnapshotPageReader(
+      SnapshotTransaction snapshot,
+      Database database,
+      StepListener listener,
+      SpaceQuery space,
+      String table,
+      int pageEntries) {
+    this.snapshot = snapshot;
+    this.database = database;
+    this.listener = listener;
+    this.space = space;
+    this.table = table;
+    this.pageEntries = pageEntries;
+  }
+
+  @Override
+  public PagedSnapshot.Page next() {
+    Queue<Entry> page;
+    try {
+      page =
+          snapshot.read(
+              session -> {
+                listener.beforeFetch(session);
+                if (cursor == null) {
+                  cursor = PageCursor.open(session, space, pageEntries);
+                }
+                Queue<Entry> next = cursor.next();
+                listener.afterFetch();
+                return next;
+              });
+    } catch (SQLException e) {
+      throw fail(e);
+    } catch (IllegalArgumentException e) {
+      String reason = "an entry of " + table + " cannot be read: " + e.getMessage();
+      snapshot.end(WakeReason.SNAPSHOT_FAILED, reason);
+      throw new InternalException(reason, e);
+    }
+    if (page == null) {
+      throw new SnapshotExpiredException(snapshot.endReason());
+    }
+    return new PagedSnapshot.Page(page, !cursor.hasMore());
+  }
+
+  /**
+   * Ends the snapshot and returns the exception to throw: expired if the snapshot was lost,
+   * internal otherwise.
+   */
+  private StorageException fail(SQLException e) {
+    String endReason = snapshot.endReason();
+    String reason =
+        endReason != null
+            ? endReason
+            : "the snapshot of " + table + " ended early: " + database.errorMessage(e);
+    snapshot.end(WakeReason.SNAPSHOT_FAILED, reason);
+    return endReason != null || SqlErrors.endsSnapshot(e)
+        ? new SnapshotExpiredException(reason, e)
+        : new InternalException(reason, e);
+  }
+
+  @Override
+  public void close() {
+    try {
+      Object unused =
+          snapshot.read(
+              session -> {
+                if (cursor != null) {
+                  cursor.close();
+                }
+                return null;
+              });
+    } catch (SQLException e) {
+      // If the failure affects the whole transaction, the snapshot's next read reports it.
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.stillpoint.postgres.snapshot;
+
+import io.stillpoint.postgres.database.Session;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/**
+ * Lets tests pause, count or fail the steps of snapshots and deletes, and override their limits.
+ * The default methods are the production behavior.
+ */
+public interface StepListener {
+  /** The production behavior: no callbacks and default limits. */
+  StepListener NONE = new StepListener() {};
+
+  /** Returns the maximum number of entries per snapshot page. */
+  default int pageEntries() {
+    return 1000;
+  }
+
+  /** Returns the time limit for one page. It is generous because a scan may skip many dead rows. */
+  default Duration pageTimeout() {
+    return Duration.ofMinutes(2);
+  }
+
+  /** Returns the interval at which the poller retries a blocked drop. */
+  default Duration dropRetryInterval() {
+    return Duration.ofSeconds(1);
+  }
+
+  /**
+   * Called while opening a snapshot, after the catalog row is read. Only in the shared layout is
+   * the point in time already fixed.
+   */
+  default void afterDefinitionRead() {}
+
+  /**
+   * Called while opening a snapshot, after its point in time is fixed and before it locks any
+   * relation.
+   */
+  default void beforeRelationLocks() {}
+
+  /** Called while opening a snapshot, after all checks and locks and before any item is read. */
+  default void beforeItems() {}
+
+  /** Called during a delete, after it has found no reader and before it drops any relation. */
+  default void beforeDrop() {}
+
+  /** Called in the snapshot's transaction before each page is fetched. */
+  default void beforeFetch(Session session) throws SQLException {}
+
+  /** Called after each page is fetched. */
+  default void afterFetch() {}
+}

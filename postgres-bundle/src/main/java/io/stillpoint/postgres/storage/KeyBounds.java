@@ -1,0 +1,100 @@
+package io.stillpoint.postgres.storage;
+
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.postgres.catalog.Relation;
+import io.stillpoint.postgres.catalog.StoredKey;
+import java.nio.ByteBuffer;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+
+/**
+ * Translates a key range into SQL conditions on the columns {@code p} (prefix) and {@code t} (tail)
+ * of a {@link StoredKey}. The index serves the condition on the prefix. The tail is compared only
+ * if a bound is longer than the prefix.
+ */
+final class KeyBounds {
+  /** The inclusive lower bound. */
+  private final StoredKey from;
+
+  /** The exclusive upper bound, or null if there is none. */
+  private final StoredKey to;
+
+  private final boolean backwards;
+
+  /** The segment of a parallel scan, or null. */
+  private final KeyRange.Segment segment;
+
+  private KeyBounds(byte[] from, byte[] to, boolean backwards, KeyRange.Segment segment) {
+    this.from = StoredKey.of(from);
+    this.to = to == null ? null : StoredKey.of(to);
+    this.backwards = backwards;
+    this.segment = segment;
+  }
+
+  static KeyBounds of(Relation relation, KeyRange range) {
+    byte[] to = range.end() == null ? relation.endKey() : relation.prefixed(range.end().joined());
+    return new KeyBounds(
+        relation.prefixed(range.first().joined()), to, range.backwards(), range.segment());
+  }
+
+  /** Returns the bounds from a stored key, inclusive, to the end of the space. */
+  static KeyBounds from(Relation relation, byte[] key) {
+    return new KeyBounds(key, relation.endKey(), false, null);
+  }
+
+  String where() {
+    StringBuilder where = new StringBuilder(" WHERE p >= ?");
+    if (from.tail().length > 0) {
+      where.append(" AND (p, t) >= (?, ?)");
+    }
+    if (to != null) {
+      where.append(to.tail().length > 0 ? " AND p <= ? AND (p, t) < (?, ?)" : " AND p < ?");
+    }
+    if (segment != null) {
+      String hash = "substr(v, " + (EntryHeader.HASH_OFFSET + 1) + ", 4)";
+      where.append(" AND ").append(hash).append(" >= ?");
+      if (hasSegmentEnd()) {
+        where.append(" AND ").append(hash).append(" < ?");
+      }
+    }
+    return where.toString();
+  }
+
+  /** Returns the ORDER BY list for the range's direction. */
+  String order() {
+    return backwards ? "p DESC, t DESC" : "p, t";
+  }
+
+  private boolean hasSegmentEnd() {
+    return segment.endHash() < 1L << 32;
+  }
+
+  /** Binds the parameters of {@link #where} and returns the next parameter index. */
+  int bind(PreparedStatement select, int first) throws SQLException {
+    int index = first;
+    select.setBytes(index++, from.prefix());
+    if (from.tail().length > 0) {
+      select.setBytes(index++, from.prefix());
+      select.setBytes(index++, from.tail());
+    }
+    if (to != null) {
+      select.setBytes(index++, to.prefix());
+      if (to.tail().length > 0) {
+        select.setBytes(index++, to.prefix());
+        select.setBytes(index++, to.tail());
+      }
+    }
+    if (segment != null) {
+      select.setBytes(index++, hash(segment.firstHash()));
+      if (hasSegmentEnd()) {
+        select.setBytes(index++, hash(segment.endHash()));
+      }
+    }
+    return index;
+  }
+
+  private static byte[] hash(long unsigned) {
+    return ByteBuffer.allocate(4).putInt((int) unsigned).array();
+  }
+}

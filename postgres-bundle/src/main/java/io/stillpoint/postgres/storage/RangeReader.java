@@ -1,0 +1,205 @@
+package io.stillpoint.postgres.storage;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.postgres.catalog.Fence;
+import io.stillpoint.postgres.catalog.Relation;
+import io.stillpoint.postgres.database.Session;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reads pages of key ranges and measures spaces.
+ *
+ * <p>A page comes from one statement and therefore one snapshot. The number of rows that fit its
+ * byte limit is not known in advance. PostgreSQL keeps a running total of row lengths, which does
+ * not require reading the values, and sends only the values that can fit.
+ */
+final class RangeReader {
+  /**
+   * The row limit of the first scan. If that does not fill the page, the scan is repeated with a
+   * higher limit.
+   */
+  private static final int INITIAL_ROW_LIMIT = 1024;
+
+  /**
+   * The result of one scan.
+   *
+   * @param page the page, or null if the row limit was too low to fill it
+   * @param bytes the total size of the rows read
+   */
+  private record Scan(Page page, long bytes) {
+    /** Estimates the rows needed from their average size, at least doubling the limit. */
+    long nextRowLimit(long rows, long maxBytes) {
+      return Math.max(2 * rows, (long) (1.25 * maxBytes / Math.max(1, bytes) * rows));
+    }
+  }
+
+  private final EntryReader reader;
+
+  RangeReader(EntryReader reader) {
+    this.reader = reader;
+  }
+
+  Page page(RangeRequest request, Deadline deadline) {
+    // Read one extra row to learn whether more follow.
+    long maxRows = request.maxEntries() + 1L;
+    long rows = Math.min(maxRows, INITIAL_ROW_LIMIT);
+    while (true) {
+      long limit = rows;
+      Scan scan =
+          reader.readFenced(
+              List.of(request.table()), session -> scan(session, request, limit), deadline);
+      if (scan.page() != null) {
+        return scan.page();
+      }
+      rows = Math.min(maxRows, scan.nextRowLimit(rows, request.maxBytes()));
+    }
+  }
+
+  private static Scan scan(Session session, RangeRequest request, long rows) throws SQLException {
+    Relation relation = Relation.of(request.table().table(), request.space());
+    KeyBounds bounds = KeyBounds.of(relation, request.range());
+    try (PreparedStatement select = session.prepare(sql(relation, bounds, request.fetch()))) {
+      int index = 1;
+      select.setInt(index++, request.space());
+      select.setLong(index++, request.maxBytes());
+      index = bounds.bind(select, index);
+      select.setLong(index++, rows);
+      select.setLong(index++, request.maxBytes());
+      select.setObject(index, request.table().table().value());
+      try (ResultSet result = select.executeQuery()) {
+        return read(relation, request, result, rows);
+      }
+    }
+  }
+
+  /**
+   * Builds the page query. The innermost SELECT scans the range. The next computes a lower bound on
+   * the size of all preceding rows ({@code s1}), and the same without the immediately preceding row
+   * ({@code s2}). The third keeps the rows that can fit, plus one without its value. The window and
+   * the join to the single fence row preserve the scan order.
+   */
+  private static String sql(Relation relation, KeyBounds bounds, Fetch fetch) {
+    String value =
+        switch (fetch) {
+          case KEYS -> "NULL::bytea";
+          case HEADERS -> "substr(v, 1, " + EntryHeader.LENGTH + ")";
+          case VALUES -> "v";
+        };
+    String size =
+        switch (fetch) {
+          case KEYS -> "";
+          case HEADERS -> " + least(octet_length(v), " + EntryHeader.LENGTH + ")";
+          case VALUES -> " + octet_length(v)";
+        };
+    // A lower bound on the key's length before escaping.
+    String key = "(octet_length(p) + octet_length(t) - 3) / 2";
+    return "SELECT "
+        + Fence.COLUMNS
+        + ", ? = ANY (f.spaces), s.p, s.t, s.w, s.v FROM fence f LEFT JOIN LATERAL ("
+        + "SELECT p, t, w, CASE WHEN coalesce(s1, 0) < ? THEN "
+        + value
+        + " END AS v FROM ("
+        + "SELECT p, t, w, v,"
+        + " sum(n) OVER (x ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS s1,"
+        + " sum(n) OVER (x ROWS BETWEEN UNBOUNDED PRECEDING AND 2 PRECEDING) AS s2 FROM ("
+        + "SELECT p, t, w, v, "
+        + key
+        + size
+        + " AS n FROM "
+        + relation.name()
+        + bounds.where()
+        + " ORDER BY "
+        + bounds.order()
+        + " LIMIT ?) a WINDOW x AS (ORDER BY "
+        + bounds.order()
+        + ")) b WHERE coalesce(s2, 0) < ?) s ON true WHERE f.table_id = ?";
+  }
+
+  private static Scan read(Relation relation, RangeRequest request, ResultSet result, long rowLimit)
+      throws SQLException {
+    Fence fence = Fence.none(request.table().table());
+    List<Entry> entries = new ArrayList<>();
+    long bytes = 0;
+    boolean first = true;
+    int seen = 0;
+    while (result.next()) {
+      if (first) {
+        first = false;
+        fence = Fence.of(request.table().table(), result, 1);
+        fence.require(request.table(), result.getBoolean(3));
+      }
+      byte[] p = result.getBytes(4);
+      if (p == null) {
+        return new Scan(new Page(List.of(), false), 0);
+      }
+      if (entries.size() == request.maxEntries() || bytes >= request.maxBytes()) {
+        return new Scan(new Page(entries, true), bytes);
+      }
+      seen++;
+      EntryKey key = relation.entryKey(p, result.getBytes(5));
+      byte[] value = result.getBytes(7);
+      Entry entry =
+          new Entry(
+              key, WriteId.of(result.getBytes(6)), value == null ? Bytes.EMPTY : Bytes.wrap(value));
+      entries.add(entry);
+      bytes += (long) key.partition().length() + key.sort().length() + entry.value().length();
+    }
+    if (first) {
+      throw fence.stale(request.table());
+    }
+    return new Scan(seen < rowLimit ? new Page(entries, false) : null, bytes);
+  }
+
+  /** Counts a space's entries and sums the sizes recorded in their headers. */
+  SpaceSize measure(TableRevision table, int space, Deadline deadline) {
+    Relation relation = Relation.of(table.table(), space);
+    KeyBounds bounds = KeyBounds.of(relation, new KeyRange.OfSpace(null, null));
+    String size =
+        "CASE WHEN octet_length(v) >= "
+            + (EntryHeader.SIZE_OFFSET + 4)
+            + " THEN ('x' || encode(substr(v, "
+            + (EntryHeader.SIZE_OFFSET + 1)
+            + ", 4), 'hex'))::bit(32)::bigint ELSE 0 END";
+    String sql =
+        "SELECT "
+            + Fence.COLUMNS
+            + ", ? = ANY (f.spaces), m.entries, m.bytes FROM fence f CROSS JOIN LATERAL ("
+            + "SELECT count(*) AS entries, coalesce(sum("
+            + size
+            + "), 0)::bigint AS bytes FROM "
+            + relation.name()
+            + bounds.where()
+            + ") m WHERE f.table_id = ?";
+    return reader.readFenced(
+        List.of(table),
+        session -> {
+          try (PreparedStatement select = session.prepare(sql)) {
+            select.setInt(1, space);
+            select.setObject(bounds.bind(select, 2), table.table().value());
+            try (ResultSet rows = select.executeQuery()) {
+              if (!rows.next()) {
+                throw Fence.none(table.table()).stale(table);
+              }
+              Fence.of(table.table(), rows, 1).require(table, rows.getBoolean(3));
+              return new SpaceSize(rows.getLong(4), rows.getLong(5));
+            }
+          }
+        },
+        deadline);
+  }
+}
