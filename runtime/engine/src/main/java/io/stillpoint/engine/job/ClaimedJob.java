@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClaimedJob<H extends JobHandler> implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(ClaimedJob.class);
-  private static final Bytes CANCELLED = Bytes.utf8("cancelled");
+  private static final Bytes CANCELED_RESULT = Bytes.utf8("cancelled");
 
   private final JobRunner<H> runner;
   private final Claim claim;
@@ -39,7 +39,7 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
     this.claim = claim;
     this.handler = handler;
     this.progress = claim.job().progress();
-    this.result = claim.job().cancelled() ? CANCELLED : null;
+    this.result = claim.job().cancelled() ? CANCELED_RESULT : null;
   }
 
   String id() {
@@ -130,7 +130,7 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
     saved = true;
     savedAt = System.nanoTime();
     if (ownership == ClaimStatus.CANCELLED) {
-      result = CANCELLED;
+      result = CANCELED_RESULT;
     }
     return Duration.ZERO;
   }

@@ -64,7 +64,7 @@ final class CatchUp implements AutoCloseable {
   }
 
   /** Returns whether the last step had to wait for related tables to become ready. */
-  boolean blocked() {
+  boolean isBlocked() {
     return blocked;
   }
 
@@ -79,10 +79,10 @@ final class CatchUp implements AutoCloseable {
         progress.throttlePauses > 0
             ? CatchUpPass.Result.FALLING_BEHIND
             : pass.run(source, target, Deadline.after(STEP_DURATION));
-    if (passResult == CatchUpPass.Result.MORE) {
+    if (passResult == CatchUpPass.Result.SHRINKING) {
       return Duration.ZERO;
     }
-    boolean converged = passResult == CatchUpPass.Result.FEW;
+    boolean converged = passResult == CatchUpPass.Result.CONVERGED;
     if (!converged) {
       progress.throttlePauses++;
       publishProgress.run();

@@ -14,7 +14,7 @@ import java.util.Map;
  */
 final class CatchUpPass {
   /** The largest backlog of dirty keys that is left for a write pause. */
-  static final int FEW = 100;
+  static final int SMALL_BACKLOG = 100;
 
   /** Keys replicated between deadline checks while writes are not paused. */
   private static final int KEYS_PER_BATCH = 500;
@@ -42,9 +42,9 @@ final class CatchUpPass {
   /** The trend of the backlog. */
   enum Result {
     /** The backlog is shrinking, but more passes are needed. */
-    MORE,
+    SHRINKING,
     /** The last pass found few enough keys for a write pause. */
-    FEW,
+    CONVERGED,
     /** A pass found more than half as many keys as the previous one. Writers must be throttled. */
     FALLING_BEHIND
   }
@@ -58,19 +58,19 @@ final class CatchUpPass {
   Result run(LocatedTable source, LocatedTable target, Deadline until) {
     do {
       nextKey = replicateFrom(source, target, nextKey, KEYS_PER_BATCH, until);
-      if (keysInPass > Math.max(FEW, keysInPreviousPass / 2)) {
+      if (keysInPass > Math.max(SMALL_BACKLOG, keysInPreviousPass / 2)) {
         return reset(Result.FALLING_BEHIND);
       }
       if (nextKey == null) {
         progress.passes++;
-        if (keysInPass <= FEW) {
-          return reset(Result.FEW);
+        if (keysInPass <= SMALL_BACKLOG) {
+          return reset(Result.CONVERGED);
         }
         keysInPreviousPass = keysInPass;
         keysInPass = 0;
       }
     } while (!until.hasPassed());
-    return Result.MORE;
+    return Result.SHRINKING;
   }
 
   /** Resets the scan for the next call and returns {@code result}. */
@@ -83,7 +83,7 @@ final class CatchUpPass {
 
   /** Replicates all remaining keys during a write pause. Returns false if time ran out. */
   boolean drain(LocatedTable paused, LocatedTable target, Deadline until) {
-    return reset(replicateFrom(paused, target, null, FEW, until) == null);
+    return reset(replicateFrom(paused, target, null, SMALL_BACKLOG, until) == null);
   }
 
   /**

@@ -133,7 +133,7 @@ final class SwapJobHandler implements JobHandler {
     }
     return record.state() == State.MOVING
         ? move(record, source.get())
-        : cleanup(record, source.get());
+        : cleanUp(record, source.get());
   }
 
   /**
@@ -153,7 +153,7 @@ final class SwapJobHandler implements JobHandler {
         .isPresent();
   }
 
-  private Step cleanup(SwapRecord record, LocatedTable source) {
+  private Step cleanUp(SwapRecord record, LocatedTable source) {
     close();
     enterPhase(SwapPhase.CLEANING_UP);
     SwapCleanup cleanup = new SwapCleanup(context, record, applier);
@@ -263,7 +263,7 @@ final class SwapJobHandler implements JobHandler {
       return abort(record, catchUp.mismatch());
     }
     publishProgress();
-    if (catchUp.blocked()) {
+    if (catchUp.isBlocked()) {
       return new Step.Blocked(progress.encode(), delay);
     }
     return delay.isZero() ? checkpoint() : new Step.Throttled(delay);

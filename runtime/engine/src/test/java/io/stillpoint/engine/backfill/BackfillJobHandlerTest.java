@@ -43,7 +43,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An index build on an instance whose database goes back, while its progress lies elsewhere. */
+/**
+ * Tests a backfill whose database is restored while its checkpoint survives in the metadata store.
+ */
 @Tag("DDB-5")
 @Tag("COORD-7")
 class BackfillJobHandlerTest {
@@ -130,25 +132,25 @@ class BackfillJobHandlerTest {
     far.close();
   }
 
-  /** The database is as it was before the build; the mark of its epoch is not put back. */
-  private void goBack() throws IOException {
+  /** Restores the database to before the backfill, leaving the epoch marker file unchanged. */
+  private void restoreBackup() throws IOException {
     stop();
-    for (String beside : List.of("-wal", "-shm")) {
-      Files.deleteIfExists(folder.resolve("far.db" + beside));
+    for (String suffix : List.of("-wal", "-shm")) {
+      Files.deleteIfExists(folder.resolve("far.db" + suffix));
     }
     Files.copy(folder.resolve("earlier"), file(), StandardCopyOption.REPLACE_EXISTING);
     start();
   }
 
   private BackfillJobHandler resume(Bytes progress) {
-    BackfillJobHandler.Payload subject = new BackfillJobHandler.Payload("far", table, INDEX);
-    return new BackfillJobHandler(backends, tables, subject, true, progress);
+    BackfillJobHandler.Payload payload = new BackfillJobHandler.Payload("far", table, INDEX);
+    return new BackfillJobHandler(backends, tables, payload, true, progress);
   }
 
-  private void finish(BackfillJobHandler work) {
-    JobHandler.Step step = work.step();
+  private void finish(BackfillJobHandler handler) {
+    JobHandler.Step step = handler.step();
     for (int i = 0; i < 20 && step instanceof JobHandler.Step.More; i++) {
-      step = work.step();
+      step = handler.step();
     }
     assertEquals("filled", assertInstanceOf(JobHandler.Step.Done.class, step).result().utf8());
     StoredTable stored = far.storage().describe(table, TestEngine.deadline()).orElseThrow();
@@ -162,25 +164,25 @@ class BackfillJobHandlerTest {
   }
 
   @Test
-  void aBuildThatIsResumedBeginsAnewWhereTheDatabaseWentBack() throws IOException {
+  void restartsAfterDatabaseRestore() throws IOException {
     JobHandler.Step first = resume(Bytes.EMPTY).step();
     Bytes progress = assertInstanceOf(JobHandler.Step.More.class, first).progress();
-    goBack();
+    restoreBackup();
     finish(resume(progress));
   }
 
   @Test
-  void aFilledIndexIsNotActivatedWhereTheDatabaseWentBack() throws IOException {
-    BackfillJobHandler work = resume(Bytes.EMPTY);
-    while (!work.status("").state().equals("ACTIVATING")) {
-      assertInstanceOf(JobHandler.Step.More.class, work.step());
+  void doesNotActivateIndexAfterRestore() throws IOException {
+    BackfillJobHandler handler = resume(Bytes.EMPTY);
+    while (!handler.status("").state().equals("ACTIVATING")) {
+      assertInstanceOf(JobHandler.Step.More.class, handler.step());
     }
-    goBack();
-    finish(work);
+    restoreBackup();
+    finish(handler);
   }
 
   @Test
-  void aBuildGoesOnWhereItWasIfNothingWasLost() {
+  void resumesFromCheckpointInSameEpoch() {
     JobHandler.Step first = resume(Bytes.EMPTY).step();
     BackfillJobHandler next =
         resume(assertInstanceOf(JobHandler.Step.More.class, first).progress());

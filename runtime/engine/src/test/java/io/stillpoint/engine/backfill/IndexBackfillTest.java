@@ -57,27 +57,26 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Builds and drops indexes while writers change the items, in interleavings that a seed decides
- * call by call: at the end each index is the function of the items. The same must be seen to fail
- * without the parts of the protocol that make it so. The database is SQLite. Replay one with {@code
- * -Dstillpoint.seed=N}.
+ * Backfills and drops indexes on SQLite while writers change items, with a seed choosing the order
+ * of backend calls. Each index must end up matching the items. Negative controls remove parts of
+ * the protocol and must fail. Replay a run with {@code -Dstillpoint.seed=N}.
  */
 @Tag("properties")
 @Tag("DDB-5")
 class IndexBackfillTest {
   private static final int RUNS = 100 * Integer.getInteger("stillpoint.rounds", 1);
 
-  /** The first run that differs ends the search; among a hundred there may be none. */
-  private static final int UNTIL_BROKEN = 3_000;
+  /** A control stops at its first mismatch, which can take more than a hundred runs. */
+  private static final int MAX_CONTROL_RUNS = 3_000;
 
   private static final int WRITERS = 3;
   private static final int WRITES = 10;
   private static final int KEYS = 8;
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final KeySchema BASE =
       new KeySchema(new KeyAttribute("id", AttributeValue.Type.S), null);
-  private static final KeySchema BY_COLOUR =
-      new KeySchema(new KeyAttribute("colour", AttributeValue.Type.S), null);
+  private static final KeySchema BY_COLOR =
+      new KeySchema(new KeyAttribute("color", AttributeValue.Type.S), null);
 
   private static TestBackend sqlite;
 
@@ -92,14 +91,14 @@ class IndexBackfillTest {
   }
 
   @Test
-  void isTheFunctionOfTheItemsInEveryInterleaving() {
+  void indexMatchesItemsInEveryInterleaving() {
     for (long seed : seeds(RUNS)) {
       assertEquals("", new Run(seed, UnaryOperator.identity()).difference(), "seed " + seed);
     }
   }
 
   @Test
-  void isBrokenByABackfillThatDoesNotCheckTheItem() {
+  void detectsBackfillWithoutItemCheck() {
     assertBroken(
         batch ->
             new Batch(
@@ -111,17 +110,17 @@ class IndexBackfillTest {
   }
 
   @Test
-  void isBrokenByABackendWithoutTheFence() {
+  void detectsBackendWithoutRevisionFence() {
     assertBroken(null);
   }
 
   private static void assertBroken(UnaryOperator<Batch> sabotage) {
-    for (long seed : seeds(UNTIL_BROKEN)) {
+    for (long seed : seeds(MAX_CONTROL_RUNS)) {
       if (!new Run(seed, sabotage).difference().isEmpty()) {
         return;
       }
     }
-    assertTrue(Long.getLong("stillpoint.seed") != null, "the test sees nothing: no run differed");
+    assertTrue(Long.getLong("stillpoint.seed") != null, "the negative control found no mismatch");
   }
 
   private static List<Long> seeds(int runs) {
@@ -148,7 +147,9 @@ class IndexBackfillTest {
     private final TableId table = TableId.random();
 
     /**
-     * @param sabotage what becomes of each batch; null to let batches of any revision pass
+     * Creates a run.
+     *
+     * @param sabotage modifies each batch; null disables the revision fence instead
      */
     Run(long seed, UnaryOperator<Batch> sabotage) {
       random = new Random(seed);
@@ -170,7 +171,7 @@ class IndexBackfillTest {
       return new Batch(batch.writeId(), List.of(now.at()), possible);
     }
 
-    /** The backend, each of whose calls is one turn. */
+    /** Wraps the backend so that each call waits for its thread's turn. */
     private StorageEngine interleaved(UnaryOperator<Batch> sabotage) {
       return (StorageEngine)
           Proxy.newProxyInstance(
@@ -189,7 +190,7 @@ class IndexBackfillTest {
               });
     }
 
-    /** What is wrong with the indexes after all is done; empty if nothing is. */
+    /** Executes the run and describes any index mismatch. Returns an empty string on success. */
     String difference() {
       TableDefinition empty =
           new TableDefinition(
@@ -215,33 +216,33 @@ class IndexBackfillTest {
         write(fill, backend);
       }
       for (int i = 0; i < WRITERS; i++) {
-        Random own = new Random(random.nextLong());
-        turns.add("writer-" + i, () -> writeAll(own));
+        Random threadRandom = new Random(random.nextLong());
+        turns.add("writer-" + i, () -> writeAll(threadRandom));
       }
-      Random own = new Random(random.nextLong());
-      turns.add("builder", () -> buildAndDrop(own));
+      Random threadRandom = new Random(random.nextLong());
+      turns.add("builder", () -> buildAndDrop(threadRandom));
       turns.run();
       String difference = compare();
       backend.delete(table, deadline());
       return difference;
     }
 
-    private void writeAll(Random own) {
+    private void writeAll(Random threadRandom) {
       for (int i = 0; i < WRITES; i++) {
-        write(own, storage);
+        write(threadRandom, storage);
       }
     }
 
-    /** One write as the engine does it; a mismatch or a stale definition gives it up. */
-    private void write(Random own, StorageEngine engine) {
+    /** Writes like the engine, but does not retry after a conflict or a stale revision. */
+    private void write(Random threadRandom, StorageEngine engine) {
       StoredTable stored = engine.describe(table, deadline()).orElseThrow();
       TableDefinition definition = TableDocument.decode(stored.document());
       Map<String, AttributeValue> item = new LinkedHashMap<>();
-      item.put("id", AttributeValue.s("k" + own.nextInt(KEYS)));
-      if (own.nextInt(4) > 0) {
-        item.put("colour", AttributeValue.s("c" + own.nextInt(3)));
+      item.put("id", AttributeValue.s("k" + threadRandom.nextInt(KEYS)));
+      if (threadRandom.nextInt(4) > 0) {
+        item.put("color", AttributeValue.s("c" + threadRandom.nextInt(3)));
       }
-      item.put("n", AttributeValue.n(own.nextInt(1000)));
+      item.put("n", AttributeValue.n(threadRandom.nextInt(1000)));
       EntryKey key = ItemEntry.key(BASE, item);
       Entry old;
       try {
@@ -256,7 +257,7 @@ class IndexBackfillTest {
       } catch (StaleRevisionException e) {
         return;
       }
-      boolean deletes = own.nextInt(4) == 0;
+      boolean deletes = threadRandom.nextInt(4) == 0;
       WriteId writeId = WriteId.fresh();
       List<Change> changes = new ArrayList<>();
       StoredItem image = deletes ? null : StoredItem.of(item);
@@ -270,15 +271,15 @@ class IndexBackfillTest {
       Commits.commit(engine, new Batch(writeId, List.of(stored.at()), changes), deadline());
     }
 
-    private void buildAndDrop(Random own) {
-      build(own, "first");
-      if (own.nextBoolean()) {
+    private void buildAndDrop(Random threadRandom) {
+      build(threadRandom, "first");
+      if (threadRandom.nextBoolean()) {
         drop("first");
       }
-      build(own, "second");
+      build(threadRandom, "second");
     }
 
-    private void build(Random own, String name) {
+    private void build(Random threadRandom, String name) {
       IndexDefinition index =
           change(
                   definition -> {
@@ -288,7 +289,7 @@ class IndexBackfillTest {
                             name,
                             IndexDefinition.Kind.GLOBAL,
                             definition.nextSpace(),
-                            BY_COLOUR,
+                            BY_COLOR,
                             new Projection(Projection.Type.ALL, List.of()),
                             IndexStatus.CREATING,
                             true,
@@ -298,20 +299,21 @@ class IndexBackfillTest {
               .index(name)
               .orElseThrow();
       IndexBackfill.Step step;
-      IndexBackfill build = start(own, index, null);
+      IndexBackfill build = start(threadRandom, index, null);
       do {
         step = build.step();
-        if (own.nextInt(3) == 0) {
-          // As after a restart of the server.
-          build = start(own, index, build.nextKey());
+        if (threadRandom.nextInt(3) == 0) {
+          // Simulate a server restart.
+          build = start(threadRandom, index, build.nextKey());
         }
       } while (step == IndexBackfill.Step.MORE);
       assertEquals(IndexBackfill.Step.COMPLETE, step);
       change(definition -> with(definition, name, IndexStatus.ACTIVE));
     }
 
-    private IndexBackfill start(Random own, IndexDefinition index, EntryKey from) {
-      return new IndexBackfill(backends, "local", table, index.space(), from, 2 + own.nextInt(4));
+    private IndexBackfill start(Random threadRandom, IndexDefinition index, EntryKey from) {
+      return new IndexBackfill(
+          backends, "local", table, index.space(), from, 2 + threadRandom.nextInt(4));
     }
 
     private void drop(String name) {
@@ -393,7 +395,7 @@ class IndexBackfillTest {
     }
 
     private static Deadline deadline() {
-      return Deadline.after(PATIENCE);
+      return Deadline.after(TIMEOUT);
     }
   }
 }

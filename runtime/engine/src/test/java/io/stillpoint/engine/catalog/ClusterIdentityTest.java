@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which cluster a server is of, whichever instance is its home. */
+/** Tests that the cluster ID survives changes and outages of the home instance. */
 @Tag("OPS-5")
 class ClusterIdentityTest {
   private final TestBackend local = TestBackend.inMemory();
@@ -44,41 +44,41 @@ class ClusterIdentityTest {
     return new ClusterIdentity(backends, () -> home);
   }
 
-  private static Deadline soon() {
+  private static Deadline defaultDeadline() {
     return Deadline.after(Duration.ofSeconds(10));
   }
 
   @Test
-  void anInstanceThatBecomesHomeKeepsItsCluster() {
+  void keepsIdWhenMemberBecomesHome() {
     add("local", local);
     add("main", main);
     ClusterIdentity running = server();
-    String id = running.id(soon());
-    assertEquals(id, main.storage().join(id, soon()));
+    String id = running.id(defaultDeadline());
+    assertEquals(id, main.storage().join(id, defaultDeadline()));
     home = "main";
-    assertEquals(id, running.id(soon()));
-    assertEquals(id, server().id(soon()), "the server started again");
+    assertEquals(id, running.id(defaultDeadline()));
+    assertEquals(id, server().id(defaultDeadline()), "after a restart");
   }
 
   @Test
-  void aNewHomeJoinsTheClusterOfTheOldOne() {
+  void newHomeJoinsExistingCluster() {
     add("local", local);
     ClusterIdentity running = server();
-    String id = running.id(soon());
+    String id = running.id(defaultDeadline());
     add("main", main);
     home = "main";
-    assertEquals(id, running.id(soon()));
-    assertEquals(id, server().id(soon()), "the server started again");
+    assertEquals(id, running.id(defaultDeadline()));
+    assertEquals(id, server().id(defaultDeadline()), "after a restart");
   }
 
   @Test
-  void itIsKnownWhileTheHomeInstanceIsAway() {
+  void cachesIdWhileHomeIsUnavailable() {
     add("local", local);
     ClusterIdentity running = server();
-    String id = running.id(soon());
+    String id = running.id(defaultDeadline());
     backends.services().removeStorage(local.storage());
     backends.services().removeCoordination(local.coordination());
-    assertEquals(id, running.id(soon()));
-    assertThrows(ServiceException.class, () -> server().id(soon()));
+    assertEquals(id, running.id(defaultDeadline()));
+    assertThrows(ServiceException.class, () -> server().id(defaultDeadline()));
   }
 }

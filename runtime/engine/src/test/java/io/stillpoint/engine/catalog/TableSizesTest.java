@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Measuring a large table takes half a minute, and nobody waits for it. */
+/** Tests that slow size measurements do not delay other work. */
 class TableSizesTest {
   private static final List<String> LARGE = List.of("Atlas", "Books", "Cities");
 
@@ -28,7 +28,7 @@ class TableSizesTest {
     measuring.countDown();
     try {
       if (!measured.await(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS)) {
-        throw new TransientException("the scan was cut short");
+        throw new TransientException("the scan timed out");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -49,37 +49,42 @@ class TableSizesTest {
   @Test
   @Tag("RT-2")
   @Tag("RT-3")
-  void nobodyWaitsForMeasurements() throws InterruptedException {
+  void measurementsDoNotBlockAdmissionOrDrain() throws InterruptedException {
     try (TestBackend home = TestBackend.inMemory().before("measure", this::measureSlowly);
         TestBackend other = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(home)) {
       LARGE.forEach(table -> create(engine, table));
-      assertTrue(measuring.await(10, TimeUnit.SECONDS), "DescribeTable has all of them measured");
+      assertTrue(
+          measuring.await(10, TimeUnit.SECONDS),
+          "DescribeTable starts a measurement for each table");
 
-      Deadline soon = Deadline.after(Duration.ofSeconds(10));
+      Deadline limit = Deadline.after(Duration.ofSeconds(10));
       engine.addAndAwait("other", other);
-      assertFalse(soon.hasPassed(), "another instance is taken into service meanwhile");
+      assertFalse(limit.hasPassed(), "another instance is admitted during the measurements");
 
-      soon = Deadline.after(Duration.ofSeconds(5));
-      assertEquals(0, engine.backends.suspensions().drain("local", soon), "no call is waited for");
-      assertFalse(soon.hasPassed(), "so its bundle can be replaced at once");
+      limit = Deadline.after(Duration.ofSeconds(5));
+      assertEquals(
+          0,
+          engine.backends.suspensions().drain("local", limit),
+          "measurements do not count as calls in flight");
+      assertFalse(limit.hasPassed(), "the drain does not wait for measurements");
       measured.countDown();
     }
   }
 
   @Test
   @Tag("DDB-1")
-  void aMeasurementThatRanOutOfTimeIsNotBegunAgainAtOnce() {
+  void delaysRetryAfterMeasurementTimesOut() {
     Thread caller = Thread.currentThread();
-    AtomicInteger begun = new AtomicInteger();
+    AtomicInteger attempts = new AtomicInteger();
     try (TestBackend home =
             TestBackend.inMemory()
                 .before(
                     "measure",
                     deadline -> {
                       if (Thread.currentThread() == caller) {
-                        begun.incrementAndGet();
-                        throw new TransientException("the scan was cut short");
+                        attempts.incrementAndGet();
+                        throw new TransientException("the scan timed out");
                       }
                     });
         TestEngine engine = TestEngine.on(home)) {
@@ -91,7 +96,7 @@ class TableSizesTest {
       TableSizes sizes = new TableSizes(engine.backends, Runnable::run, Duration.ZERO);
       assertEquals(Optional.empty(), sizes.of(table));
       assertEquals(Optional.empty(), sizes.of(table));
-      assertEquals(1, begun.get(), "the next DescribeTable leaves the database alone");
+      assertEquals(1, attempts.get(), "the second lookup does not query the database");
     }
   }
 }

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** UpdateTable's indexes from CREATING to gone, on a SQLite file, across a restart. */
+/** Tests adding and deleting indexes with UpdateTable, on a SQLite file and across a restart. */
 @Tag("DDB-5")
 class IndexLifecycleTest {
   private static final int ITEMS = 500;
@@ -70,8 +70,8 @@ class IndexLifecycleTest {
     backend.close();
   }
 
-  /** The backend, whose scans of the items wait for a latch. */
-  private StorageEngine holdingScans(CountDownLatch reached, CountDownLatch go) {
+  /** Wraps the backend so that range reads wait for a latch. */
+  private StorageEngine blockingScans(CountDownLatch reached, CountDownLatch proceed) {
     StorageEngine real = backend.storage();
     return (StorageEngine)
         Proxy.newProxyInstance(
@@ -80,7 +80,7 @@ class IndexLifecycleTest {
             (proxy, method, arguments) -> {
               if (method.getName().equals("range")) {
                 reached.countDown();
-                hold(go);
+                awaitLatch(proceed);
               }
               try {
                 return method.invoke(real, arguments);
@@ -90,10 +90,10 @@ class IndexLifecycleTest {
             });
   }
 
-  private static void hold(CountDownLatch go) {
+  private static void awaitLatch(CountDownLatch proceed) {
     try {
-      if (!go.await(20, TimeUnit.SECONDS)) {
-        throw new AssertionError("waited 20 s in vain for the test to let scans go");
+      if (!proceed.await(20, TimeUnit.SECONDS)) {
+        throw new AssertionError("the test did not release the scan within 20 s");
       }
     } catch (InterruptedException e) {
       throw new TransientException("the engine stopped", e);
@@ -101,34 +101,34 @@ class IndexLifecycleTest {
   }
 
   @Test
-  void answersBeforeTheBackfillAndCompletesAfterARestart() throws InterruptedException {
+  void respondsBeforeBackfillAndResumesAfterRestart() throws InterruptedException {
     CountDownLatch scanning = new CountDownLatch(1);
-    CountDownLatch go = new CountDownLatch(1);
+    CountDownLatch proceed = new CountDownLatch(1);
     try (TestEngine engine =
-        TestEngine.on(holdingScans(scanning, go), backend.coordination(), step -> {})) {
+        TestEngine.on(blockingScans(scanning, proceed), backend.coordination(), step -> {})) {
       engine.create(table());
       engine.awaitStatus("Things", "ACTIVE");
       for (int i = 0; i < ITEMS; i++) {
         put(engine, i, i % 7);
       }
-      Json.Obj updated = (Json.Obj) engine.update(createIndex("byColour")).get("TableDescription");
+      Json.Obj updated = (Json.Obj) engine.update(createIndex("byColor")).get("TableDescription");
       assertEquals("UPDATING", TestEngine.text(updated, "TableStatus"));
-      assertEquals("CREATING", TestEngine.text(index(updated, "byColour"), "IndexStatus"));
+      assertEquals("CREATING", TestEngine.text(index(updated, "byColor"), "IndexStatus"));
       assertTrue(scanning.await(20, TimeUnit.SECONDS), "waited for the backfill to begin");
 
       Json.Obj table = engine.describe("Things");
       assertEquals("ACTIVE", TestEngine.text(table, "TableStatus"));
-      assertEquals("CREATING", TestEngine.text(index(table, "byColour"), "IndexStatus"));
-      assertEquals(Json.Bool.TRUE, index(table, "byColour").get("Backfilling"));
+      assertEquals("CREATING", TestEngine.text(index(table, "byColor"), "IndexStatus"));
+      assertEquals(Json.Bool.TRUE, index(table, "byColor").get("Backfilling"));
       ServiceException second =
           assertThrows(ServiceException.class, () -> engine.update(createIndex("another")));
       assertEquals(ErrorType.LIMIT_EXCEEDED, second.type());
-      // Writers go on meanwhile, and maintain it.
+      // Writes during the backfill maintain the index.
       put(engine, 1, 100);
       put(engine, ITEMS, 100);
     } finally {
-      // The engine is gone; its scan comes to nothing.
-      go.countDown();
+      // The engine has stopped, so the released scan has no effect.
+      proceed.countDown();
     }
     backend.close();
     backend = TestBackend.inFile(folder.resolve("local.db"));
@@ -138,9 +138,8 @@ class IndexLifecycleTest {
           () ->
               "ACTIVE"
                   .equals(
-                      TestEngine.text(
-                          index(engine.describe("Things"), "byColour"), "IndexStatus")));
-      assertNull(index(engine.describe("Things"), "byColour").get("Backfilling"));
+                      TestEngine.text(index(engine.describe("Things"), "byColor"), "IndexStatus")));
+      assertNull(index(engine.describe("Things"), "byColor").get("Backfilling"));
       assertEquals(ITEMS + 1, space(engine, Spaces.FIRST_INDEX).size());
       TreeSet<EntryKey> items = new TreeSet<>();
       space(engine, Spaces.ITEMS).forEach(item -> items.add(item.key()));
@@ -155,18 +154,18 @@ class IndexLifecycleTest {
 
   @Test
   @Tag("COORD-5")
-  void aBuildWhoseServerStandsStillIsDoneByAnother() throws InterruptedException {
+  void takesOverBackfillFromStalledServer() throws InterruptedException {
     CountDownLatch scanning = new CountDownLatch(1);
-    CountDownLatch go = new CountDownLatch(1);
+    CountDownLatch proceed = new CountDownLatch(1);
     try (TestEngine frozen = new TestEngine(step -> {}, Duration.ofMillis(300));
         TestEngine next = new TestEngine(step -> {}, BackfillJobs.LEASE)) {
-      frozen.serve(holdingScans(scanning, go), backend.coordination());
+      frozen.serve(blockingScans(scanning, proceed), backend.coordination());
       frozen.create(table());
       frozen.awaitStatus("Things", "ACTIVE");
       for (int i = 0; i < 20; i++) {
         put(frozen, i, i % 7);
       }
-      frozen.update(createIndex("byColour"));
+      frozen.update(createIndex("byColor"));
       assertTrue(scanning.await(20, TimeUnit.SECONDS), "waited for the backfill to begin");
       assertEquals(List.of("BACKFILLING"), states(frozen));
 
@@ -176,21 +175,21 @@ class IndexLifecycleTest {
           () -> {
             next.control.backfills().wake();
             return "ACTIVE"
-                .equals(TestEngine.text(index(next.describe("Things"), "byColour"), "IndexStatus"));
+                .equals(TestEngine.text(index(next.describe("Things"), "byColor"), "IndexStatus"));
           });
-      TestEngine.await("its build has ended", () -> states(next).isEmpty());
+      TestEngine.await("the backfill has ended", () -> states(next).isEmpty());
       Job done = job(next);
       long revision = open(next).revision();
       assertEquals(Job.State.DONE, done.state());
       assertEquals(2, done.generation());
 
-      go.countDown();
-      TestEngine.await("the first has dropped it", () -> states(frozen).isEmpty());
+      proceed.countDown();
+      TestEngine.await("the stalled server has dropped the job", () -> states(frozen).isEmpty());
       assertEquals(done, job(next));
       assertEquals(revision, open(next).revision());
       assertEquals(20, space(next, Spaces.FIRST_INDEX).size());
     } finally {
-      go.countDown();
+      proceed.countDown();
     }
   }
 
@@ -208,31 +207,31 @@ class IndexLifecycleTest {
 
   private static void dropAndRecreate(TestEngine engine) {
     ServiceException twice =
-        assertThrows(ServiceException.class, () -> engine.update(createIndex("byColour")));
+        assertThrows(ServiceException.class, () -> engine.update(createIndex("byColor")));
     assertEquals("Attempting to create an index which already exists", twice.getMessage());
     ServiceException missing =
         assertThrows(ServiceException.class, () -> engine.update(deleteIndex("missing")));
     assertEquals(ErrorType.RESOURCE_NOT_FOUND, missing.type());
 
-    Json.Obj dropping = (Json.Obj) engine.update(deleteIndex("byColour")).get("TableDescription");
-    assertEquals("DELETING", TestEngine.text(index(dropping, "byColour"), "IndexStatus"));
+    Json.Obj dropping = (Json.Obj) engine.update(deleteIndex("byColor")).get("TableDescription");
+    assertEquals("DELETING", TestEngine.text(index(dropping, "byColor"), "IndexStatus"));
     TestEngine.await(
         "the index is gone", () -> engine.describe("Things").get("GlobalSecondaryIndexes") == null);
     TableHandle table = open(engine);
     assertEquals(Spaces.FIXED, table.definition().spaces());
 
     engine.awaitStatus("Things", "ACTIVE");
-    engine.update(createIndex("byColour"));
+    engine.update(createIndex("byColor"));
     TestEngine.await(
         "the index is ACTIVE again",
         () ->
             "ACTIVE"
                 .equals(
-                    TestEngine.text(index(engine.describe("Things"), "byColour"), "IndexStatus")));
-    int space = open(engine).definition().index("byColour").orElseThrow().space();
-    assertNotEquals(Spaces.FIRST_INDEX, space, "a space's number is never used again");
+                    TestEngine.text(index(engine.describe("Things"), "byColor"), "IndexStatus")));
+    int space = open(engine).definition().index("byColor").orElseThrow().space();
+    assertNotEquals(Spaces.FIRST_INDEX, space, "space numbers are never reused");
     assertEquals(ITEMS + 1, space(engine, space).size());
-    Json.Obj described = index(engine.describe("Things"), "byColour");
+    Json.Obj described = index(engine.describe("Things"), "byColor");
     assertNotEquals(null, described.get("ItemCount"));
   }
 
@@ -271,9 +270,9 @@ class IndexLifecycleTest {
   }
 
   /** Puts an item as the engine does. */
-  private static void put(TestEngine engine, int id, int colour) {
+  private static void put(TestEngine engine, int id, int color) {
     Map<String, AttributeValue> item =
-        Map.of("id", AttributeValue.s("id-" + id), "colour", AttributeValue.s("c" + colour));
+        Map.of("id", AttributeValue.s("id-" + id), "color", AttributeValue.s("c" + color));
     StoredItem image = StoredItem.of(item);
     TableHandle table = open(engine);
     EntryKey key = ItemEntry.key(table.definition().key(), item);
@@ -327,10 +326,10 @@ class IndexLifecycleTest {
 
   private static String createIndex(String name) {
     return json(
-        "{'TableName':'Things','AttributeDefinitions':[{'AttributeName':'colour',"
+        "{'TableName':'Things','AttributeDefinitions':[{'AttributeName':'color',"
             + "'AttributeType':'S'}],'GlobalSecondaryIndexUpdates':[{'Create':{'IndexName':'"
             + name
-            + "','KeySchema':[{'AttributeName':'colour','KeyType':'HASH'}],"
+            + "','KeySchema':[{'AttributeName':'color','KeyType':'HASH'}],"
             + "'Projection':{'ProjectionType':'ALL'}}}]}");
   }
 

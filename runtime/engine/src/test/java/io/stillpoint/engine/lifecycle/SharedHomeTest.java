@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Several servers with one home instance: who goes on with what another has begun, and when. */
+/** Tests the takeover of table intents among servers that share a metadata store. */
 @Tag("RT-11")
 class SharedHomeTest {
   private static final String CREATE =
@@ -42,13 +42,13 @@ class SharedHomeTest {
     backend.close();
   }
 
-  /** The end of the process: no handler of exceptions gets to do anything about it. */
+  /** Simulates a crash. As an Error, it bypasses the engine's exception handlers. */
   private static final class Killed extends Error {
     private static final long serialVersionUID = 1L;
   }
 
-  private TestEngine server(Consumer<TableLifecycle.Step> reached, Duration patience) {
-    return TestEngine.sharing(backend.storage(), backend.coordination(), reached, patience);
+  private TestEngine server(Consumer<TableLifecycle.Step> reached, Duration takeoverDelay) {
+    return TestEngine.sharing(backend.storage(), backend.coordination(), reached, takeoverDelay);
   }
 
   private TestEngine server() {
@@ -56,7 +56,7 @@ class SharedHomeTest {
   }
 
   @Test
-  void aTableOfOneServerIsEverybodys() {
+  void allServersSeeCreationAndDeletion() {
     try (TestEngine one = server();
         TestEngine other = server()) {
       one.create(CREATE);
@@ -64,18 +64,17 @@ class SharedHomeTest {
       one.delay(backend.storage(), Duration.ofSeconds(2));
       one.delete("Ours");
       assertEquals(
-          "DELETING",
-          status(other),
-          "[RT-11/deleting-everywhere] every server says that a table is being deleted");
-      TestEngine.await("it is gone", () -> other.list("{}").equals("{\"TableNames\":[]}"));
+          "DELETING", status(other), "[RT-11/deleting-everywhere] every server reports DELETING");
+      TestEngine.await(
+          "the table is deleted", () -> other.list("{}").equals("{\"TableNames\":[]}"));
       other.create(CREATE);
       one.awaitStatus("Ours", "ACTIVE");
     }
   }
 
-  /** Each server has a database of its own under the name of such an instance. */
+  /** The instance 'far' is private to each server. */
   @Test
-  void noTableIsCreatedWhereOtherServersWouldNotFindIt() {
+  void rejectsPlacementUnreachableByOtherServers() {
     String database = TestServer.createDatabase();
     Address home = TestServer.address(database);
     String create = CREATE.replace("Ours", "FarAway");
@@ -87,9 +86,8 @@ class SharedHomeTest {
           () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
       try (TestBackend second = TestBackend.onPostgres(home, null)) {
         assertEquals(List.of(), second.storage().tables(TestEngine.deadline()));
-        ServiceException refusal =
-            assertThrows(ServiceException.class, () -> engine.create(create));
-        assertTrue(refusal.getMessage().contains("would not find a table on 'far'"));
+        ServiceException error = assertThrows(ServiceException.class, () -> engine.create(create));
+        assertTrue(error.getMessage().contains("would not find a table on 'far'"));
       }
       engine.create(create);
       engine.awaitStatus("FarAway", "ACTIVE");
@@ -108,7 +106,7 @@ class SharedHomeTest {
 
   @ParameterizedTest
   @EnumSource(TableLifecycle.Step.class)
-  void aLivingServerTakesOverACreationOfAKilledOne(TableLifecycle.Step step) {
+  void takesOverCreationFromCrashedServer(TableLifecycle.Step step) {
     try (TestEngine survivor = server(reached -> {}, SHORT)) {
       try (TestEngine doomed = server(killAfter(step), SHORT)) {
         assertThrows(Killed.class, () -> doomed.create(CREATE));
@@ -122,7 +120,7 @@ class SharedHomeTest {
   }
 
   @Test
-  void aLivingServerTakesOverADeletionOfAKilledOne() {
+  void takesOverDeletionFromCrashedServer() {
     AtomicBoolean fatal = new AtomicBoolean();
     try (TestEngine survivor = server(reached -> {}, SHORT)) {
       try (TestEngine doomed =
@@ -145,92 +143,99 @@ class SharedHomeTest {
     }
   }
 
-  /** Its call may yet be refused: then nothing may have been done. */
+  /** The original request may still be rejected, in which case it must have had no effect. */
   @Test
-  void whatALivingServerWorksOnIsLeftToIt() throws Exception {
-    CountDownLatch begun = new CountDownLatch(1);
-    CountDownLatch goOn = new CountDownLatch(1);
+  void doesNotTakeOverRecentIntent() throws Exception {
+    CountDownLatch started = new CountDownLatch(1);
+    CountDownLatch proceed = new CountDownLatch(1);
     try (TestEngine other = server();
         TestEngine one =
             server(
                 step -> {
                   if (step == TableLifecycle.Step.INTENT) {
-                    begun.countDown();
-                    await(goOn);
+                    started.countDown();
+                    await(proceed);
                   }
                 },
                 IntentTakeoverPolicy.DEFAULT_DELAY)) {
       CompletableFuture<?> creation = CompletableFuture.supplyAsync(() -> one.create(CREATE));
-      await(begun);
+      await(started);
       long before = other.control.stats().passes();
       other.control.wake("test");
       TestEngine.await(
-          "the other server has looked",
+          "the other server has completed a pass",
           () -> other.control.stats().passes() > before && !other.control.stats().working());
       assertEquals(
           List.of(),
           backendTables(),
-          "[RT-11/left-to-its-server] what a living server works on is left to it");
-      goOn.countDown();
+          "[RT-11/left-to-its-server] a recent intent is not taken over");
+      proceed.countDown();
       creation.get(20, TimeUnit.SECONDS);
       other.awaitStatus("Ours", "ACTIVE");
     }
   }
 
-  /** Two servers settle one creation, and the table is deleted before the slower one makes it. */
+  /** Two servers resume one creation, and the table is deleted before the slower one creates it. */
   @Test
-  void aDeletedTableDoesNotComeBack() throws Exception {
-    deleteBesideASlowServer(TableLifecycle.Step.INTENT, false);
+  void slowServerDoesNotRecreateDeletedTable() throws Exception {
+    deleteDuringSlowRecovery(TableLifecycle.Step.INTENT, false);
   }
 
-  /** The same, after the slower one has found it made already. */
+  /** The table is deleted after the slower server has found that it already exists. */
   @Test
-  void aDeletedTableThatWasMadeBeforeDoesNotComeBack() throws Exception {
-    deleteBesideASlowServer(TableLifecycle.Step.BACKEND, true);
+  void slowServerDoesNotReregisterDeletedTable() throws Exception {
+    deleteDuringSlowRecovery(TableLifecycle.Step.BACKEND, true);
   }
 
   /**
-   * @param left the last step of the server that began the creation
-   * @param made whether the slow server stops after it has the table, else before
+   * Deletes a table while a slow server is resuming its creation.
+   *
+   * @param crashAfter the last step that the original server completes
+   * @param afterCreate whether the slow server stalls after its create call or before it
    */
-  private void deleteBesideASlowServer(TableLifecycle.Step left, boolean made) throws Exception {
+  private void deleteDuringSlowRecovery(TableLifecycle.Step crashAfter, boolean afterCreate)
+      throws Exception {
     CountDownLatch creating = new CountDownLatch(1);
-    CountDownLatch goOn = new CountDownLatch(1);
-    try (TestEngine doomed = server(killAfter(left), IntentTakeoverPolicy.DEFAULT_DELAY)) {
+    CountDownLatch proceed = new CountDownLatch(1);
+    try (TestEngine doomed = server(killAfter(crashAfter), IntentTakeoverPolicy.DEFAULT_DELAY)) {
       assertThrows(Killed.class, () -> doomed.create(CREATE));
     }
-    if (made) {
-      changeTables();
+    if (afterCreate) {
+      advanceRevisions();
     }
     try (TestEngine slow =
         TestEngine.sharing(
-            slowToCreate(made, creating, goOn),
+            slowToCreate(afterCreate, creating, proceed),
             backend.coordination(),
             step -> {},
             Duration.ZERO)) {
       await(creating);
       try (TestEngine quick = server(step -> {}, Duration.ZERO)) {
-        TestEngine.await("the creation is ended", () -> quick.list("{}").contains("Ours"));
+        TestEngine.await("the table is registered", () -> quick.list("{}").contains("Ours"));
         quick.awaitStatus("Ours", "ACTIVE");
         awaitSettled(quick);
         quick.delete("Ours");
-        TestEngine.await("it is gone", () -> quick.list("{}").equals("{\"TableNames\":[]}"));
+        TestEngine.await(
+            "the table is deleted", () -> quick.list("{}").equals("{\"TableNames\":[]}"));
         awaitSettled(quick);
       }
       long before = slow.control.stats().passes();
-      goOn.countDown();
+      proceed.countDown();
       slow.control.wake("test");
       TestEngine.await(
-          "the slow server has ended its look and had another",
+          "the slow server has completed another pass",
           () -> slow.control.stats().passes() > before && !slow.control.stats().working());
       assertEquals(
-          List.of(), backendTables(), "[RT-11/not-back] a deleted table does not come back");
-      assertEquals("{\"TableNames\":[]}", slow.list("{}"), "[RT-11/not-back] nor does its name");
+          List.of(), backendTables(), "[RT-11/not-back] the deleted table is not recreated");
+      assertEquals(
+          "{\"TableNames\":[]}",
+          slow.list("{}"),
+          "[RT-11/not-back] the name is not registered again");
     }
   }
 
-  /** As a server does that has seen a table of the instance through its creation. */
-  private void changeTables() {
+  /** Advances each table's revision, as the transition to ACTIVE would. */
+  private void advanceRevisions() {
     for (StoredTable table : backend.storage().tables(TestEngine.deadline())) {
       StoredTable unused =
           backend
@@ -244,27 +249,26 @@ class SharedHomeTest {
     }
   }
 
-  /**
-   * @param made whether it is slow after the table was made, else before
-   */
-  private StorageEngine slowToCreate(boolean made, CountDownLatch creating, CountDownLatch goOn) {
+  /** Wraps the backend so that it blocks before or after creating a table. */
+  private StorageEngine slowToCreate(
+      boolean afterCreate, CountDownLatch creating, CountDownLatch proceed) {
     return (StorageEngine)
         Proxy.newProxyInstance(
             StorageEngine.class.getClassLoader(),
             new Class<?>[] {StorageEngine.class},
             (proxy, method, arguments) -> {
               boolean creates = method.getName().equals("create");
-              if (creates && !made) {
+              if (creates && !afterCreate) {
                 creating.countDown();
-                await(goOn);
+                await(proceed);
               }
               try {
-                Object answer = method.invoke(backend.storage(), arguments);
-                if (creates && made) {
+                Object result = method.invoke(backend.storage(), arguments);
+                if (creates && afterCreate) {
                   creating.countDown();
-                  await(goOn);
+                  await(proceed);
                 }
-                return answer;
+                return result;
               } catch (InvocationTargetException e) {
                 throw e.getCause();
               }
@@ -273,7 +277,8 @@ class SharedHomeTest {
 
   private static void await(CountDownLatch latch) {
     try {
-      assertTrue(latch.await(20, TimeUnit.SECONDS), "the other thread came to its step in 20 s");
+      assertTrue(
+          latch.await(20, TimeUnit.SECONDS), "the other thread did not reach its step within 20 s");
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
@@ -289,7 +294,7 @@ class SharedHomeTest {
 
   private static void awaitSettled(TestEngine engine) {
     TestEngine.await(
-        "no creation or deletion is half done",
+        "no table intent is active",
         () -> new TableIntents(engine.registry).active(TestEngine.deadline()).isEmpty());
   }
 

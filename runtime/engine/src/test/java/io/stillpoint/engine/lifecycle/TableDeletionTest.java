@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A table that changes between a deletion's decision and its deed stays. */
+/** Tests deletions of tables that change between validation and the backend call. */
 @Tag("RT-11")
 class TableDeletionTest {
   private static final String CREATE =
@@ -42,12 +42,12 @@ class TableDeletionTest {
     backend.close();
   }
 
-  /** The end of the process: no handler of exceptions gets to do anything about it. */
+  /** Simulates a crash. As an Error, it bypasses the engine's exception handlers. */
   private static final class Killed extends Error {
     private static final long serialVersionUID = 1L;
   }
 
-  /** An engine with the table, which does something once a deletion has begun. */
+  /** Starts an engine with one table, and a hook that runs after an intent is recorded. */
   private TestEngine engine(AtomicReference<Runnable> onIntent) {
     TestEngine engine =
         TestEngine.on(
@@ -65,46 +65,44 @@ class TableDeletionTest {
 
   private static void awaitSettled(TestEngine engine) {
     TestEngine.await(
-        "no creation or deletion is half done",
+        "no table intent is active",
         () -> new TableIntents(engine.registry).active(TestEngine.deadline()).isEmpty());
   }
 
   @Test
-  void aTableThatIsProtectedMeanwhileStays() {
+  void keepsTableProtectedDuringDeletion() {
     AtomicReference<Runnable> onIntent = new AtomicReference<>(() -> {});
     try (TestEngine engine = engine(onIntent)) {
       onIntent.set(
           () -> {
             engine.update(PROTECT);
-            // Else the refusal is that it is being updated.
+            // Otherwise the deletion would be rejected because the table is UPDATING.
             engine.awaitStatus("Kept", "ACTIVE");
           });
-      String answer = "";
+      String message = "";
       try {
         engine.delete("Kept");
       } catch (ServiceException e) {
-        answer = e.getMessage();
+        message = e.getMessage();
       }
       assertTrue(
-          answer.contains("protected against deletion"),
-          "[RT-11/protected] a protected table is not deleted: " + answer);
+          message.contains("protected against deletion"),
+          "[RT-11/protected] a protected table is not deleted: " + message);
       awaitSettled(engine);
       engine.awaitStatus("Kept", "ACTIVE");
     }
   }
 
   /**
-   * The server ends right after a deletion has begun; the table changes, and another server goes on
-   * with the deletion.
+   * Crashes a server after it records a deletion intent, applies a change, and lets another server
+   * resume the deletion.
    */
-  private void cutOff(Runnable change) {
-    cutOff(change, backend.storage());
+  private void assertInterruptedDeletionKeepsTable(Runnable change) {
+    assertInterruptedDeletionKeepsTable(change, backend.storage());
   }
 
-  /**
-   * @param storage as the other server has it
-   */
-  private void cutOff(Runnable change, StorageEngine storage) {
+  /** Runs the same scenario with the given storage on the second server. */
+  private void assertInterruptedDeletionKeepsTable(Runnable change, StorageEngine storage) {
     AtomicReference<Runnable> onIntent = new AtomicReference<>(() -> {});
     try (TestEngine doomed = engine(onIntent)) {
       onIntent.set(
@@ -119,7 +117,7 @@ class TableDeletionTest {
       assertEquals(
           "{\"TableNames\":[\"Kept\"]}",
           engine.list("{}"),
-          "[RT-11/kept] a deletion that was cut off looks whether the table may still go");
+          "[RT-11/kept] a resumed deletion is validated again");
       assertEquals(1, backend.storage().tables(TestEngine.deadline()).size());
     }
   }
@@ -144,13 +142,13 @@ class TableDeletionTest {
   }
 
   @Test
-  void aCutOffDeletionLeavesATableThatWasProtectedSince() {
-    cutOff(this::protect);
+  void resumedDeletionKeepsProtectedTable() {
+    assertInterruptedDeletionKeepsTable(this::protect);
   }
 
-  /** Whoever goes on with it fails at first, and the table is protected by the second time. */
+  /** The first attempt to resume fails, and the table is protected before the second. */
   @Test
-  void aDeletionThatFailsLooksAgain() {
+  void revalidatesAfterFailedAttempt() {
     AtomicBoolean fails = new AtomicBoolean(true);
     StorageEngine failing =
         (StorageEngine)
@@ -168,21 +166,21 @@ class TableDeletionTest {
                     throw e.getCause();
                   }
                 });
-    cutOff(() -> {}, failing);
+    assertInterruptedDeletionKeepsTable(() -> {}, failing);
   }
 
   @Test
-  void aCutOffDeletionLeavesATableThatIsInASwap() {
-    cutOff(
+  void resumedDeletionKeepsTableInSwap() {
+    assertInterruptedDeletionKeepsTable(
         () ->
             alter(
                 table -> table.withSwap(new TableSwap("a swap", TableSwap.Role.SERVES, 0, "far"))));
   }
 
-  /** Its old side is still where the deletion was to take it away. */
+  /** The old copy is still on the instance that the intent names. */
   @Test
-  void aCutOffDeletionLeavesATableThatHasMoved() {
-    cutOff(
+  void resumedDeletionKeepsMovedTable() {
+    assertInterruptedDeletionKeepsTable(
         () -> {
           try (TestEngine mover = new TestEngine(step -> {})) {
             mover
@@ -195,13 +193,13 @@ class TableDeletionTest {
         });
   }
 
-  /** DeleteTable came before the swap had deleted it. */
+  /** DeleteTable arrives before the swap has deleted the old copy. */
   @Test
-  void theNameIsFreeWhereASwapHasLeftTheOtherSide() {
+  void deletesCopyLeftBySwap() {
     try (TestBackend far = TestBackend.inMemory();
         TestEngine engine = engine(new AtomicReference<>(() -> {}))) {
       engine.addAndAwait("far", far);
-      TableDefinition left =
+      TableDefinition leftover =
           engine
               .open("Kept")
               .definition()
@@ -210,18 +208,18 @@ class TableDeletionTest {
           far.storage()
               .create(
                   new NewTable(
-                      left.id(),
-                      left.account(),
-                      left.name(),
-                      left.spaces(),
-                      TableDocument.encode(left)),
+                      leftover.id(),
+                      leftover.account(),
+                      leftover.name(),
+                      leftover.spaces(),
+                      TableDocument.encode(leftover)),
                   TestEngine.deadline());
       engine.delete("Kept");
       TestEngine.await("the name is gone", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
       assertEquals(
           List.of(),
           far.storage().tables(TestEngine.deadline()),
-          "a table may have the name on either instance");
+          "the name is free on both instances");
     }
   }
 }

@@ -32,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Ends the engine after each step of a creation or deletion, as a kill would, and starts another
- * one on the same stores: nothing half done is left, and what is listed can be used.
+ * Crashes the engine after each step of a creation or deletion and starts another on the same
+ * stores. The operation must complete, and every listed table must be usable.
  */
 @Tag("RT-11")
 class TableLifecycleTest {
@@ -49,14 +49,14 @@ class TableLifecycleTest {
     backend.close();
   }
 
-  /** The end of the process: no handler of exceptions gets to do anything about it. */
+  /** Simulates a crash. As an Error, it bypasses the engine's exception handlers. */
   private static final class Killed extends Error {
     private static final long serialVersionUID = 1L;
   }
 
   @ParameterizedTest
   @EnumSource(TableLifecycle.Step.class)
-  void settlesACreationThatWasKilledAfter(TableLifecycle.Step step) {
+  void resumesCreationAfterCrash(TableLifecycle.Step step) {
     try (TestEngine doomed = TestEngine.on(backend, killAfter(step))) {
       assertThrows(Killed.class, () -> doomed.create(CREATE));
     }
@@ -66,7 +66,7 @@ class TableLifecycleTest {
       assertEquals("{\"TableNames\":[\"Half\"]}", engine.list("{}"));
       assertEquals(List.of("Half"), backendTables());
       engine.tables.open(TestEngine.ACCOUNT, "Half", TestEngine.deadline());
-      // And the name is free again once it is deleted.
+      // The name can be reused after deletion.
       engine.delete("Half");
       TestEngine.await("Half is gone", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
       awaitSettled(engine);
@@ -74,22 +74,22 @@ class TableLifecycleTest {
     }
   }
 
-  /** The instance says nothing of a change that has taken place, and nobody else is there. */
+  /** The update commits but its response is lost, so only a full pass can discover it. */
   @Test
-  void goesOnWithAChangeOfUnknownOutcome() {
+  void completesUpdateWithUnknownOutcome() {
     Thread caller = Thread.currentThread();
     AtomicBoolean unknown = new AtomicBoolean();
     StorageEngine storage =
         storage(
             (proxy, method, arguments) -> {
-              Object answer = method.invoke(backend.storage(), arguments);
-              // Transitions change tables too, on threads of their own.
+              Object result = method.invoke(backend.storage(), arguments);
+              // Ignore the calls that background transitions make.
               if (method.getName().equals("alter")
                   && Thread.currentThread() == caller
                   && unknown.getAndSet(false)) {
-                throw new OutcomeUnknownException("the answer was lost");
+                throw new OutcomeUnknownException("the response was lost");
               }
-              return answer;
+              return result;
             });
     try (TestEngine engine = TestEngine.on(storage, backend.coordination(), step -> {})) {
       engine.create(CREATE);
@@ -103,9 +103,9 @@ class TableLifecycleTest {
     }
   }
 
-  /** The instance gives a creation up whose outcome it could not tell, and takes its time. */
+  /** After an unknown outcome, the backend rolls the creation back asynchronously. */
   @Test
-  void listsNoTableThatItsInstanceIsDeleting() {
+  void doesNotRegisterRolledBackTable() {
     AtomicInteger creates = new AtomicInteger();
     StorageEngine storage =
         storage(
@@ -115,7 +115,7 @@ class TableLifecycleTest {
               }
               StoredTable created = StoredTable.created((NewTable) arguments[0]);
               switch (creates.incrementAndGet()) {
-                case 1 -> throw new OutcomeUnknownException("the answer was lost");
+                case 1 -> throw new OutcomeUnknownException("the response was lost");
                 case 2 -> {
                   return created.deleting(created.revision());
                 }
@@ -132,7 +132,7 @@ class TableLifecycleTest {
       assertEquals(
           "{\"TableNames\":[]}",
           engine.list("{}"),
-          "[RT-11/given-up] a name is of a table that is there, or free");
+          "[RT-11/given-up] an abandoned creation registers no name");
       engine.create(CREATE);
       engine.awaitStatus("Half", "ACTIVE");
     }
@@ -140,7 +140,7 @@ class TableLifecycleTest {
 
   @ParameterizedTest
   @EnumSource(TableLifecycle.Step.class)
-  void settlesADeletionThatWasKilledAfter(TableLifecycle.Step step) {
+  void resumesDeletionAfterCrash(TableLifecycle.Step step) {
     AtomicReference<TableLifecycle.Step> fatal = new AtomicReference<>();
     try (TestEngine doomed =
         TestEngine.on(
@@ -156,15 +156,15 @@ class TableLifecycleTest {
       fatal.set(step);
       try {
         doomed.delete("Half");
-        // The last steps happen when the deletion is due, on a thread that is killed there.
+        // The last steps run, and crash, on the poller's thread when the deletion is due.
         TestEngine.await(
-            "the deletion came to " + step,
+            "the deletion has reached " + step,
             () ->
                 step == TableLifecycle.Step.COMPLETE
                     ? isSettled(doomed)
                     : doomed.list("{}").equals("{\"TableNames\":[]}"));
       } catch (Killed e) {
-        // The earlier ones on the caller's.
+        // The earlier steps crash on the calling thread.
       }
     }
     try (TestEngine engine = TestEngine.on(backend)) {
@@ -176,10 +176,10 @@ class TableLifecycleTest {
     }
   }
 
-  /** Once clients are told that the table is gone, its name is free (API: DeleteTable). */
+  /** DeleteTable requires the name to be free as soon as clients no longer see the table. */
   @Test
-  void createsUnderTheNameOfADeletionThatHasOnlyItsEndLeft() throws Exception {
-    CountDownLatch gone = new CountDownLatch(1);
+  void reusesNameBeforeDeletionIntentCompletes() throws Exception {
+    CountDownLatch unregistered = new CountDownLatch(1);
     CountDownLatch end = new CountDownLatch(1);
     AtomicBoolean deleting = new AtomicBoolean();
     try (TestEngine engine =
@@ -187,7 +187,7 @@ class TableLifecycleTest {
             backend,
             reached -> {
               if (reached == TableLifecycle.Step.REGISTRY && deleting.compareAndSet(true, false)) {
-                gone.countDown();
+                unregistered.countDown();
                 await(end);
               }
             })) {
@@ -195,7 +195,7 @@ class TableLifecycleTest {
       engine.awaitStatus("Half", "ACTIVE");
       deleting.set(true);
       engine.delete("Half");
-      await(gone);
+      await(unregistered);
       engine.create(CREATE);
       end.countDown();
       engine.awaitStatus("Half", "ACTIVE");
@@ -206,31 +206,32 @@ class TableLifecycleTest {
 
   private static void await(CountDownLatch latch) {
     try {
-      assertTrue(latch.await(10, TimeUnit.SECONDS), "the other thread came to its step in 10 s");
+      assertTrue(
+          latch.await(10, TimeUnit.SECONDS), "the other thread did not reach its step within 10 s");
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
   }
 
   @Test
-  void letsNoBackendTableThatNobodyListsTakeAName() {
+  void rejectsNameHeldByOrphanedTable() {
     try (TestEngine engine = TestEngine.on(backend)) {
       engine.create(CREATE);
       engine.awaitStatus("Half", "ACTIVE");
       StoredTable stored = backend.storage().tables(TestEngine.deadline()).get(0);
       awaitSettled(engine);
       engine.registry.remove(TestEngine.ACCOUNT, "Half", stored.id(), TestEngine.deadline());
-      ServiceException refusal = assertThrows(ServiceException.class, () -> engine.create(CREATE));
-      assertEquals(ErrorType.RESOURCE_IN_USE, refusal.type());
-      // The refusal is the truth: nothing is left that would create the table later.
+      ServiceException error = assertThrows(ServiceException.class, () -> engine.create(CREATE));
+      assertEquals(ErrorType.RESOURCE_IN_USE, error.type());
+      // The rejection is final: no intent remains that could create the table later.
       awaitSettled(engine);
       assertEquals("{\"TableNames\":[]}", engine.list("{}"));
     }
   }
 
-  /** As the control plane does every 10 s, also while a step cannot be done. */
+  /** Each full pass revisits the table, even while its transition is pending. */
   @Test
-  void plansOneStepOfATableHoweverOftenItIsLookedAt() {
+  void schedulesOneTransitionPerTable() {
     ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1);
     try (TestEngine engine = TestEngine.on(backend)) {
       engine.delay(backend.storage(), Duration.ofHours(1));
@@ -259,7 +260,7 @@ class TableLifecycleTest {
   }
 
   private static void awaitSettled(TestEngine engine) {
-    TestEngine.await("no creation or deletion is half done", () -> isSettled(engine));
+    TestEngine.await("no table intent is active", () -> isSettled(engine));
   }
 
   private static boolean isSettled(TestEngine engine) {

@@ -6,8 +6,8 @@ import java.util.List;
 /** Job machines that do more than their token allows, or lose what they have. */
 final class JobMutants {
   private static final String HELD = "job/ClaimedJob.java";
-  private static final String TEST = "io.stillpoint.engine.job.JobMachineTest#";
-  private static final String NO_STEP = TEST + "aMachineThatWasTakenOverDoesNoFurtherStep";
+  private static final String TEST = "io.stillpoint.engine.job.JobRunnerTest#";
+  private static final String NO_STEP = TEST + "runsNoStepAfterTakeover";
   private static final String BEGUN =
       "    this.result = claim.job().cancelled() ? CANCELLED : null;\n";
 
@@ -22,26 +22,24 @@ final class JobMutants {
             .edit(HELD, "saved = false; }", "}"),
         Mutant.ofEngine(
                 "a step after the job could not be given back",
-                TEST + "aMachineThatCouldNotGiveItsJobBackDoesNoFurtherStep",
+                TEST + "detectsTakeoverAfterFailedRelease",
                 "COORD-4/not-given-back")
             .edit(HELD, "} saved = false;", "}"),
         newestToken("progress", NO_STEP, "COORD-4/no-further-step")
             .edit(HELD, ".progress(claim.token(),", ".progress(TOKENS.get(id()),"),
         newestToken(
-                "completion",
-                TEST + "aMachineThatWasTakenOverEndsNothing",
-                "COORD-4/ended-by-its-owner")
+                "completion", TEST + "cannotCompleteJobAfterTakeover", "COORD-4/ended-by-its-owner")
             .edit(HELD, ".complete(claim.token(),", ".complete(TOKENS.get(id()),"),
         Mutant.ofEngine("progress that is not written", NO_STEP, "COORD-5/goes-on")
             .edit(HELD, "      progress = more.progress();\n", ""),
         Mutant.ofEngine(
                 "progress does not begin the lease anew",
-                TEST + "aMachineThatGoesOnKeepsItsJob",
+                TEST + "renewsLeaseWithEachCheckpoint",
                 "COORD-5/kept")
             .edit(HELD, "progress, machine.lease(),", "progress, Duration.ZERO,"),
         Mutant.ofEngine(
                 "a cancelled job goes on",
-                TEST + "endsACancelledJobBeforeItsNextStep",
+                TEST + "stopsCanceledJobBeforeNextStep",
                 "COORD-5/cancelled")
             .edit(HELD, "if (standing == ClaimStatus.CANCELLED) {", "if (standing == null) {"));
   }

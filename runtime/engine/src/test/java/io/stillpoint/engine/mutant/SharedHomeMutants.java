@@ -17,7 +17,7 @@ final class SharedHomeMutants {
     return List.of(
         Mutant.ofEngine(
                 "what another server works on is settled at once",
-                SHARED + "whatALivingServerWorksOnIsLeftToIt",
+                SHARED + "doesNotTakeOverRecentIntent",
                 "RT-11/left-to-its-server")
             .edit(
                 "lifecycle/IntentTakeoverPolicy.java",
@@ -25,7 +25,7 @@ final class SharedHomeMutants {
                 " || home.isShared()"),
         Mutant.ofEngine(
                 "a deleted table is made again by a slow server",
-                SHARED + "aDeletedTableDoesNotComeBack",
+                SHARED + "slowServerDoesNotRecreateDeletedTable",
                 "RT-11/not-back")
             .edit(
                 "lifecycle/TableCreation.java",
@@ -33,7 +33,7 @@ final class SharedHomeMutants {
                 "if (deadline.hasPassed()) {"),
         Mutant.ofEngine(
                 "a deleted table that was changed before is listed again by a slow server",
-                SHARED + "aDeletedTableThatWasMadeBeforeDoesNotComeBack",
+                SHARED + "slowServerDoesNotReregisterDeletedTable",
                 "RT-11/not-back")
             .edit(
                 "lifecycle/TableCreation.java",
@@ -41,7 +41,7 @@ final class SharedHomeMutants {
                 "if (stored.revision() == 1 && isBack(intent, deadline)) {"),
         Mutant.ofEngine(
                 "only the server that deletes a table says so",
-                SHARED + "aTableOfOneServerIsEverybodys",
+                SHARED + "allServersSeeCreationAndDeletion",
                 "RT-11/deleting-everywhere")
             .edit(
                 "lifecycle/TableDeletion.java",
@@ -49,7 +49,7 @@ final class SharedHomeMutants {
                 "return deadline.hasPassed()"),
         Mutant.ofEngine(
                 "a table is deleted whatever it has become since the look at it",
-                DELETION + "aTableThatIsProtectedMeanwhileStays",
+                DELETION + "keepsTableProtectedDuringDeletion",
                 "RT-11/protected")
             .edit(
                 "lifecycle/TableDeletion.java",
@@ -57,7 +57,7 @@ final class SharedHomeMutants {
                 ".delete(intent.table(), deadline)"),
         Mutant.ofEngine(
                 "a deletion that was cut off is gone on with without a look",
-                DELETION + "aCutOffDeletionLeavesATableThatIsInASwap",
+                DELETION + "resumedDeletionKeepsTableInSwap",
                 "RT-11/kept")
             .edit(
                 "lifecycle/TableDeletion.java",

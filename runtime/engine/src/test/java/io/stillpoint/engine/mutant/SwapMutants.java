@@ -9,53 +9,44 @@ final class SwapMutants {
 
   private static final String GROUP = "io.stillpoint.engine.swap.GroupSwapTest#";
 
-  private static final String WOKEN = "io.stillpoint.engine.swap.WokenServerTest#";
+  private static final String WOKEN = "io.stillpoint.engine.swap.StalledServerTest#";
 
   private SwapMutants() {}
 
   static List<Mutant> all() {
     return List.of(
         Mutant.ofEngine(
-                "the pause admits writes",
-                TEST + "aPauseThatLastsTooLongIsEndedByWhoWaits",
-                "RT-5/pause-admits")
+                "the pause admits writes", TEST + "writerEndsOverlongPause", "RT-5/pause-admits")
             .edit(
                 "write/BatchWriter.java",
                 "if (write.table().definition().isPaused()) {",
                 "if (write.table().definition().isPaused() && writes.isEmpty()) {"),
         Mutant.ofEngine(
                 "the last dirty keys are not carried over",
-                TEST + "aWriteRightBeforeThePauseIsThere",
+                TEST + "preservesWriteJustBeforePause",
                 "RT-5/lost")
             .edit(
                 "swap/Switch.java",
                 "if (!round.finish(paused, copy, Deadline.after(CARRYING))) {",
                 "if (paused == null) {"),
         Mutant.ofEngine(
-                "a switch after its pause was ended",
-                TEST + "aPauseThatLastsTooLongIsEndedByWhoWaits",
-                "RT-5/lost")
+                "a switch after its pause was ended", TEST + "writerEndsOverlongPause", "RT-5/lost")
             .edit(
                 "swap/Switch.java",
                 "left = alter(paused, moved);",
                 "left = alter(swapping.sides().describe(row.from(), row.table(),"
                     + " Swapping.soon()).get(), moved);"),
-        Mutant.ofEngine(
-                "sums are not compared",
-                TEST + "aDifferenceIsFoundBeforeTheSwitch",
-                "RT-5/checksum")
+        Mutant.ofEngine("sums are not compared", TEST + "abortsOnChecksumMismatch", "RT-5/checksum")
             .edit(
                 "swap/Verification.java",
                 "if (!sum.getValue().isEqual(other)) {",
                 "if (other == null) {"),
         Mutant.ofEngine(
-                "tokens stay behind",
-                TEST + "aTableMovesWithIndexesAndTokensAndBackAgain",
-                "RT-5/alike")
+                "tokens stay behind", TEST + "movesItemsIndexesAndTokensAndBack", "RT-5/alike")
             .edit("swap/Loading.java", "spaces.add(Spaces.TOKENS);", ""),
         Mutant.ofEngine(
                 "tables that transactions join are parted",
-                GROUP + "tablesThatTransactionsJoinGoTogether",
+                GROUP + "movesRelatedTablesOnlyTogether",
                 "RT-5/parted")
             .edit(
                 "swap/Parting.java",
@@ -63,17 +54,17 @@ final class SwapMutants {
                 "&& after.get(table.table()) == null"),
         Mutant.ofEngine(
                 "a table changes sides before those that go with it are ready",
-                GROUP + "aTableWaitsForThoseThatGoWithIt",
+                GROUP + "delaysCutoverUntilRelatedTablesAreReady",
                 "RT-5/alone")
             .edit("swap/Parting.java", "&& swap.ready() < row.ready()", "&& swap.table() == null"),
         Mutant.ofEngine(
                 "an abort that comes too late for one table parts it from the other",
-                GROUP + "anAbortBetweenTwoSwitchesPartsNothing",
+                GROUP + "keepsTablesTogetherOnAbortBetweenCutovers",
                 "RT-5/parted")
             .edit("swap/Moved.java", "row.wish() == Wish.ABORT &&", "row.wish() == null &&"),
         Mutant.ofEngine(
                 "a late deletion of the side that was left",
-                WOKEN + "itDeletesNoTableThatCameBack",
+                WOKEN + "doesNotDeleteCopyThatServesAgain",
                 "RT-5/woken")
             .edit(
                 "swap/CopySide.java",
@@ -81,7 +72,7 @@ final class SwapMutants {
                 "delete(side.stored().id(), Swapping"),
         Mutant.ofEngine(
                 "a late word that the table has changed sides",
-                WOKEN + "itDoesNotNameTheSideThatTheTableLeft",
+                WOKEN + "doesNotRegisterOutdatedCutover",
                 "RT-5/woken")
             .edit(
                 "swap/Moved.java",
@@ -89,23 +80,23 @@ final class SwapMutants {
                 "if (left.swap() == null) {"),
         Mutant.ofEngine(
                 "a late step for a swap that has ended",
-                WOKEN + "itBeginsNoSwapThatHasEnded",
+                WOKEN + "doesNotStartCaptureForEndedSwap",
                 "RT-5/woken")
             .edit("swap/SwapWork.java", "    swapping.rows().requireUnchanged(row, soon());\n", ""),
         Mutant.ofEngine(
                 "a deletion is taken for a loss",
-                TEST + "theOtherSideOfADeletedTableGoesWhenItsInstanceIsBack",
+                TEST + "dropsOldCopyOfDeletedTableWhenInstanceReturns",
                 "RT-5/deleted")
             .edit(
                 "swap/SwapEnd.java", "if (registered.isPresent()) {", "if (row.revision() > 0) {"),
         Mutant.ofEngine(
                 "a source that is lost after the switch is taken for the table",
-                TEST + "aSourceThatIsLostRightAfterTheSwitchIsNotMissed",
+                TEST + "completesWhenSourceIsLostAfterCutover",
                 "RT-5/lost-source")
             .edit("swap/SwapEnd.java", "filter(this::serves)", "filter(side -> false)"),
         Mutant.ofEngine(
                 "a copy that was just made is taken for the side that was left",
-                TEST + "aWayBackToALostSideBeginsAgainAfterItsServerDied",
+                TEST + "reloadsRecreatedTargetAfterCrash",
                 "RT-5/part")
             .edit(
                 "swap/CopySide.java",
@@ -113,7 +104,7 @@ final class SwapMutants {
                 "Role.COPY, from.swap().generation(), from"),
         Mutant.ofEngine(
                 "an export from where the registry says that the table is",
-                TEST + "anExportReadsTheSideThatServes",
+                TEST + "exportReadsServingCopy",
                 "RT-5/export")
             .edit(
                 "admin/impl/SnapshotAdmin.java",
@@ -125,7 +116,7 @@ final class SwapMutants {
                 "row.instance()"),
         Mutant.ofEngine(
                 "a part of a table is recovered",
-                TEST + "aPartOfATableIsNotRecovered",
+                TEST + "rejectsRecoveryFromIncompleteCopy",
                 "RT-5/part-recovered")
             .edit(
                 "swap/Recovery.java",
@@ -133,7 +124,7 @@ final class SwapMutants {
                 "if (swap.serves() && !CopySide"),
         Mutant.ofEngine(
                 "a part of a table that a restore brings back is served",
-                TEST + "aPartThatIsRestoredIsNotServed",
+                TEST + "doesNotServeRestoredIncompleteCopy",
                 "RT-5/part-served")
             .edit(
                 "table/Sides.java",
@@ -141,7 +132,7 @@ final class SwapMutants {
                 "there.generation() >= here.generation()"),
         Mutant.ofEngine(
                 "it is not written down that a transaction joins tables",
-                GROUP + "tablesThatTransactionsJoinGoTogether",
+                GROUP + "movesRelatedTablesOnlyTogether",
                 "RT-5/parted")
             .edit(
                 "transaction/TransactWriteItemsOperation.java",

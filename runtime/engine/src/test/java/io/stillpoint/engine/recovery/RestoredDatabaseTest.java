@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An instance's database, or the home instance's, was put back to an older time. */
+/** Tests behavior after an instance or the metadata store is restored from an older backup. */
 class RestoredDatabaseTest {
   private static final String KEYS =
       "\"TableName\":\"FarAway\",\"AttributeDefinitions\":"
@@ -34,10 +34,10 @@ class RestoredDatabaseTest {
 
   private static final String CREATE = "{\"BillingMode\":\"PAY_PER_REQUEST\"," + KEYS + "}";
 
-  /** The revision that the server knows is then greater than the one that counts. */
+  /** After the restore, the cached revision is higher than the stored one. */
   @Test
   @Tag("RT-1")
-  void aTableThatWasAlteredSinceTheBackupServes() {
+  void servesTableRestoredToEarlierRevision() {
     try (TestBackend home = TestBackend.inMemory();
         TestBackend lost = TestBackend.inMemory();
         TestBackend older = TestBackend.inMemory();
@@ -46,7 +46,7 @@ class RestoredDatabaseTest {
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
       TableHandle known = engine.open("FarAway");
-      assertTrue(known.revision() > 1, "it was altered when it became active");
+      assertTrue(known.revision() > 1, "activation advanced the revision");
 
       StoredTable backup = lost.storage().describe(known.id(), TestEngine.deadline()).orElseThrow();
       engine.backends.services().removeStorage(lost.storage());
@@ -65,18 +65,15 @@ class RestoredDatabaseTest {
       engine.addAndAwait("far", older);
 
       TableHandle now = engine.tables.reopen(known, TestEngine.deadline());
-      assertEquals(
-          restored.revision(),
-          now.revision(),
-          "it is called by the revision that the instance has");
-      assertEquals(now, engine.open("FarAway"), "and so are the next requests");
+      assertEquals(restored.revision(), now.revision(), "the handle has the restored revision");
+      assertEquals(now, engine.open("FarAway"), "later requests use the refreshed handle");
     }
   }
 
-  /** The home instance knows a table that no instance has. */
+  /** The name is registered, but no instance has the table. */
   @Test
   @Tag("RT-1")
-  void theNameOfATableThatIsNowhereIsFreeOnceItIsDeleted() {
+  void deleteTableFreesDanglingName() {
     try (TestBackend home = TestBackend.inMemory();
         TestBackend lost = TestBackend.inMemory();
         TestBackend older = TestBackend.inMemory();
@@ -89,18 +86,19 @@ class RestoredDatabaseTest {
       engine.addAndAwait("far", older);
 
       ServiceException taken = assertThrows(ServiceException.class, () -> engine.create(CREATE));
-      assertEquals(ErrorType.RESOURCE_IN_USE, taken.type(), "its database may come back");
-      ServiceException gone = assertThrows(ServiceException.class, () -> engine.delete("FarAway"));
-      assertEquals(ErrorType.RESOURCE_NOT_FOUND, gone.type());
+      assertEquals(ErrorType.RESOURCE_IN_USE, taken.type(), "the database may yet be restored");
+      ServiceException notFound =
+          assertThrows(ServiceException.class, () -> engine.delete("FarAway"));
+      assertEquals(ErrorType.RESOURCE_NOT_FOUND, notFound.type());
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
     }
   }
 
-  /** Both were put back to before the swap, or the home instance alone. */
+  /** The metadata store was restored to a time before the swap. */
   @Test
   @Tag("DROP-11")
-  void aSideOfASwapThatNobodyKnowsIsAnOrphan() {
+  void reportsCopyFromUnknownSwapAsOrphan() {
     try (TestBackend home = TestBackend.inMemory();
         TestBackend far = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(home)) {
@@ -108,10 +106,10 @@ class RestoredDatabaseTest {
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
       TableId table = engine.open("FarAway").id();
-      TableLocator sides = new TableLocator(engine.backends);
-      LocatedTable side = sides.describe("far", table, TestEngine.deadline()).orElseThrow();
+      TableLocator locator = new TableLocator(engine.backends);
+      LocatedTable copy = locator.describe("far", table, TestEngine.deadline()).orElseThrow();
       TableSwap swap = new TableSwap("forgotten", TableSwap.Role.MOVED, 1, "local");
-      assertEquals(swap, sides.alter(side, swap, TestEngine.deadline()).swap());
+      assertEquals(swap, locator.alter(copy, swap, TestEngine.deadline()).swap());
       engine.registry.remove(TestEngine.ACCOUNT, "FarAway", table, TestEngine.deadline());
       Tables tables =
           new TableAdminService(
@@ -119,19 +117,18 @@ class RestoredDatabaseTest {
       List<String> orphans = List.of("FarAway/" + table);
       assertEquals(orphans, List.of(awaitOrphan(engine, tables).data()));
       TestEngine.await(
-          "it goes when the operator says so",
+          "the orphan is reclaimed",
           () -> {
             engine.tables.invalidate(TestEngine.ACCOUNT, "FarAway");
             return tables.reclaim("far", orphans).equals(orphans);
           });
-      TestEngine.await("its name is free", () -> isCreated(engine));
+      TestEngine.await("its name is free", () -> tryCreate(engine));
     }
   }
 
-  /** Its instance has a table that the home instance does not know, or not any more. */
   @Test
   @Tag("DROP-11")
-  void aTableWithoutItsNameIsAnOrphan() {
+  void reportsAndReclaimsUnregisteredTable() {
     AtomicReference<Tables> tables = new AtomicReference<>();
     List<OrphanSummary> whileCreated = new ArrayList<>();
     try (TestBackend home = TestBackend.inMemory();
@@ -150,12 +147,13 @@ class RestoredDatabaseTest {
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends));
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
-      assertEquals(List.of(), whileCreated, "one that is being created has its intent");
-      assertEquals(List.of(), tables.get().orphans(), "one that serves has its name");
+      assertEquals(List.of(), whileCreated, "a table being created is not an orphan");
+      assertEquals(List.of(), tables.get().orphans(), "a registered table is not an orphan");
 
       TableId table = engine.open("FarAway").id();
       engine.registry.remove(TestEngine.ACCOUNT, "FarAway", table, TestEngine.deadline());
-      assertEquals(List.of(), tables.get().orphans(), "one that clients use goes on");
+      assertEquals(
+          List.of(), tables.get().orphans(), "a table with a cached handle is not an orphan");
       assertEquals(List.of(), tables.get().reclaim("far", List.of("FarAway/" + table)));
       OrphanSummary orphan = awaitOrphan(engine, tables.get());
       ServiceException taken = assertThrows(ServiceException.class, () -> engine.create(CREATE));
@@ -165,26 +163,26 @@ class RestoredDatabaseTest {
 
       List<String> removed = new ArrayList<>();
       TestEngine.await(
-          "it goes when the operator says so",
+          "the orphan is reclaimed",
           () -> {
             engine.tables.invalidate(TestEngine.ACCOUNT, "FarAway");
             List<String> named = List.of(orphan.data(), "FarAway/" + TableId.random());
             return removed.addAll(tables.get().reclaim("far", named));
           });
-      assertEquals(List.of(orphan.data()), removed, "and nothing else does");
-      TestEngine.await("its name is free", () -> isCreated(engine));
+      assertEquals(List.of(orphan.data()), removed, "only the orphan is deleted");
+      TestEngine.await("its name is free", () -> tryCreate(engine));
       engine.awaitStatus("FarAway", "ACTIVE");
       assertEquals(List.of(), tables.get().reclaim("far", List.of(orphan.data())));
       assertEquals(
           List.of(),
           tables.get().reclaim("far", List.of("FarAway/" + engine.open("FarAway").id())),
-          "a table that has its name stays");
+          "a registered table cannot be reclaimed");
     }
   }
 
   @Test
   @Tag("DROP-11")
-  void aProtectedTableStaysWithoutItsName() {
+  void doesNotReclaimProtectedOrphan() {
     try (TestBackend home = TestBackend.inMemory();
         TestBackend far = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(home)) {
@@ -205,8 +203,8 @@ class RestoredDatabaseTest {
   }
 
   /**
-   * What is listed once nobody knows the table's way any more, as after a restart: the end of its
-   * creation may have looked it up once more.
+   * Invalidates the cached handle, as a restart would, until the orphan is listed. Repeats because
+   * the table's activation may cache the handle again.
    */
   private static OrphanSummary awaitOrphan(TestEngine engine, Tables tables) {
     AtomicReference<OrphanSummary> orphan = new AtomicReference<>();
@@ -220,8 +218,8 @@ class RestoredDatabaseTest {
     return orphan.get();
   }
 
-  /** What is left of the old one goes in the background. */
-  private static boolean isCreated(TestEngine engine) {
+  /** Returns false while the old table is still being dropped. */
+  private static boolean tryCreate(TestEngine engine) {
     try {
       engine.create(CREATE);
       return true;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tables that transactions write to together move together, and are never parted for good. */
+/** Tests that tables written in the same transactions move together and end up on one instance. */
 @Tag("RT-5")
 class GroupSwapTest {
   private static final String FIRST = "Customers";
@@ -43,7 +43,7 @@ class GroupSwapTest {
   @TempDir Path folder;
 
   private final Map<String, TestBackend> instances = new LinkedHashMap<>();
-  private volatile BiConsumer<String, SwapStep> reached = (table, step) -> {};
+  private volatile BiConsumer<String, SwapStep> onStep = (table, step) -> {};
   private SwapServer server;
 
   @BeforeEach
@@ -51,23 +51,23 @@ class GroupSwapTest {
     instances.put("local", TestBackend.inMemory());
     instances.put("left", TestBackend.inFile(folder.resolve("left.db")));
     instances.put("right", TestBackend.inFile(folder.resolve("right.db")));
-    server = new SwapServer(instances, (table, step) -> reached.accept(table, step));
+    server = new SwapServer(instances, (table, step) -> onStep.accept(table, step));
     BOTH.forEach(server::create);
     server.client.ok("TransactWriteItems", write(1, "0"));
   }
 
   @AfterEach
   void stop() {
-    reached = (table, step) -> {};
+    onStep = (table, step) -> {};
     server.close();
     instances.values().forEach(TestBackend::close);
   }
 
   private static String write(int key, String value) {
     return "{'TransactItems':[{'Put':"
-        + SwapServer.putOf(FIRST, key, value)
+        + SwapServer.putRequest(FIRST, key, value)
         + "},{'Put':"
-        + SwapServer.putOf(LAST, key, value)
+        + SwapServer.putRequest(LAST, key, value)
         + "}]}";
   }
 
@@ -100,17 +100,17 @@ class GroupSwapTest {
     tables.forEach(table -> assertEquals(instance, server.servedBy(table)));
   }
 
-  /** One transaction is possible on one instance only. */
+  /** A transaction cannot span instances. */
   @Test
-  void tablesThatTransactionsJoinGoTogether() {
+  void movesRelatedTablesOnlyTogether() {
     for (String one : BOTH) {
-      AdminException refusal =
+      AdminException error =
           assertThrows(AdminException.class, () -> swap(List.of(one)), "[RT-5/parted]");
       String other = one.equals(LAST) ? FIRST : LAST;
-      assertTrue(refusal.getMessage().contains("together with '" + other), refusal::getMessage);
+      assertTrue(error.getMessage().contains("together with '" + other), error::getMessage);
     }
     assertEquals(BOTH, server.swaps.group(SwapServer.ACCOUNT, "shop"));
-    String between = swapWithATransactionBetween();
+    String between = transactBetweenCutovers();
     assertTrue(between.startsWith("ServiceUnavailable"), between);
     assertTrue(between.contains("one after the other"), between);
     server.client.ok("TransactWriteItems", write(1, "2"));
@@ -121,64 +121,70 @@ class GroupSwapTest {
     server.client.ok("TransactWriteItems", write(1, "3"));
   }
 
-  /** What a transaction is answered when the first table has changed sides, and the other not. */
-  private String swapWithATransactionBetween() {
-    CompletableFuture<String> answer = new CompletableFuture<>();
-    holdLast(
-        answer,
-        () -> answer.complete(server.client.fails("TransactWriteItems", write(1, "1"))),
+  /** Returns the error of a transaction sent when only the first table has cut over. */
+  private String transactBetweenCutovers() {
+    CompletableFuture<String> response = new CompletableFuture<>();
+    blockLastTable(
+        response,
+        () -> response.complete(server.client.fails("TransactWriteItems", write(1, "1"))),
         SwapStep.SERVING);
     swap(BOTH);
     awaitTogether("right");
-    reached = (table, step) -> {};
-    return answer.join();
+    onStep = (table, step) -> {};
+    return response.join();
   }
 
-  /** Has the last table, ready to change sides, wait until the first one is at a step. */
-  private void holdLast(CompletableFuture<?> done, Runnable then, SwapStep at) {
-    AtomicInteger looks = new AtomicInteger();
-    reached =
+  /**
+   * Blocks the last table just before cutover until {@code done} completes, and runs {@code then}
+   * when the first table reaches the given step.
+   */
+  private void blockLastTable(CompletableFuture<?> done, Runnable then, SwapStep at) {
+    AtomicInteger catchUps = new AtomicInteger();
+    onStep =
         (table, step) -> {
           if (table.equals(FIRST) && step == at) {
             then.run();
-          } else if (table.equals(LAST) && step == SwapStep.VERIFIED && looks.get() == 0) {
-            // So that it is the last, and the first knows all once it says that it is ready.
+          } else if (table.equals(LAST) && step == SwapStep.VERIFIED && catchUps.get() == 0) {
+            // Become ready last, so that this table's announcement releases the first table.
             awaitFirstWaits();
-            looks.set(1);
+            catchUps.set(1);
           } else if (table.equals(LAST)
               && step == SwapStep.CAUGHT_UP
-              && looks.get() > 0
-              && looks.getAndIncrement() > 1) {
-            // At the look before it has said that it is ready.
+              && catchUps.get() > 0
+              && catchUps.getAndIncrement() > 1) {
+            // The previous step announced readiness.
             done.join();
           }
         };
   }
 
   @Test
-  void aTableWaitsForThoseThatGoWithIt() throws Exception {
+  void delaysCutoverUntilRelatedTablesAreReady() throws Exception {
     CountDownLatch verified = new CountDownLatch(1);
     CountDownLatch waited = new CountDownLatch(1);
-    AtomicBoolean alone = new AtomicBoolean();
-    reached =
+    AtomicBoolean pausedAlone = new AtomicBoolean();
+    onStep =
         (table, step) -> {
           if (table.equals(LAST) && step == SwapStep.CREATED) {
             awaitLatch(waited);
           } else if (table.equals(FIRST) && step == SwapStep.VERIFIED) {
             verified.countDown();
           } else if (table.equals(FIRST) && step == SwapStep.PAUSED && waited.getCount() > 0) {
-            alone.set(true);
+            pausedAlone.set(true);
           }
         };
     swap(BOTH);
     awaitLatch(verified);
     SwapServer.await(
-        "it says what it waits for",
-        () -> alone.get() || server.status(FIRST).problem().contains("until 'Orders' is ready"));
-    assertFalse(alone.get(), "[RT-5/alone] it did not wait");
+        "the status reports the wait",
+        () ->
+            pausedAlone.get()
+                || server.status(FIRST).problem().contains("until 'Orders' is ready"));
+    assertFalse(
+        pausedAlone.get(), "[RT-5/alone] cutover started before the related table was ready");
     try (SwapServer second = new SwapServer(instances, (table, step) -> {})) {
       SwapServer.await(
-          "[RT-5/waits] another server says it too",
+          "[RT-5/waits] another server reports the wait too",
           () -> second.status(FIRST).problem().contains("until 'Orders' is ready"));
     }
     server.client.ok("TransactWriteItems", write(1, "1"));
@@ -186,15 +192,15 @@ class GroupSwapTest {
     awaitTogether("right");
   }
 
-  /** Those that wait for others keep none of them from being worked on. */
+  /** Jobs blocked at the cutover barrier must not keep the remaining jobs from running. */
   @Test
-  void moreTablesThanAServerWorksOnAtOnceGoTogether() {
+  void movesGroupLargerThanJobLimit() {
     List<String> many = IntStream.rangeClosed(1, 9).mapToObj(i -> "Order" + i).toList();
     many.forEach(server::create);
     server.client.ok(
         "TransactWriteItems",
         many.stream()
-            .map(table -> "{'Put':" + SwapServer.putOf(table, 1, "0") + "}")
+            .map(table -> "{'Put':" + SwapServer.putRequest(table, 1, "0") + "}")
             .collect(Collectors.joining(",", "{'TransactItems':[", "]}")));
     swap(many);
     awaitTogether(many, "right");
@@ -206,22 +212,22 @@ class GroupSwapTest {
         () -> server.status(FIRST).problem().contains("until 'Orders' is ready"));
   }
 
-  /** Its server died, or a database did not answer: it has to be verified again. */
+  /** After a crash or a database failure, a table that was ready must be verified again. */
   @Test
-  void aTableThatWasReadyAndBeginsAgainIsWaitedFor() {
+  void waitsForRelatedTableToBeReverified() {
     CountDownLatch last = new CountDownLatch(1);
     CountDownLatch first = new CountDownLatch(1);
     AtomicBoolean fails = new AtomicBoolean();
-    AtomicBoolean alone = new AtomicBoolean();
-    reached =
+    AtomicBoolean pausedAlone = new AtomicBoolean();
+    onStep =
         (table, step) -> {
           if (table.equals(LAST) && step == SwapStep.CREATED) {
             awaitLatch(last);
           } else if (table.equals(LAST) && step == SwapStep.PAUSED && first.getCount() > 0) {
-            alone.set(true);
+            pausedAlone.set(true);
           } else if (table.equals(FIRST) && step == SwapStep.CAUGHT_UP && fails.get()) {
             last.countDown();
-            throw new TransientException("of this test");
+            throw new TransientException("injected by the test");
           } else if (table.equals(FIRST) && step == SwapStep.CREATED && fails.get()) {
             awaitLatch(first);
             fails.set(false);
@@ -232,45 +238,51 @@ class GroupSwapTest {
     fails.set(true);
     SwapServer.await(
         "the last waits for the first",
-        () -> alone.get() || server.status(LAST).problem().contains("until 'Customers' is ready"));
-    assertFalse(alone.get(), "[RT-5/alone] it did not wait");
+        () ->
+            pausedAlone.get()
+                || server.status(LAST).problem().contains("until 'Customers' is ready"));
+    assertFalse(
+        pausedAlone.get(), "[RT-5/alone] cutover started before the related table was ready");
     first.countDown();
     awaitTogether("right");
   }
 
-  /** It may have died: nobody knows before its lease has ended. */
+  /** A stalled server is indistinguishable from a crashed one until its lease expires. */
   @Test
-  void aTableWhoseServerSaysNothingMoreIsWaitedFor() {
+  void waitsForRelatedTableWithStalledJob() {
     CountDownLatch last = new CountDownLatch(1);
     CountDownLatch first = new CountDownLatch(1);
-    AtomicBoolean stands = new AtomicBoolean();
-    AtomicBoolean alone = new AtomicBoolean();
-    reached =
+    AtomicBoolean stalled = new AtomicBoolean();
+    AtomicBoolean pausedAlone = new AtomicBoolean();
+    onStep =
         (table, step) -> {
           if (table.equals(LAST) && step == SwapStep.CREATED) {
             awaitLatch(last);
           } else if (table.equals(LAST) && step == SwapStep.PAUSED && first.getCount() > 0) {
-            alone.set(true);
-          } else if (table.equals(FIRST) && step == SwapStep.CAUGHT_UP && stands.get()) {
+            pausedAlone.set(true);
+          } else if (table.equals(FIRST) && step == SwapStep.CAUGHT_UP && stalled.get()) {
             last.countDown();
             awaitLatch(first);
           }
         };
     swap(BOTH);
     awaitFirstWaits();
-    stands.set(true);
+    stalled.set(true);
     SwapServer.await(
         "the last waits for the first",
-        () -> alone.get() || server.status(LAST).problem().contains("until 'Customers' is ready"));
-    assertFalse(alone.get(), "[RT-5/alone] it did not wait");
+        () ->
+            pausedAlone.get()
+                || server.status(LAST).problem().contains("until 'Customers' is ready"));
+    assertFalse(
+        pausedAlone.get(), "[RT-5/alone] cutover started before the related table was ready");
     first.countDown();
     awaitTogether("right");
   }
 
   @Test
-  void aCopyThatIsLostWhileItsTableWaitsIsMadeAgain() {
+  void recreatesTargetLostAtCutoverBarrier() {
     CountDownLatch last = new CountDownLatch(1);
-    reached =
+    onStep =
         (table, step) -> {
           if (table.equals(LAST) && step == SwapStep.CREATED) {
             awaitLatch(last);
@@ -278,7 +290,7 @@ class GroupSwapTest {
         };
     swap(BOTH);
     awaitFirstWaits();
-    server.lose("right", FIRST);
+    server.loseTable("right", FIRST);
     last.countDown();
     awaitTogether("right");
     assertTrue(server.get(FIRST, 1).contains("'v':{'S':'0'}"), "[RT-5/lost-copy]");
@@ -286,24 +298,24 @@ class GroupSwapTest {
 
   private static void awaitLatch(CountDownLatch latch) {
     try {
-      assertTrue(latch.await(30, TimeUnit.SECONDS), "waited 30 s in vain");
+      assertTrue(latch.await(30, TimeUnit.SECONDS), "the latch was not released within 30 s");
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
   }
 
-  /** The first table has just changed sides: too late for it, and not for the other. */
+  /** The abort arrives after the first table's cutover and before the second's. */
   @Test
-  void anAbortBetweenTwoSwitchesPartsNothing() {
+  void keepsTablesTogetherOnAbortBetweenCutovers() {
     CompletableFuture<Void> aborted = new CompletableFuture<>();
-    holdLast(
+    blockLastTable(
         aborted,
         () -> {
           if (!aborted.isDone()) {
             assertThrows(
                 AdminException.class,
                 () -> server.swaps.abort(SwapServer.ACCOUNT, List.of(LAST)),
-                "[RT-5/parted] an abort of one");
+                "[RT-5/parted] aborting only one table is rejected");
             server.swaps.abort(SwapServer.ACCOUNT, BOTH);
             aborted.complete(null);
           }
@@ -321,24 +333,24 @@ class GroupSwapTest {
     server.client.ok("TransactWriteItems", write(1, "1"));
   }
 
-  /** Each transaction is whole, those that were refused have left nothing, and no other error. */
+  /** Each transaction either applies completely or fails with a 503 and has no effect. */
   @Test
-  void transactionsUnderWayAreWholeOrRefused() throws Exception {
+  void keepsTransactionsAtomicDuringSwap() throws Exception {
     ExecutorService clients = Executors.newCachedThreadPool();
-    AtomicBoolean over = new AtomicBoolean();
+    AtomicBoolean stopped = new AtomicBoolean();
     try {
       List<Future<Integer>> writers = new ArrayList<>();
       for (int key = 1; key <= 3; key++) {
-        int mine = key;
-        server.client.ok("TransactWriteItems", write(mine, "0"));
-        writers.add(clients.submit(() -> writeOn(mine, over)));
+        int writerKey = key;
+        server.client.ok("TransactWriteItems", write(writerKey, "0"));
+        writers.add(clients.submit(() -> writeUntilStopped(writerKey, stopped)));
       }
-      Future<Integer> reader = clients.submit(() -> readOn(over));
+      Future<Integer> reader = clients.submit(() -> readUntilStopped(stopped));
       swap(BOTH);
       awaitTogether("right");
       server.swaps.back(SwapServer.ACCOUNT, BOTH);
       awaitTogether("left");
-      over.set(true);
+      stopped.set(true);
       assertTrue(reader.get(30, TimeUnit.SECONDS) > 0, "transactions were read meanwhile");
       for (int key = 1; key <= 3; key++) {
         int last = writers.get(key - 1).get(30, TimeUnit.SECONDS);
@@ -346,46 +358,47 @@ class GroupSwapTest {
         assertEquals(
             List.of(last, last),
             values(server.client.ok("TransactGetItems", read(key))),
-            "[RT-5/whole] what was acknowledged last, in both tables");
+            "[RT-5/whole] both tables have the last acknowledged value");
       }
     } finally {
-      over.set(true);
+      stopped.set(true);
       clients.shutdownNow();
     }
   }
 
-  /** Writes one number after the other into both tables; the last that was acknowledged. */
-  private int writeOn(int key, AtomicBoolean over) {
+  /** Writes increasing numbers to both tables and returns the last one acknowledged. */
+  private int writeUntilStopped(int key, AtomicBoolean stopped) {
     int acknowledged = 0;
-    for (int number = 1; !over.get(); number++) {
-      if (isDone(server.client.send("TransactWriteItems", write(key, "" + number)))) {
+    for (int number = 1; !stopped.get(); number++) {
+      if (succeeded(server.client.send("TransactWriteItems", write(key, "" + number)))) {
         acknowledged = number;
       }
     }
     return acknowledged;
   }
 
-  /** Reads what the first writer writes; how often there was an answer. */
-  private int readOn(AtomicBoolean over) {
-    int answered = 0;
-    while (!over.get()) {
-      Client.Answer answer = server.client.send("TransactGetItems", read(1));
-      if (isDone(answer)) {
-        List<Integer> values = values(answer.text().replace('"', '\''));
-        assertEquals(values.get(0), values.get(1), "[RT-5/whole] a transaction was seen in part");
-        answered++;
+  /** Reads the first writer's items repeatedly and returns the number of successful reads. */
+  private int readUntilStopped(AtomicBoolean stopped) {
+    int reads = 0;
+    while (!stopped.get()) {
+      Client.Answer response = server.client.send("TransactGetItems", read(1));
+      if (succeeded(response)) {
+        List<Integer> values = values(response.text().replace('"', '\''));
+        assertEquals(
+            values.get(0), values.get(1), "[RT-5/whole] a reader saw a partial transaction");
+        reads++;
       }
     }
-    return answered;
+    return reads;
   }
 
-  /** False if it was refused in the one way that is allowed. */
-  private static boolean isDone(Client.Answer answer) {
-    assertTrue(answer.status() == 200 || answer.status() == 503, answer::text);
-    return answer.status() == 200;
+  /** Returns true for 200 and false for 503. Any other status fails the test. */
+  private static boolean succeeded(Client.Answer response) {
+    assertTrue(response.status() == 200 || response.status() == 503, response::text);
+    return response.status() == 200;
   }
 
-  private static List<Integer> values(String answer) {
-    return VALUE.matcher(answer).results().map(found -> Integer.valueOf(found.group(1))).toList();
+  private static List<Integer> values(String response) {
+    return VALUE.matcher(response).results().map(found -> Integer.valueOf(found.group(1))).toList();
   }
 }

@@ -12,33 +12,32 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that serves a table, swaps it while two threads write to it, and ends itself by kill -9
- * at a step. It prints each write once that was acknowledged: {@code key number}.
+ * A child process that swaps a table while two threads write to it, and sends itself SIGKILL at a
+ * given step. It prints {@code key number} for each acknowledged write.
  */
 final class KilledServer {
   static final String TABLE = "Music";
   static final Duration LEASE = Duration.ofSeconds(3);
 
-  /** Keys that each of the threads writes in turn. */
+  /** Number of keys that each writer cycles through. */
   static final int KEYS = 10;
 
   private static final int THREADS = 2;
 
-  /** Acknowledged writes before the swap begins. */
-  private static final int BEFORE = 20;
+  private static final int WRITES_BEFORE_SWAP = 20;
 
   private final SwapServer server;
-  private final CountDownLatch begun = new CountDownLatch(BEFORE);
+  private final CountDownLatch initialWrites = new CountDownLatch(WRITES_BEFORE_SWAP);
   private final FileOutputStream out = new FileOutputStream(FileDescriptor.out);
 
-  private KilledServer(Places places, SwapStep last) {
-    server = new SwapServer(places.open(), (table, step) -> killAt(last, step), LEASE);
+  private KilledServer(InstanceLocations locations, SwapStep last) {
+    server = new SwapServer(locations.open(), (table, step) -> killAt(last, step), LEASE);
   }
 
-  /** The words of {@link Places}, then the step. */
-  public static void main(String... words) throws Exception {
-    SwapStep last = SwapStep.valueOf(words[words.length - 1]);
-    new KilledServer(Places.of(Arrays.copyOf(words, words.length - 1)), last).run(last);
+  /** Takes the arguments of {@link InstanceLocations}, followed by the step name. */
+  public static void main(String... args) throws Exception {
+    SwapStep last = SwapStep.valueOf(args[args.length - 1]);
+    new KilledServer(InstanceLocations.of(Arrays.copyOf(args, args.length - 1)), last).run(last);
   }
 
   private static void killAt(SwapStep last, SwapStep step) {
@@ -53,20 +52,20 @@ final class KilledServer {
   }
 
   private void run(SwapStep last) throws Exception {
-    server.fill(TABLE);
+    server.createWithItems(TABLE);
     for (int i = 0; i < THREADS; i++) {
       int first = i * KEYS;
       Thread writer = new Thread(() -> write(first), "writer-" + i);
       writer.setDaemon(true);
       writer.start();
     }
-    begun.await();
+    initialWrites.await();
     server.swaps.begin(SwapServer.ACCOUNT, List.of(TABLE), "right", false);
     if (last.compareTo(SwapStep.RECORDED) > 0) {
       server.awaitState(TABLE, "CUT_OVER");
       server.swaps.finish(SwapServer.ACCOUNT, List.of(TABLE));
     }
-    // The end comes from the step, or from who waits for it in vain.
+    // Wait to be killed, either at the step or by the parent process.
     boolean never = new CountDownLatch(1).await(2, TimeUnit.MINUTES);
     System.exit(never ? 0 : 1);
   }
@@ -75,16 +74,16 @@ final class KilledServer {
     for (int number = 0; ; number++) {
       int key = first + number % KEYS;
       server.put(TABLE, key, Integer.toString(number));
-      say(key + " " + number + "\n");
-      begun.countDown();
+      print(key + " " + number + "\n");
+      initialWrites.countDown();
     }
   }
 
-  private synchronized void say(String line) {
+  private synchronized void print(String line) {
     try {
       out.write(line.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      throw new AssertionError("nobody listens", e);
+      throw new AssertionError("cannot write to the parent process", e);
     }
   }
 }

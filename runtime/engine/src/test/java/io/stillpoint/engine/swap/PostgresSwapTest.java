@@ -32,10 +32,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A table goes from SQLite over both layouts of PostgreSQL and back, written to at each step. */
+/** Swaps a table between SQLite and both PostgreSQL layouts, with writes between the steps. */
 @Tag("RT-5")
 class PostgresSwapTest {
-  /** Those after which a write does not wait for the switch itself. */
+  /** The steps after which the test writes. None falls within the write pause. */
   private static final List<SwapStep> STEPS =
       List.of(SwapStep.CAPTURING, SwapStep.LOADED, SwapStep.VERIFIED, SwapStep.MOVED);
 
@@ -46,7 +46,7 @@ class PostgresSwapTest {
   @TempDir Path folder;
 
   private final Map<String, TestBackend> instances = new LinkedHashMap<>();
-  private final Set<SwapStep> met = new HashSet<>();
+  private final Set<SwapStep> seenSteps = new HashSet<>();
   private final List<Integer> written = new ArrayList<>();
   private SwapServer server;
 
@@ -70,7 +70,7 @@ class PostgresSwapTest {
   }
 
   private void write(String table, SwapStep step) {
-    if (STEPS.contains(step) && met.add(step)) {
+    if (STEPS.contains(step) && seenSteps.add(step)) {
       int from = 10 * written.size();
       server.writeAll(table, from);
       written.add(from);
@@ -78,19 +78,19 @@ class PostgresSwapTest {
   }
 
   @Test
-  void aTableGoesOverBothLayoutsOfPostgresAndBack() {
-    server.fill("Music");
+  void movesThroughBothPostgresLayoutsAndBack() {
+    server.createWithItems("Music");
     String from = "left";
     for (String to : List.of("shared", "separate", "left")) {
-      met.clear();
+      seenSteps.clear();
       server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), to, false);
-      SwapServer.await("the table has changed sides", () -> server.status("Music").isSettled());
-      SwapSummary held = server.status("Music");
-      assertEquals("CUT_OVER", held.state(), held::toString);
-      assertEquals(STEPS.size(), met.size(), met::toString);
+      SwapServer.await("the swap has cut over", () -> server.status("Music").isSettled());
+      SwapSummary summary = server.status("Music");
+      assertEquals("CUT_OVER", summary.state(), summary::toString);
+      assertEquals(STEPS.size(), seenSteps.size(), seenSteps::toString);
       assertEquals(to, server.servedBy("Music"));
-      written.forEach(place -> server.assertWritten("Music", place));
-      assertTrue(server.stored(from, "Music") != null, "the side that it left is kept");
+      written.forEach(firstKey -> server.assertWritten("Music", firstKey));
+      assertTrue(server.stored(from, "Music") != null, "the old copy is kept");
       server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
       server.awaitState("Music", "ENDED");
       assertNull(server.stored(from, "Music"));
@@ -99,14 +99,14 @@ class PostgresSwapTest {
     }
   }
 
-  /** PostgreSQL remembers the ids of deleted tables. */
+  /** PostgreSQL keeps tombstones for the IDs of deleted tables. */
   @Test
-  void aTableGoesAgainToWhereItWasDeleted() {
-    server.fill("Music");
+  void returnsToInstanceThatDeletedItsCopy() {
+    server.createWithItems("Music");
     for (String to : List.of("shared", "separate")) {
       for (int time = 1; time <= 2; time++) {
         server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), to, false);
-        SwapServer.await("the table has changed sides", () -> server.status("Music").isSettled());
+        SwapServer.await("the swap has cut over", () -> server.status("Music").isSettled());
         assertEquals("CUT_OVER", server.status("Music").state(), server.status("Music")::toString);
         assertEquals(to, server.servedBy("Music"));
         server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
@@ -118,45 +118,46 @@ class PostgresSwapTest {
     }
   }
 
-  /** A copy's first revision is a time, and the deleted one's is greater. */
+  /** A target's initial revision is the current time. Here the deleted copy's revision is later. */
   @Test
-  void aTableGoesAgainToWhereItWasDeletedThoughTheClockWasSetBack() {
-    server.fill("Music");
+  void returnsToInstanceAfterClockWasSetBack() {
+    server.createWithItems("Music");
     TableId id = server.stored("left", "Music").id();
     StorageEngine storage = instances.get("shared").storage();
     storage.create(
-        copyOf("Music", Instant.now().plus(Duration.ofDays(400)).toEpochMilli()), soon());
-    storage.delete(id, soon());
-    SwapServer.await("the copy is gone", () -> storage.describe(id, soon()).isEmpty());
+        copyOf("Music", Instant.now().plus(Duration.ofDays(400)).toEpochMilli()),
+        defaultDeadline());
+    storage.delete(id, defaultDeadline());
+    SwapServer.await("the copy is gone", () -> storage.describe(id, defaultDeadline()).isEmpty());
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "shared", false);
-    SwapServer.await("the table has changed sides", () -> server.status("Music").isSettled());
+    SwapServer.await("the swap has cut over", () -> server.status("Music").isSettled());
     assertEquals("CUT_OVER", server.status("Music").state(), server.status("Music")::toString);
     assertEquals("shared", server.servedBy("Music"));
   }
 
-  /** The other server has a database of its own under the target's name. */
+  /** The target instance is private to each server. */
   @Test
-  void aTableDoesNotGoWhereOtherServersWouldNotFindIt() {
-    Map<String, TestBackend> places = new LinkedHashMap<>();
+  void rejectsTargetUnreachableByOtherServers() {
+    Map<String, TestBackend> backends = new LinkedHashMap<>();
     String database = TestServer.createDatabase();
     Address home = TestServer.address(database);
     try (TestBackend local = TestBackend.onPostgres(home, null);
         TestBackend left = TestBackend.inMemory();
         TestBackend own = TestBackend.inMemory()) {
-      places.put("local", local);
-      places.put("left", left);
-      places.put("own", own);
-      try (SwapServer one = new SwapServer(places, (table, step) -> {})) {
-        one.fill("Music");
+      backends.put("local", local);
+      backends.put("left", left);
+      backends.put("own", own);
+      try (SwapServer one = new SwapServer(backends, (table, step) -> {})) {
+        one.createWithItems("Music");
         try (TestBackend other = TestBackend.onPostgres(home, null)) {
-          List<String> refusals =
+          List<String> violations =
               one.swaps.plan(SwapServer.ACCOUNT, List.of("Music"), "own", false).get(0).refusals();
           assertEquals(
               List.of(
-                  "Other servers have the same home instance, and would not find a table on 'own',"
-                      + " which each server has for itself."),
-              refusals);
-          assertTrue(other.storage().tables(soon()).isEmpty());
+                  "Other servers share the metadata store and would not find a table on 'own', "
+                      + "which is private to each server."),
+              violations);
+          assertTrue(other.storage().tables(defaultDeadline()).isEmpty());
         }
         one.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "own", false);
         one.awaitState("Music", "CUT_OVER");
@@ -166,7 +167,7 @@ class PostgresSwapTest {
     }
   }
 
-  /** What an earlier swap would have made of a table. */
+  /** Builds the target that an earlier swap would have created. */
   private NewTable copyOf(String table, long revision) {
     LocatedTable source = LocatedTable.of("left", server.stored("left", table));
     TableDefinition copy =
@@ -180,34 +181,34 @@ class PostgresSwapTest {
         revision);
   }
 
-  private static Deadline soon() {
-    return Deadline.after(SwapServer.PATIENCE);
+  private static Deadline defaultDeadline() {
+    return Deadline.after(SwapServer.TIMEOUT);
   }
 
-  /** As a server leaves it that ends between the commits of a creation. */
+  /** Simulates a crash between the commits of a table creation. */
   @Test
-  void aCopyWhoseCreationWasCutOffIsMadeAnew() {
-    server.fill("Music");
-    instances.get("separate").storage().create(copyOf("Music", 5), soon());
+  void recreatesPartiallyCreatedTarget() {
+    server.createWithItems("Music");
+    instances.get("separate").storage().create(copyOf("Music", 5), defaultDeadline());
     TestServer.execute(databases.get(2), "UPDATE stillpoint.tables SET state = 'CREATING'");
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "separate", false);
-    SwapServer.await("the table has changed sides", () -> server.status("Music").isSettled());
+    SwapServer.await("the swap has cut over", () -> server.status("Music").isSettled());
     assertEquals("CUT_OVER", server.status("Music").state(), server.status("Music")::toString);
     assertEquals("separate", server.servedBy("Music"));
-    written.forEach(place -> server.assertWritten("Music", place));
+    written.forEach(firstKey -> server.assertWritten("Music", firstKey));
   }
 
   @Test
-  void aTableGoesBackToSqliteByWhatWasWrittenSince() {
-    server.fill("Music");
+  void catchesUpSqliteCopyOnSwapBack() {
+    server.createWithItems("Music");
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "shared", false);
     server.awaitState("Music", "CUT_OVER");
     server.writeAll("Music", 300);
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
     SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
     assertEquals("left", server.servedBy("Music"));
-    server.assertAlike("Music", "left", "shared");
+    server.assertCopiesEqual("Music", "left", "shared");
     server.assertWritten("Music", 300);
-    written.forEach(place -> server.assertWritten("Music", place));
+    written.forEach(firstKey -> server.assertWritten("Music", firstKey));
   }
 }

@@ -26,11 +26,12 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * kill -9 of a server at each named step of a swap, while it writes to the table: the table is on
- * one side, has every write that was acknowledged, and the swap goes on. Once the databases are
- * opened again by the next server; once everything is on PostgreSQL, and a second server goes on
- * that serves the table all the time. A usual build takes a third of the steps, a soak all of them
- * both ways; {@code -Dstillpoint.seed=N} repeats a choice.
+ * Kills a server at each swap step while it writes. Exactly one instance must serve the table, no
+ * acknowledged write may be lost, and the swap must resume.
+ *
+ * <p>In one variant a new server reopens the databases. In the other, all instances use PostgreSQL
+ * and a second server takes over. The default build samples the steps; a soak run covers all steps
+ * in both variants. Repeat a sample with {@code -Dstillpoint.seed=N}.
  */
 @Tag("RT-5")
 @Tag("kills")
@@ -39,14 +40,14 @@ class SwapKillTest {
   private static final Pattern NUMBER = Pattern.compile("'v':\\{'S':'(\\d+)'}");
 
   /** A key that the killed server does not write to. */
-  private static final int OTHERS = 300;
+  private static final int UNUSED_KEY = 300;
 
   @TempDir private Path folder;
 
-  private record Kill(SwapStep step, boolean besideAnother) {}
+  private record Kill(SwapStep step, boolean withSecondServer) {}
 
   @TestFactory
-  Stream<DynamicTest> aKilledServersSwapGoesOn() {
+  Stream<DynamicTest> resumesSwapAfterKill() {
     long seed = Long.getLong("stillpoint.seed", System.nanoTime() & 0xFFFFFFF);
     System.out.println("SwapKillTest: -Dstillpoint.seed=" + seed);
     Random random = new Random(seed);
@@ -60,27 +61,28 @@ class SwapKillTest {
     return kills.map(
         kill ->
             DynamicTest.dynamicTest(
-                kill.step() + (kill.besideAnother() ? " beside another server" : ""),
-                () -> requireNothingLost(kill)));
+                kill.step() + (kill.withSecondServer() ? " with a second server" : ""),
+                () -> assertNothingLost(kill)));
   }
 
-  private void requireNothingLost(Kill kill) throws Exception {
+  private void assertNothingLost(Kill kill) throws Exception {
     String database = TestServer.createDatabase();
     try {
-      Places places =
-          new Places(
-              folder.resolve(kill.step() + "-" + kill.besideAnother()).toAbsolutePath(),
+      InstanceLocations locations =
+          new InstanceLocations(
+              folder.resolve(kill.step() + "-" + kill.withSecondServer()).toAbsolutePath(),
               TestServer.port(),
               database,
-              kill.besideAnother());
-      Files.createDirectories(places.folder());
-      if (kill.besideAnother()) {
-        besideAnother(places, kill.step());
+              kill.withSecondServer());
+      Files.createDirectories(locations.folder());
+      if (kill.withSecondServer()) {
+        withSecondServer(locations, kill.step());
       } else {
-        Map<Integer, Integer> acknowledged = killed(places, kill.step(), new AtomicReference<>());
-        Map<String, TestBackend> instances = places.open();
+        Map<Integer, Integer> acknowledged =
+            runUntilKilled(locations, kill.step(), new AtomicReference<>());
+        Map<String, TestBackend> instances = locations.open();
         try (SwapServer next = new SwapServer(instances, (table, at) -> {}, KilledServer.LEASE)) {
-          judge(next, kill.step(), acknowledged);
+          assertRecovered(next, kill.step(), acknowledged);
         } finally {
           instances.values().forEach(TestBackend::close);
         }
@@ -90,10 +92,10 @@ class SwapKillTest {
     }
   }
 
-  private void besideAnother(Places places, SwapStep step) throws Exception {
-    Map<String, TestBackend> instances = places.open();
+  private void withSecondServer(InstanceLocations locations, SwapStep step) throws Exception {
+    Map<String, TestBackend> instances = locations.open();
     AtomicReference<WorkerProcess> doomed = new AtomicReference<>();
-    // The swap is a job of both: whichever does the step, the one is killed at it.
+    // Either server may run the job. Kill the child at the step in both cases.
     try (SwapServer other =
         new SwapServer(
             instances,
@@ -103,11 +105,12 @@ class SwapKillTest {
               }
             },
             KilledServer.LEASE)) {
-      Map<Integer, Integer> acknowledged = killed(places, step, doomed);
-      // Whatever state the table was left in, its next writer goes on.
-      other.put(KilledServer.TABLE, OTHERS, "1");
-      assertEquals(1, number(other, OTHERS), "[RT-5/second] its own write");
-      judge(other, step, acknowledged);
+      Map<Integer, Integer> acknowledged = runUntilKilled(locations, step, doomed);
+      // A write must succeed regardless of the state in which the crash left the table.
+      other.put(KilledServer.TABLE, UNUSED_KEY, "1");
+      assertEquals(
+          1, number(other, UNUSED_KEY), "[RT-5/second] the second server reads its own write");
+      assertRecovered(other, step, acknowledged);
     } finally {
       instances.values().forEach(TestBackend::close);
     }
@@ -122,19 +125,20 @@ class SwapKillTest {
   }
 
   /**
-   * Runs a server to its end; the last acknowledged number of each key.
+   * Runs a server until it is killed and returns the last acknowledged number for each key.
    *
-   * @param running gets the server, for who may have to kill it
+   * @param running receives the process, so that another thread can kill it
    */
-  private static Map<Integer, Integer> killed(
-      Places places, SwapStep step, AtomicReference<WorkerProcess> running) throws Exception {
-    List<String> words = new ArrayList<>(places.words());
-    words.add(step.name());
+  private static Map<Integer, Integer> runUntilKilled(
+      InstanceLocations locations, SwapStep step, AtomicReference<WorkerProcess> running)
+      throws Exception {
+    List<String> args = new ArrayList<>(locations.toArguments());
+    args.add(step.name());
     Map<Integer, Integer> acknowledged = new HashMap<>();
     try (WorkerProcess server =
         WorkerProcess.begin(
             KilledServer.class,
-            words,
+            args,
             System.getProperty("stillpoint.tck.changedClasses"),
             List.of())) {
       running.set(server);
@@ -148,14 +152,15 @@ class SwapKillTest {
     return acknowledged;
   }
 
-  private static void judge(SwapServer server, SwapStep step, Map<Integer, Integer> acknowledged) {
+  private static void assertRecovered(
+      SwapServer server, SwapStep step, Map<Integer, Integer> acknowledged) {
     assertTrue(acknowledged.size() >= KilledServer.KEYS, acknowledged::toString);
-    requireWrites(server, step, acknowledged);
+    assertWritesSurvived(server, step, acknowledged);
     boolean ends = step.compareTo(SwapStep.RECORDED) > 0;
     SwapSummary settled = server.awaitState(KilledServer.TABLE, ends ? "ENDED" : "CUT_OVER");
     assertEquals("", settled.problem());
     assertEquals("right", server.servedBy(KilledServer.TABLE), "[RT-5/one-side] " + step);
-    requireWrites(server, step, acknowledged);
+    assertWritesSurvived(server, step, acknowledged);
     assertEquals(
         server.dump("right", KilledServer.TABLE, Spaces.ITEMS).size(),
         server.dump("right", KilledServer.TABLE, SwapServer.INDEX).size(),
@@ -165,15 +170,15 @@ class SwapKillTest {
     }
   }
 
-  /** Each key has its last acknowledged number, or one that nobody was told of any more. */
-  private static void requireWrites(
+  /** Each key must hold its last acknowledged value or the value that was in flight at the kill. */
+  private static void assertWritesSurvived(
       SwapServer server, SwapStep step, Map<Integer, Integer> acknowledged) {
     acknowledged.forEach(
         (key, number) -> {
-          int there = number(server, key);
+          int actual = number(server, key);
           assertTrue(
-              there == number || there == number + KilledServer.KEYS,
-              () -> "[RT-5/lost] " + step + ": " + key + " is " + there + ", not " + number);
+              actual == number || actual == number + KilledServer.KEYS,
+              () -> "[RT-5/lost] " + step + ": " + key + " is " + actual + ", not " + number);
         });
   }
 

@@ -45,10 +45,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A whole engine without a framework on backends that outlive it; several may share them. */
+/** A complete engine without OSGi. The test owns the backends and can share them among servers. */
 final class SwapServer implements AutoCloseable {
   static final String ACCOUNT = Caller.DEFAULT_ACCOUNT;
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
   static final int INDEX = Spaces.FIRST_INDEX;
   private static final int ITEMS = 400;
   private static final int BATCH = 25;
@@ -56,28 +56,27 @@ final class SwapServer implements AutoCloseable {
   final BackendDirectory backends = new BackendDirectory();
   final SwapAdminService swaps;
   final Client client;
-  final TableLocator sides = new TableLocator(backends);
+  final TableLocator locator = new TableLocator(backends);
   final Tables tables;
 
-  /** What the steps of its swaps use. */
-  final SwapContext swapping;
+  final SwapContext context;
 
   private final ControlPlane control;
   private final EngineService engine;
   private final Map<String, TestBackend> instances;
 
   /**
-   * @param instances by name; one is 'local', the home instance
+   * Starts a server.
+   *
+   * @param instances the backends by name, including the home instance 'local'
    */
-  SwapServer(Map<String, TestBackend> instances, BiConsumer<String, SwapStep> reached) {
-    this(instances, reached, Duration.ofSeconds(20));
+  SwapServer(Map<String, TestBackend> instances, BiConsumer<String, SwapStep> onStep) {
+    this(instances, onStep, Duration.ofSeconds(20));
   }
 
-  /**
-   * @param lease after which another server goes on with a swap whose server says nothing
-   */
+  /** Starts a server with the given job lease. */
   SwapServer(
-      Map<String, TestBackend> instances, BiConsumer<String, SwapStep> reached, Duration lease) {
+      Map<String, TestBackend> instances, BiConsumer<String, SwapStep> onStep, Duration lease) {
     this.instances = instances;
     NameRegistry registry = NameRegistry.on(backends, () -> "local");
     TableDirectory directory = new TableDirectory(backends, registry);
@@ -102,13 +101,13 @@ final class SwapServer implements AutoCloseable {
         (name, backend) -> {
           backends.services().addStorage(backend.storage(), properties(name));
           if (name.equals("local")) {
-            // Whoever is not home needs none.
+            // Only the home instance needs a coordination store.
             backends.services().addCoordination(backend.coordination(), properties(name));
           }
           snapshots.addSnapshots(backend.snapshots(), properties(name));
         });
-    swapping = SwapContext.of(backends, registry, directory, snapshots, reached);
-    swaps = SwapAdminService.of(swapping, settings, lease);
+    context = SwapContext.of(backends, registry, directory, snapshots, onStep);
+    swaps = SwapAdminService.of(context, settings, lease);
     await(
         "every instance serves",
         () -> backends.instances().stream().allMatch(state -> state.isServing()));
@@ -124,7 +123,7 @@ final class SwapServer implements AutoCloseable {
     properties.put(BackendProperties.SCAN_ORDER, "KEY");
     properties.put(BackendProperties.DURABLE, !instance.startsWith("volatile"));
     if (!instance.equals("local") && !instance.startsWith("own")) {
-      // The home instance is looked after as if its servers came one after the other.
+      // The home instance is not marked as shared, so table intents have no takeover delay.
       properties.put(BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING.name());
     }
     return properties;
@@ -134,27 +133,23 @@ final class SwapServer implements AutoCloseable {
     await(() -> what, condition);
   }
 
-  /**
-   * @param what it waits for, and how things stand once it has waited in vain
-   */
+  /** Waits for a condition. {@code what} is evaluated on timeout to describe the failure. */
   static void await(Supplier<String> what, BooleanSupplier condition) {
-    Deadline deadline = Deadline.after(PATIENCE);
+    Deadline deadline = Deadline.after(TIMEOUT);
     while (!condition.getAsBoolean()) {
       if (deadline.hasPassed()) {
-        throw new AssertionError("waited " + PATIENCE + " in vain until " + what.get());
+        throw new AssertionError("timed out after " + TIMEOUT + " waiting until " + what.get());
       }
       LockSupport.parkNanos(1_000_000);
     }
   }
 
-  /** A table on 'left' with hash key h, range key r (N), and an index by g of all attributes. */
+  /** Creates a table on 'left' with hash key h, numeric range key r and a global index on g. */
   void create(String table) {
     create(table, List.of("byG"));
   }
 
-  /**
-   * @param indexes each by g, of all attributes
-   */
+  /** Creates a table with the named indexes, each keyed on g and projecting all attributes. */
   void create(String table, List<String> indexes) {
     String byG =
         "{'IndexName':'%s','KeySchema':[{'AttributeName':'g','KeyType':'HASH'}],"
@@ -183,14 +178,14 @@ final class SwapServer implements AutoCloseable {
   }
 
   void put(String table, int key, String value) {
-    client.ok("PutItem", putOf(table, key, value));
+    client.ok("PutItem", putRequest(table, key, value));
   }
 
-  static String putOf(String table, int key, String value) {
-    return "{'TableName':'" + table + "'," + itemOf(key, value) + "}";
+  static String putRequest(String table, int key, String value) {
+    return "{'TableName':'" + table + "'," + itemJson(key, value) + "}";
   }
 
-  private static String itemOf(int key, String value) {
+  private static String itemJson(int key, String value) {
     return "'Item':{'h':{'S':'h"
         + key % 7
         + "'},'r':{'N':'"
@@ -202,13 +197,13 @@ final class SwapServer implements AutoCloseable {
         + "'}}";
   }
 
-  /** A new table of {@value #ITEMS} items. */
-  void fill(String table) {
+  /** Creates a table with {@value #ITEMS} items. */
+  void createWithItems(String table) {
     create(table);
     for (int from = 0; from < ITEMS; from += BATCH) {
       String puts =
           IntStream.range(from, from + BATCH)
-              .mapToObj(key -> "{'PutRequest':{" + itemOf(key, "first" + key) + "}}")
+              .mapToObj(key -> "{'PutRequest':{" + itemJson(key, "first" + key) + "}}")
               .collect(Collectors.joining(","));
       assertEquals(
           "{'UnprocessedItems':{}}",
@@ -216,7 +211,7 @@ final class SwapServer implements AutoCloseable {
     }
   }
 
-  /** Each kind of write, on keys from one on. */
+  /** Performs one write of each kind, on keys starting at {@code from}. */
   void writeAll(String table, int from) {
     put(table, from, "again");
     put(table, ITEMS + from, "new");
@@ -226,7 +221,7 @@ final class SwapServer implements AutoCloseable {
         "{'ClientRequestToken':'t"
             + from
             + "','TransactItems':[{'Put':"
-            + putOf(table, from + 2, "transacted")
+            + putRequest(table, from + 2, "transacted")
             + "}]}");
     client.ok(
         "UpdateItem",
@@ -247,8 +242,8 @@ final class SwapServer implements AutoCloseable {
     assertTrue(get(table, from + 3).contains("'gx'"), "[RT-5/lost] an update");
   }
 
-  /** Both sides hold the same, entry by entry, but for what is dirty on the one that serves. */
-  void assertAlike(String table, String serving, String other) {
+  /** Asserts that both copies have the same items, tokens and index entries. */
+  void assertCopiesEqual(String table, String serving, String other) {
     for (int space : new int[] {Spaces.ITEMS, Spaces.TOKENS, INDEX}) {
       assertEquals(
           dump(other, table, space), dump(serving, table, space), "[RT-5/alike] space " + space);
@@ -293,7 +288,7 @@ final class SwapServer implements AutoCloseable {
     return status(table);
   }
 
-  /** The instance whose catalog says that it serves the table; one alone does. */
+  /** Returns the instance that serves the table, asserting that there is exactly one. */
   String servedBy(String table) {
     List<String> serving =
         instances.keySet().stream()
@@ -309,20 +304,18 @@ final class SwapServer implements AutoCloseable {
   }
 
   StoredTable stored(String instance, String table) {
-    return instances.get(instance).storage().tables(Deadline.after(PATIENCE)).stream()
+    return instances.get(instance).storage().tables(Deadline.after(TIMEOUT)).stream()
         .filter(stored -> stored.name().equals(table))
         .findFirst()
         .orElse(null);
   }
 
-  /**
-   * As a database that was made anew: the instance has the table no more, unless it comes again.
-   */
-  void lose(String instance, String table) {
+  /** Deletes a table directly on an instance, as if its database had been recreated. */
+  void loseTable(String instance, String table) {
     StoredTable lost = stored(instance, table);
-    instances.get(instance).storage().delete(lost.id(), Deadline.after(PATIENCE));
+    instances.get(instance).storage().delete(lost.id(), Deadline.after(TIMEOUT));
     await(
-        "it is lost",
+        "the table is deleted",
         () -> {
           StoredTable now = stored(instance, table);
           return now == null
@@ -330,7 +323,7 @@ final class SwapServer implements AutoCloseable {
         });
   }
 
-  /** Everything that an instance has of a space: key to value, with the write id. */
+  /** Returns the write ID and value of every entry in a space, by key. */
   Map<String, String> dump(String instance, String table, int space) {
     StorageEngine storage = instances.get(instance).storage();
     Map<String, String> dump = new TreeMap<>();
@@ -345,7 +338,7 @@ final class SwapServer implements AutoCloseable {
                     Long.MAX_VALUE,
                     Fetch.VALUES,
                     true),
-                Deadline.after(PATIENCE))
+                Deadline.after(TIMEOUT))
             .entries()) {
       dump.put(
           entry.key().toString(),
@@ -354,7 +347,7 @@ final class SwapServer implements AutoCloseable {
     return dump;
   }
 
-  /** As the end of the process: nothing is finished. */
+  /** Stops the server without finishing its work. */
   @Override
   public void close() {
     swaps.close();

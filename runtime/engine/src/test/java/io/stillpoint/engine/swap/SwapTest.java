@@ -65,7 +65,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Swaps between two SQLite files, as an operator and clients see them and as the catalogs have it.
+ * Tests swaps between two SQLite files, checking operator status, client results and stored data.
  */
 @Tag("RT-5")
 class SwapTest {
@@ -73,7 +73,7 @@ class SwapTest {
   @TempDir Path folder;
 
   private final Map<String, TestBackend> instances = new LinkedHashMap<>();
-  private volatile BiConsumer<String, SwapStep> reached = (table, step) -> {};
+  private volatile BiConsumer<String, SwapStep> onStep = (table, step) -> {};
   private SwapServer server;
 
   @BeforeEach
@@ -86,12 +86,12 @@ class SwapTest {
   }
 
   private SwapServer open() {
-    return new SwapServer(instances, (table, step) -> reached.accept(table, step));
+    return new SwapServer(instances, (table, step) -> onStep.accept(table, step));
   }
 
   @AfterEach
   void stop() {
-    reached = (table, step) -> {};
+    onStep = (table, step) -> {};
     server.close();
     instances.values().forEach(TestBackend::close);
   }
@@ -100,82 +100,81 @@ class SwapTest {
     server.swaps.begin(SwapServer.ACCOUNT, List.of(table), "right", false);
   }
 
-  /** How many times as long everything may take on this machine now: 1 on a quiet one. */
-  private static double busyness() {
+  /** Returns the factor by which to scale time limits for the system load; 1 when idle. */
+  private static double loadFactor() {
     OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
     return Math.max(1, system.getSystemLoadAverage() / system.getAvailableProcessors());
   }
 
-  /** Music's swap once nothing more is done for it. */
-  private SwapSummary awaitOver() {
+  private SwapSummary awaitSettled() {
     SwapServer.await(
-        "the swap is over",
+        "the swap has settled",
         () -> List.of("CUT_OVER", "ENDED").contains(server.status("Music").state()));
     return server.status("Music");
   }
 
-  /** Writes that are made when a step has been done for the first time. */
-  private void writeAt(SwapStep at, String table, Runnable writes) {
+  /** Runs an action the first time that the table's swap completes a step. */
+  private void runOnceAt(SwapStep at, String table, Runnable action) {
     AtomicBoolean done = new AtomicBoolean();
-    reached =
+    onStep =
         (name, step) -> {
           if (step == at && name.equals(table) && done.compareAndSet(false, true)) {
-            writes.run();
+            action.run();
           }
         };
   }
 
   @Test
-  void aTableMovesWithIndexesAndTokensAndBackAgain() {
-    server.fill("Music");
+  void movesItemsIndexesAndTokensAndBack() {
+    server.createWithItems("Music");
     server.writeAll("Music", 20);
-    writeAt(SwapStep.LOADED, "Music", () -> server.writeAll("Music", 10));
-    SwapSummary begun =
+    runOnceAt(SwapStep.LOADED, "Music", () -> server.writeAll("Music", 10));
+    SwapSummary started =
         server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false).get(0);
-    assertEquals("MOVING", begun.state());
-    SwapSummary held = server.awaitState("Music", "CUT_OVER");
-    assertEquals("right", held.from());
-    assertEquals("left", held.to());
-    assertTrue(held.pauseMillis() <= 250 * busyness(), "[RT-5/pause] " + held);
+    assertEquals("MOVING", started.state());
+    SwapSummary summary = server.awaitState("Music", "CUT_OVER");
+    assertEquals("right", summary.from());
+    assertEquals("left", summary.to());
+    assertTrue(summary.pauseMillis() <= 250 * loadFactor(), "[RT-5/pause] " + summary);
     assertEquals("right", server.servedBy("Music"));
-    server.assertAlike("Music", "right", "left");
+    server.assertCopiesEqual("Music", "right", "left");
     server.assertWritten("Music", 10);
     assertEquals(
         "{}",
         server.client.ok(
             "TransactWriteItems",
             "{'ClientRequestToken':'t10','TransactItems':[{'Put':"
-                + SwapServer.putOf("Music", 12, "transacted")
+                + SwapServer.putRequest("Music", 12, "transacted")
                 + "}]}"),
-        "[RT-5/token] a repeated request is the same one");
+        "[RT-5/token] a repeated request is recognized");
 
     server.writeAll("Music", 50);
-    writeAt(SwapStep.VERIFIED, "Music", () -> server.writeAll("Music", 100));
+    runOnceAt(SwapStep.VERIFIED, "Music", () -> server.writeAll("Music", 100));
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
     SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
     assertEquals("left", server.servedBy("Music"));
-    server.assertAlike("Music", "left", "right");
+    server.assertCopiesEqual("Music", "left", "right");
     server.assertWritten("Music", 10);
     server.assertWritten("Music", 50);
     server.assertWritten("Music", 100);
 
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
-    assertNull(server.stored("right", "Music"), "the other side is gone");
+    assertNull(server.stored("right", "Music"), "the old copy is deleted");
     assertEquals(Map.of(), server.dump("left", "Music", Spaces.DIRTY));
     server.put("Music", 1, "after");
-    assertEquals(Map.of(), server.dump("left", "Music", Spaces.DIRTY), "nobody captures");
+    assertEquals(Map.of(), server.dump("left", "Music", Spaces.DIRTY), "capture has stopped");
     assertEquals("left", server.servedBy("Music"));
   }
 
-  /** As on PostgreSQL for as long as pg_dump reads what the tables left. */
+  /** On PostgreSQL, a running pg_dump defers the drop of the old copies in this way. */
   @Test
-  void swapsWhoseOtherSidesAreInUseKeepNoneFromBeingWorkedOn() {
+  void deferredDropsDoNotBlockOtherSwaps() {
     Set<TableId> inUse = ConcurrentHashMap.newKeySet();
-    Set<TableId> asked = ConcurrentHashMap.newKeySet();
+    Set<TableId> polled = ConcurrentHashMap.newKeySet();
     server.close();
     instances.computeIfPresent(
-        "left", (name, left) -> left.through(real -> keeping(real, inUse, asked)));
+        "left", (name, left) -> left.through(real -> withDeferredDrops(real, inUse, polled)));
     server = open();
     List<String> many = IntStream.rangeClosed(1, 8).mapToObj(i -> "Song" + i).toList();
     many.forEach(server::create);
@@ -184,15 +183,16 @@ class SwapTest {
     many.forEach(table -> server.awaitState(table, "CUT_OVER"));
     many.forEach(table -> inUse.add(server.stored("left", table).id()));
     server.swaps.finish(SwapServer.ACCOUNT, many);
-    SwapServer.await("all wait for their other sides", () -> asked.equals(inUse));
+    SwapServer.await("all swaps wait for their deferred drops", () -> polled.equals(inUse));
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
     inUse.clear();
     many.forEach(table -> server.awaitState(table, "ENDED"));
   }
 
-  /** A storage where some tables are DELETING for as long as somebody has them. */
-  private static StorageEngine keeping(StorageEngine real, Set<TableId> inUse, Set<TableId> asked) {
+  /** Wraps a backend so that the tables in {@code inUse} stay DELETING. */
+  private static StorageEngine withDeferredDrops(
+      StorageEngine real, Set<TableId> inUse, Set<TableId> polled) {
     return (StorageEngine)
         Proxy.newProxyInstance(
             StorageEngine.class.getClassLoader(),
@@ -200,7 +200,7 @@ class SwapTest {
             (proxy, called, arguments) -> {
               if (called.getName().equals("describe") && inUse.contains(arguments[0])) {
                 TableId table = (TableId) arguments[0];
-                asked.add(table);
+                polled.add(table);
                 return real.describe(table, (Deadline) arguments[1])
                     .map(stored -> stored.deleting(stored.revision()));
               }
@@ -213,7 +213,7 @@ class SwapTest {
   }
 
   @Test
-  void aWriteAfterEveryStepIsThere() {
+  void preservesWritesAfterEveryStep() {
     List<SwapStep> steps =
         List.of(
             SwapStep.CAPTURING,
@@ -224,35 +224,35 @@ class SwapTest {
             SwapStep.MOVED,
             SwapStep.SERVING,
             SwapStep.REGISTERED);
-    server.fill("Music");
+    server.createWithItems("Music");
     List<Integer> written = new ArrayList<>();
-    reached =
+    onStep =
         (name, step) -> {
-          int place = 10 * steps.indexOf(step);
-          if (place >= 0 && !written.contains(place)) {
-            written.add(place);
-            server.writeAll("Music", place);
+          int firstKey = 10 * steps.indexOf(step);
+          if (firstKey >= 0 && !written.contains(firstKey)) {
+            written.add(firstKey);
+            server.writeAll("Music", firstKey);
           }
         };
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
     assertEquals(steps.size(), written.size(), written::toString);
-    written.forEach(place -> server.assertWritten("Music", place));
+    written.forEach(firstKey -> server.assertWritten("Music", firstKey));
     assertEquals("right", server.servedBy("Music"));
   }
 
-  /** Whatever is written between the last round and the pause is carried over in the pause. */
+  /** Writes between the last catch-up pass and the pause must be replicated during the pause. */
   @Test
-  void aWriteRightBeforeThePauseIsThere() {
-    server.fill("Music");
+  void preservesWriteJustBeforePause() {
+    server.createWithItems("Music");
     List<Integer> written = new ArrayList<>();
     AtomicBoolean verified = new AtomicBoolean();
-    reached =
+    onStep =
         (name, step) -> {
           if (step == SwapStep.VERIFIED) {
             verified.set(true);
           } else if (step == SwapStep.CAUGHT_UP && verified.get()) {
-            // Before each pause, should one take too long.
+            // Write before every attempt, since a pause may time out.
             written.add(10 * written.size());
             server.writeAll("Music", written.get(written.size() - 1));
           }
@@ -260,23 +260,22 @@ class SwapTest {
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
     assertNotEquals(List.of(), written);
-    written.forEach(place -> server.assertWritten("Music", place));
+    written.forEach(firstKey -> server.assertWritten("Music", firstKey));
   }
 
-  /** A write that comes in the pause waits, and is done on the other side. */
   @Test
-  void aWriteInThePauseWaitsAndIsNotLost() throws Exception {
-    server.fill("Music");
+  void blocksAndPreservesWriteDuringPause() throws Exception {
+    server.createWithItems("Music");
     ExecutorService clients = Executors.newSingleThreadExecutor();
     try {
       AtomicReference<Future<?>> write = new AtomicReference<>();
       AtomicBoolean admitted = new AtomicBoolean();
-      writeAt(
+      runOnceAt(
           SwapStep.DRAINED,
           "Music",
           () -> {
             write.set(clients.submit(() -> server.put("Music", 5, "in the pause")));
-            admitted.set(isDoneSoon(write.get()) && isPaused("left"));
+            admitted.set(completesPromptly(write.get()) && isPaused("left"));
           });
       swap("Music");
       server.awaitState("Music", "CUT_OVER");
@@ -288,8 +287,8 @@ class SwapTest {
     }
   }
 
-  /** Gives a write the time to arrive in the pause, and less than a pause may last. */
-  private static boolean isDoneSoon(Future<?> write) {
+  /** Waits long enough for a write to reach the barrier, but less than the pause limit. */
+  private static boolean completesPromptly(Future<?> write) {
     try {
       write.get(30, TimeUnit.MILLISECONDS);
       return true;
@@ -304,13 +303,13 @@ class SwapTest {
     return LocatedTable.of(instance, server.stored(instance, "Music")).definition().isPaused();
   }
 
-  /** The owner stands still in the pause: a writer ends it, and the owner's switch is refused. */
+  /** The job stalls during the pause. A writer ends the pause, which fences off that cutover. */
   @Test
-  void aPauseThatLastsTooLongIsEndedByWhoWaits() throws Exception {
-    server.fill("Music");
+  void writerEndsOverlongPause() throws Exception {
+    server.createWithItems("Music");
     CountDownLatch frozen = new CountDownLatch(1);
     CountDownLatch thawed = new CountDownLatch(1);
-    writeAt(
+    runOnceAt(
         SwapStep.DRAINED,
         "Music",
         () -> {
@@ -324,45 +323,46 @@ class SwapTest {
       long began = System.nanoTime();
       server.put("Music", 5, "while frozen");
       Duration waited = Duration.ofNanos(System.nanoTime() - began);
-      assertFalse(isPaused("left"), "[RT-5/pause-admits] it was written in the pause");
+      assertFalse(isPaused("left"), "[RT-5/pause-admits] the write was applied during the pause");
       assertTrue(waited.compareTo(Duration.ofSeconds(2)) < 0, "the write waited " + waited);
       assertEquals("left", server.servedBy("Music"));
       copied = LocatedTable.of("right", server.stored("right", "Music")).swap();
     } finally {
       thawed.countDown();
     }
-    SwapSummary held = server.awaitState("Music", "CUT_OVER");
-    assertTrue(server.get("Music", 5).contains("while frozen"), "[RT-5/lost] after the thaw");
-    assertTrue(held.pauses() >= 2, held::toString);
+    SwapSummary summary = server.awaitState("Music", "CUT_OVER");
+    assertTrue(
+        server.get("Music", 5).contains("while frozen"), "[RT-5/lost] after the job resumed");
+    assertTrue(summary.pauses() >= 2, summary::toString);
     assertNotEquals(
         copied.generation(),
         LocatedTable.of("left", server.stored("left", "Music")).swap().generation(),
-        "[RT-5/part-served] a copy lacks what was written after a pause in vain");
+        "[RT-5/part-served] each cutover attempt uses a new generation");
   }
 
   private static void awaitLatch(CountDownLatch latch) {
     try {
-      assertTrue(latch.await(30, TimeUnit.SECONDS), "waited 30 s in vain");
+      assertTrue(latch.await(30, TimeUnit.SECONDS), "the latch was not released within 30 s");
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
   }
 
-  /** As after a database that was made anew: whatever is asked for, the last copy stays. */
+  /** After the serving database is recreated, no command may delete the last copy. */
   @Test
-  void theSideThatWasLeftStaysWhenTheOtherIsLost() {
-    server.fill("Music");
+  void keepsOldCopyWhenServingCopyIsLost() {
+    server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
     Map<String, String> items = server.dump("left", "Music", Spaces.ITEMS);
-    server.lose("right", "Music");
-    for (Consumer<List<String>> wish :
+    server.loseTable("right", "Music");
+    for (Consumer<List<String>> command :
         List.<Consumer<List<String>>>of(
             tables -> server.swaps.back(SwapServer.ACCOUNT, tables),
             tables -> server.swaps.finish(SwapServer.ACCOUNT, tables))) {
-      wish.accept(List.of("Music"));
-      SwapSummary held = server.awaitState("Music", "CUT_OVER");
-      assertTrue(held.problem().contains("'right' has lost the table"), held::toString);
+      command.accept(List.of("Music"));
+      SwapSummary summary = server.awaitState("Music", "CUT_OVER");
+      assertTrue(summary.problem().contains("'right' has lost the table"), summary::toString);
       assertEquals(items, server.dump("left", "Music", Spaces.ITEMS), "[RT-5/last-copy]");
     }
     server.swaps.recover(SwapServer.ACCOUNT, List.of("Music"));
@@ -374,16 +374,16 @@ class SwapTest {
   }
 
   @Test
-  void aLostTableKeepsItsNameWhileTheOtherSideIsUninstalled() {
-    server.fill("Music");
+  void keepsNameOfLostTableWhileOldCopyIsUninstalled() {
+    server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
     Map<String, String> items = server.dump("left", "Music", Spaces.ITEMS);
-    server.lose("right", "Music");
+    server.loseTable("right", "Music");
     uninstall("left");
-    String gone = server.client.fails("DeleteTable", "{'TableName':'Music'}");
-    assertTrue(gone.contains("ResourceNotFoundException"), gone);
-    installAgain("left");
+    String error = server.client.fails("DeleteTable", "{'TableName':'Music'}");
+    assertTrue(error.contains("ResourceNotFoundException"), error);
+    reinstall("left");
     server.swaps.recover(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
     assertEquals(items, server.dump("left", "Music", Spaces.ITEMS), "[RT-5/last-copy]");
@@ -394,7 +394,7 @@ class SwapTest {
     server.backends.services().removeStorage(instances.get(instance).storage());
   }
 
-  private void installAgain(String instance) {
+  private void reinstall(String instance) {
     instances.get(instance).close();
     TestBackend again = TestBackend.inFile(folder.resolve(instance + ".db"));
     instances.put(instance, again);
@@ -405,30 +405,31 @@ class SwapTest {
   }
 
   @Test
-  void aTableThatBothSidesHaveLostIsDeletedOnceItsSwapIsFinished() {
-    server.fill("Music");
+  void freesNameAfterBothCopiesAreLost() {
+    server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
-    server.lose("right", "Music");
-    server.lose("left", "Music");
+    server.loseTable("right", "Music");
+    server.loseTable("left", "Music");
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
     assertEquals("ENDED", awaitFinished().state(), "[RT-5/both-lost] nothing is left to keep");
-    String gone = server.client.fails("DeleteTable", "{'TableName':'Music'}");
-    assertTrue(gone.contains("ResourceNotFoundException"), gone);
+    String error = server.client.fails("DeleteTable", "{'TableName':'Music'}");
+    assertTrue(error.contains("ResourceNotFoundException"), error);
     server.create("Music");
   }
 
   private SwapSummary awaitFinished() {
-    SwapServer.await("the wish is done", () -> !server.status("Music").state().equals("FINISHING"));
+    SwapServer.await(
+        "the swap has left FINISHING", () -> !server.status("Music").state().equals("FINISHING"));
     return server.status("Music");
   }
 
-  /** No key is dirty, so nothing but a look at the copy tells that it is gone. */
+  /** No key is dirty, so only the explicit check can detect the loss. */
   @Test
-  void aCopyThatIsLostRightBeforeTheSwitchIsMadeAgain() {
-    server.fill("Music");
+  void recreatesTargetLostJustBeforeCutover() {
+    server.createWithItems("Music");
     Map<String, String> items = server.dump("left", "Music", Spaces.ITEMS);
-    writeAt(SwapStep.PAUSED, "Music", () -> server.lose("right", "Music"));
+    runOnceAt(SwapStep.PAUSED, "Music", () -> server.loseTable("right", "Music"));
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
     assertEquals("right", server.servedBy("Music"));
@@ -436,22 +437,21 @@ class SwapTest {
   }
 
   @Test
-  void aTableThatIsNotLostIsNotRecovered() {
-    server.fill("Music");
+  void rejectsRecoveryOfHealthyTable() {
+    server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
-    AdminException refusal =
+    AdminException error =
         assertThrows(
             AdminException.class, () -> server.swaps.recover(SwapServer.ACCOUNT, List.of("Music")));
-    assertTrue(refusal.getMessage().contains("nothing is lost"), refusal.getMessage());
+    assertTrue(error.getMessage().contains("nothing is lost"), error.getMessage());
     assertEquals("right", server.servedBy("Music"));
   }
 
-  /** What is not the same on both sides keeps the table from changing sides. */
   @Test
-  void aDifferenceIsFoundBeforeTheSwitch() {
-    server.fill("Music");
-    writeAt(
+  void abortsOnChecksumMismatch() {
+    server.createWithItems("Music");
+    runOnceAt(
         SwapStep.CAUGHT_UP,
         "Music",
         () -> {
@@ -469,7 +469,7 @@ class SwapTest {
                           1,
                           Fetch.VALUES,
                           true),
-                      Deadline.after(SwapServer.PATIENCE))
+                      Deadline.after(SwapServer.TIMEOUT))
                   .entries()
                   .get(0);
           instances
@@ -483,10 +483,10 @@ class SwapTest {
                           one.key(),
                           WriteId.fresh(),
                           one.value().slice(0, one.value().length() - 1))),
-                  Deadline.after(SwapServer.PATIENCE));
+                  Deadline.after(SwapServer.TIMEOUT));
         });
     swap("Music");
-    SwapSummary ended = awaitOver();
+    SwapSummary ended = awaitSettled();
     assertEquals("ENDED", ended.state(), "[RT-5/checksum] " + ended);
     assertTrue(ended.problem().contains("checksums differ in the items"), ended::toString);
     assertEquals("left", server.servedBy("Music"));
@@ -494,9 +494,9 @@ class SwapTest {
   }
 
   @Test
-  void anAbortLeavesTheTableAsItWas() {
-    server.fill("Music");
-    writeAt(
+  void abortLeavesTableOnSource() {
+    server.createWithItems("Music");
+    runOnceAt(
         SwapStep.VERIFIED,
         "Music",
         () -> {
@@ -504,8 +504,8 @@ class SwapTest {
           server.swaps.abort(SwapServer.ACCOUNT, List.of("Music"));
         });
     swap("Music");
-    SwapSummary ended = awaitOver();
-    // Two steps before the switch, so that it cannot have come too late.
+    SwapSummary ended = awaitSettled();
+    // The abort arrived two steps before cutover, so it must have taken effect.
     assertEquals("ENDED", ended.state(), "[RT-5/abort] " + ended);
     assertEquals("left", server.servedBy("Music"));
     assertNull(server.stored("right", "Music"), "the copy is gone");
@@ -513,20 +513,20 @@ class SwapTest {
     server.assertWritten("Music", 10);
   }
 
-  /** A server that looked for work before the table changed sides adds such a job after it. */
+  /** A server that polled the swap record before cutover can submit its job after cutover. */
   @Test
-  void aJobOfAnEarlierSwitchLeavesTheWayBackAlone() {
-    server.fill("Music");
+  void outdatedJobDoesNotInterfereWithSwapBack() {
+    server.createWithItems("Music");
     swap("Music");
     String late = "swap/" + server.awaitState("Music", "CUT_OVER").id() + "/0/2";
     JobQueue jobs = instances.get("local").coordination().jobs();
     AtomicInteger created = new AtomicInteger();
-    reached =
+    onStep =
         (table, step) -> {
           if (step == SwapStep.CREATED && created.incrementAndGet() == 1) {
             SwapRecord row =
                 server
-                    .swapping
+                    .context
                     .records()
                     .find(SwapServer.ACCOUNT, "Music", SwapContext.defaultDeadline())
                     .orElseThrow();
@@ -545,52 +545,52 @@ class SwapTest {
         };
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
     SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
-    assertEquals(1, created.get(), "[RT-5/one-job] jobs that worked on the way back");
+    assertEquals(1, created.get(), "[RT-5/one-job] number of jobs that ran swap:back");
   }
 
-  /** As when its instance was restored from a copy that was made while the swap held. */
+  /** Simulates restoring a backup that was taken during an earlier swap. */
   @Test
-  void aTableThatNamesASwapOfLongAgoIsSwappedAndDeleted() {
-    server.fill("Music");
-    nameSwapOfLongAgo("Music", TableSwap.Role.SERVES);
+  void swapsTableThatRefersToEndedSwap() {
+    server.createWithItems("Music");
+    markWithEndedSwap("Music", TableSwap.Role.SERVES);
     swap("Music");
-    SwapSummary held = awaitOver();
-    assertEquals("CUT_OVER", held.state(), "[RT-5/gone] " + held);
+    SwapSummary summary = awaitSettled();
+    assertEquals("CUT_OVER", summary.state(), "[RT-5/gone] " + summary);
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
     server.client.ok("DeleteTable", "{'TableName':'Music'}");
   }
 
-  private void nameSwapOfLongAgo(String table, TableSwap.Role role) {
+  private void markWithEndedSwap(String table, TableSwap.Role role) {
     LocatedTable unused =
-        server.sides.alter(
+        server.locator.alter(
             LocatedTable.of("left", server.stored("left", table)),
             new TableSwap("gone", role, 1, "right"),
             SwapContext.defaultDeadline());
   }
 
   @Test
-  void aTableThatNamesASwapOfLongAgoIsChangedAndDeleted() {
+  void updatesAndDeletesTableThatRefersToEndedSwap() {
     for (TableSwap.Role role : List.of(TableSwap.Role.SERVES, TableSwap.Role.MOVED)) {
       for (String table : List.of("Music" + role, "Songs" + role)) {
         server.create(table);
-        nameSwapOfLongAgo(table, role);
+        markWithEndedSwap(table, role);
       }
       server.client.ok(
           "UpdateTable", "{'TableName':'Music" + role + "','DeletionProtectionEnabled':true}");
       assertNull(
           LocatedTable.of("left", server.stored("left", "Music" + role)).swap(),
-          "[RT-5/gone] nobody captures for it any more");
+          "[RT-5/gone] capture has stopped");
       server.put("Music" + role, 5, "after");
       server.client.ok("DeleteTable", "{'TableName':'Songs" + role + "'}");
     }
   }
 
-  /** Nobody knows how much of the table had come when its instance was copied. */
+  /** A backup taken during the initial load may contain any fraction of the table. */
   @Test
-  void aPartOfATableIsNotServedAfterAnUpdate() {
+  void rejectsUpdateOfIncompleteCopy() {
     server.create("Music");
-    nameSwapOfLongAgo("Music", TableSwap.Role.COPY);
+    markWithEndedSwap("Music", TableSwap.Role.COPY);
     assertTrue(
         server
             .client
@@ -600,10 +600,10 @@ class SwapTest {
     server.client.ok("DeleteTable", "{'TableName':'Music'}");
   }
 
-  /** The copy of its database was made while the table was on the other side. */
+  /** Simulates restoring a backup that was taken while the other instance served the table. */
   @Test
-  void aSideThatIsRestoredToATimeWhenTheTableWasElsewhereIsRecovered() {
-    server.fill("Music");
+  void recoversWhenServingCopyIsRestoredAsInactive() {
+    server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
     server.writeAll("Music", 10);
@@ -611,47 +611,48 @@ class SwapTest {
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
     SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
     LocatedTable unused =
-        server.sides.alter(
+        server.locator.alter(
             LocatedTable.of("left", server.stored("left", "Music")),
             old,
             SwapContext.defaultDeadline());
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
-    SwapSummary held = server.awaitState("Music", "CUT_OVER");
-    assertTrue(held.problem().contains("'left' has lost the table"), "[RT-5/restored] " + held);
+    SwapSummary summary = server.awaitState("Music", "CUT_OVER");
+    assertTrue(
+        summary.problem().contains("'left' has lost the table"), "[RT-5/restored] " + summary);
     server.swaps.recover(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
     assertEquals("right", server.servedBy("Music"), "[RT-5/restored] the later state is served");
     server.assertWritten("Music", 10);
   }
 
-  /** The copy of its database was made while the table was only just coming. */
+  /** Simulates restoring a backup that was taken during the initial load. */
   @Test
-  void aPartThatIsRestoredIsNotServed() {
-    server.fill("Music");
+  void doesNotServeRestoredIncompleteCopy() {
+    server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
-    restoreToFilling("right", 0);
+    restoreIncompleteCopy("right", 0);
     assertRecovered("right", "left");
   }
 
-  /** The backup is of a swap before, which was aborted. */
+  /** The backup was taken during an earlier swap, which was aborted. */
   @Test
-  void aPartOfAnEarlierSwapThatIsRestoredIsNotServed() {
-    server.fill("Music");
+  void doesNotServeRestoredCopyOfEarlierSwap() {
+    server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
-    restoreToFilling("right", new TableSwap("earlier", TableSwap.Role.COPY, 0, "left"));
+    restoreIncompleteCopy("right", new TableSwap("earlier", TableSwap.Role.COPY, 0, "left"));
     assertRecovered("right", "left");
   }
 
-  /** What was left was in memory. */
+  /** The old copy is lost too, as happens with an in-memory source. */
   @Test
-  void aPartThatIsRestoredWhileNothingElseIsLeftCanBeDeleted() {
-    server.fill("Music");
+  void deletesIncompleteCopyWhenNoOtherRemains() {
+    server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
-    restoreToFilling("right", 0);
-    server.lose("left", "Music");
+    restoreIncompleteCopy("right", 0);
+    server.loseTable("left", "Music");
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
     server.client.ok("DeleteTable", "{'TableName':'Music'}");
@@ -659,35 +660,35 @@ class SwapTest {
         "the name is free", () -> server.client.ok("ListTables", "{}").equals("{'TableNames':[]}"));
   }
 
-  /** As before, but it had the table once: a mixture of old and new. */
+  /** A backup taken during swap:back contains a mixture of old and new items. */
   @Test
-  void aMixtureThatIsRestoredIsNotServed() {
-    server.fill("Music");
+  void doesNotServeCopyRestoredToMidCatchUp() {
+    server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
     server.writeAll("Music", 10);
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
     SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
-    restoreToFilling("left", 1);
+    restoreIncompleteCopy("left", 1);
     assertRecovered("left", "right");
     server.assertWritten("Music", 10);
   }
 
-  /** Has the side that serves lack an item, and say that it is being filled. */
-  private void restoreToFilling(String instance, long generation) {
+  /** Simulates a restore by deleting an item and giving the serving copy the role COPY. */
+  private void restoreIncompleteCopy(String instance, long generation) {
     TableSwap swap = LocatedTable.of(instance, server.stored(instance, "Music")).swap();
-    restoreToFilling(instance, swap.with(TableSwap.Role.COPY, generation));
+    restoreIncompleteCopy(instance, swap.with(TableSwap.Role.COPY, generation));
   }
 
-  private void restoreToFilling(String instance, TableSwap swap) {
+  private void restoreIncompleteCopy(String instance, TableSwap swap) {
     server.delete("Music", 5);
-    LocatedTable whole = LocatedTable.of(instance, server.stored(instance, "Music"));
-    LocatedTable unused = server.sides.alter(whole, swap, SwapContext.defaultDeadline());
+    LocatedTable complete = LocatedTable.of(instance, server.stored(instance, "Music"));
+    LocatedTable unused = server.locator.alter(complete, swap, SwapContext.defaultDeadline());
   }
 
-  /** Whatever is asked for before it is recovered, the whole side stays, and nothing is served. */
-  private void assertRecovered(String restored, String whole) {
-    for (Consumer<List<String>> wish :
+  /** Asserts that reads fail and the complete copy survives until swap:recover makes it serve. */
+  private void assertRecovered(String restored, String complete) {
+    for (Consumer<List<String>> command :
         List.<Consumer<List<String>>>of(
             tables -> server.swaps.back(SwapServer.ACCOUNT, tables),
             tables -> server.swaps.finish(SwapServer.ACCOUNT, tables))) {
@@ -695,27 +696,28 @@ class SwapTest {
           400,
           server.client.send("Scan", "{'TableName':'Music','Limit':1}").status(),
           "[RT-5/part-served] a read");
-      wish.accept(List.of("Music"));
-      SwapSummary held = server.awaitState("Music", "CUT_OVER");
+      command.accept(List.of("Music"));
+      SwapSummary summary = server.awaitState("Music", "CUT_OVER");
       assertTrue(
-          held.problem().contains("'" + restored + "' has lost the table"),
-          "[RT-5/part-served] " + held);
+          summary.problem().contains("'" + restored + "' has lost the table"),
+          "[RT-5/part-served] " + summary);
     }
     server.swaps.recover(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
-    assertEquals(whole, server.servedBy("Music"), "[RT-5/part-served] the whole side is served");
+    assertEquals(
+        complete, server.servedBy("Music"), "[RT-5/part-served] the complete copy is served");
     assertTrue(server.get("Music", 5).contains("'first5'"), "[RT-5/part-served] an item");
   }
 
-  /** The job that gave the way back up is still there when the next wish comes. */
+  /** The job that aborted swap:back is still running when swap:finish arrives. */
   @Test
-  void aFinishRightAfterAnAbortedWayBackEndsTheCapture() {
-    server.fill("Music");
+  void finishAfterAbortedSwapBackStopsCapture() {
+    server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
     AtomicBoolean aborted = new AtomicBoolean();
     AtomicBoolean finished = new AtomicBoolean();
-    reached =
+    onStep =
         (table, step) -> {
           if (step == SwapStep.CREATED && aborted.compareAndSet(false, true)) {
             server.swaps.abort(SwapServer.ACCOUNT, List.of(table));
@@ -732,36 +734,36 @@ class SwapTest {
         "[RT-5/finish] the table is in no swap");
   }
 
-  /** Its instance was uninstalled for good once the table had left it. */
+  /** The instance with the old copy is permanently uninstalled after cutover. */
   @Test
-  void aSwapThatCannotEndIsFollowedByAnother() {
-    server.fill("Music");
-    followSwapThatCannotEnd();
+  void replacesSwapBlockedByUninstalledInstance() {
+    server.createWithItems("Music");
+    replaceBlockedSwap();
   }
 
-  /** Has Music on 'volatile', and what it left on 'left' uninstalled with that. */
-  private void followSwapThatCannotEnd() {
+  /** Moves Music to 'right', uninstalls 'left' with the old copy, and moves on to 'volatile'. */
+  private void replaceBlockedSwap() {
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
     CountDownLatch released = new CountDownLatch(1);
-    writeAt(SwapStep.RELEASED, "Music", released::countDown);
+    runOnceAt(SwapStep.RELEASED, "Music", released::countDown);
     uninstall("left");
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
     awaitLatch(released);
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "volatile", true);
-    SwapSummary held = awaitOver();
-    assertEquals("CUT_OVER", held.state(), "[RT-5/uninstalled] " + held);
-    assertEquals("volatile", server.status("Music").from(), "[RT-5/uninstalled] " + held);
+    SwapSummary summary = awaitSettled();
+    assertEquals("CUT_OVER", summary.state(), "[RT-5/uninstalled] " + summary);
+    assertEquals("volatile", server.status("Music").from(), "[RT-5/uninstalled] " + summary);
   }
 
   @Test
   @Tag("DROP-11")
-  void whatATableLeftOnAnUninstalledInstanceIsAnOrphanOnceThatIsBack() {
-    server.fill("Music");
+  void reportsCopyOnReinstalledInstanceAsOrphan() {
+    server.createWithItems("Music");
     server.client.ok("UpdateTable", "{'TableName':'Music','DeletionProtectionEnabled':true}");
     server.awaitActive("Music");
-    followSwapThatCannotEnd();
-    installAgain("left");
+    replaceBlockedSwap();
+    reinstall("left");
     List<OrphanSummary> orphans = server.tables.orphans();
     assertEquals(1, orphans.size(), "[RT-5/left-over] " + orphans);
     OrphanSummary left = orphans.get(0);
@@ -771,18 +773,18 @@ class SwapTest {
       assertEquals(
           List.of(),
           server.tables.reclaim(instance, List.of(left.data())),
-          "[RT-5/left-over] both sides of the swap that holds stay");
+          "[RT-5/left-over] both copies of the active swap are kept");
     }
     assertEquals(List.of(left.data()), server.tables.reclaim("left", List.of(left.data())));
-    SwapServer.await("it is gone", () -> server.stored("left", "Music") == null);
+    SwapServer.await("the orphan is deleted", () -> server.stored("left", "Music") == null);
     assertEquals("volatile", server.servedBy("Music"));
-    server.assertAlike("Music", "volatile", "right");
+    server.assertCopiesEqual("Music", "volatile", "right");
   }
 
-  /** Two engines on the same databases: the second one has the source's revision in its cache. */
+  /** Two engines share the databases, and the second has cached a handle to the source. */
   @Test
-  void anotherServerFollowsTheTable() {
-    server.fill("Music");
+  void secondServerFollowsCutover() {
+    server.createWithItems("Music");
     try (SwapServer second = open()) {
       second.put("Music", 7, "second");
       swap("Music");
@@ -797,11 +799,11 @@ class SwapTest {
   }
 
   @Test
-  void whatCannotBeIsRefusedBeforeItBegins() {
+  void rejectsInvalidRequestsUpFront() {
     server.create("Music");
-    assertRefused("no such target", "nowhere", "'nowhere' is running; backend:list shows");
-    assertRefused("it is there", "left", "is on 'left' already");
-    assertRefused("it is lost when it stops", "volatile", "--volatile");
+    assertRejected("no such target", "nowhere", "'nowhere' is running; backend:list shows");
+    assertRejected("target is the source", "left", "is already on 'left'");
+    assertRejected("target is not durable", "volatile", "--volatile");
     assertEquals(
         List.of(),
         server
@@ -817,25 +819,26 @@ class SwapTest {
         () -> server.swaps.begin(SwapServer.ACCOUNT, List.of("None"), "right", false));
     assertThrows(
         AdminException.class, () -> server.swaps.back(SwapServer.ACCOUNT, List.of("Music")));
-    CountDownLatch looked = new CountDownLatch(1);
-    CountDownLatch held = new CountDownLatch(1);
-    writeAt(
+    CountDownLatch checked = new CountDownLatch(1);
+    CountDownLatch loaded = new CountDownLatch(1);
+    runOnceAt(
         SwapStep.LOADED,
         "Music",
         () -> {
-          held.countDown();
-          awaitLatch(looked);
+          loaded.countDown();
+          awaitLatch(checked);
         });
     swap("Music");
-    awaitLatch(held);
-    assertRefused("it is in a swap", "right", "is in a swap between 'left' and 'right'");
+    awaitLatch(loaded);
+    assertRejected(
+        "another swap is active", "right", "is already in a swap between 'left' and 'right'");
     assertTrue(server.client.fails("DeleteTable", "{'TableName':'Music'}").contains("in a swap"));
     assertTrue(
         server
             .client
             .fails("UpdateTable", "{'TableName':'Music','DeletionProtectionEnabled':true}")
             .contains("in a swap"));
-    looked.countDown();
+    checked.countDown();
     server.awaitState("Music", "CUT_OVER");
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
@@ -843,22 +846,22 @@ class SwapTest {
     server.client.ok("DeleteTable", "{'TableName':'Music'}");
   }
 
-  private void assertRefused(String why, String to, String sentence) {
-    AdminException refusal =
+  private void assertRejected(String scenario, String to, String expectedText) {
+    AdminException error =
         assertThrows(
             AdminException.class,
             () -> server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), to, false),
-            why);
-    assertTrue(refusal.getMessage().contains(sentence), refusal::getMessage);
+            scenario);
+    assertTrue(error.getMessage().contains(expectedText), error::getMessage);
     SwapPlan plan = server.swaps.plan(SwapServer.ACCOUNT, List.of("Music"), to, false).get(0);
-    assertTrue(String.join(" ", plan.refusals()).contains(sentence), plan::toString);
+    assertTrue(String.join(" ", plan.refusals()).contains(expectedText), plan::toString);
   }
 
-  /** The server dies between the commit point and everything after it: the next call goes on. */
+  /** The server crashes immediately after the commit point. */
   @Test
-  void aSwitchWhoseServerDiedServesAtTheNextCall() {
-    server.fill("Music");
-    dieAt(SwapStep.MOVED, () -> swap("Music"));
+  void nextRequestCompletesInterruptedCutover() {
+    server.createWithItems("Music");
+    crashAt(SwapStep.MOVED, () -> swap("Music"));
     assertEquals(
         TableSwap.Role.COPY,
         LocatedTable.of("right", server.stored("right", "Music")).swap().role());
@@ -866,17 +869,17 @@ class SwapTest {
     assertTrue(server.get("Music", 5).contains("'first5'"), "[RT-5/follow] a read");
     server.put("Music", 5, "after");
     assertEquals("right", server.servedBy("Music"), "[RT-5/follow]");
-    SwapSummary held = server.awaitState("Music", "CUT_OVER");
-    assertEquals("right", held.from());
+    SwapSummary summary = server.awaitState("Music", "CUT_OVER");
+    assertEquals("right", summary.from());
     assertNotNull(server.stored("left", "Music"));
     assertTrue(server.get("Music", 5).contains("'after'"));
   }
 
-  /** Has the server end when a step of Music's swap has been done; another one is to be opened. */
-  private void dieAt(SwapStep last, Runnable begin) {
+  /** Stops the server after a step of Music's swap. The caller must open a new server. */
+  private void crashAt(SwapStep last, Runnable begin) {
     CountDownLatch died = new CountDownLatch(1);
     CountDownLatch never = new CountDownLatch(1);
-    writeAt(
+    runOnceAt(
         last,
         "Music",
         () -> {
@@ -890,16 +893,16 @@ class SwapTest {
     begin.run();
     awaitLatch(died);
     server.close();
-    reached = (table, step) -> {};
+    onStep = (table, step) -> {};
   }
 
-  /** As where another database took the place of the one that the table was in. */
+  /** This can happen when an instance is pointed at a different database. */
   @Test
-  void anotherTableOfTheNameIsNotRead() {
+  void rejectsSnapshotOfDifferentTableWithSameName() {
     server.create("Music");
-    LocatedTable there = LocatedTable.of("left", server.stored("left", "Music"));
-    server.swapping.openSnapshot(there).close();
-    TableDefinition table = there.definition();
+    LocatedTable located = LocatedTable.of("left", server.stored("left", "Music"));
+    server.context.openSnapshot(located).close();
+    TableDefinition table = located.definition();
     TableDefinition expected =
         new TableDefinition(
             TableId.random(),
@@ -917,39 +920,41 @@ class SwapTest {
             table.dueAt());
     assertThrows(
         TransientException.class,
-        () -> server.swapping.openSnapshot(new LocatedTable("left", there.stored(), expected)));
+        () -> server.context.openSnapshot(new LocatedTable("left", located.stored(), expected)));
   }
 
-  /** The registry still names the side that was left. */
+  /** The export runs while the name registry still points to the source. */
   @Test
-  void anExportReadsTheSideThatServes() throws Exception {
-    server.fill("Music");
+  void exportReadsServingCopy() throws Exception {
+    server.createWithItems("Music");
     Path file = folder.resolve("music.jsonl");
-    writeAt(
+    runOnceAt(
         SwapStep.MOVED,
         "Music",
         () -> {
           server.put("Music", 5, "since");
           ExportSummary unused =
               new SnapshotAdmin(
-                      server.backends, server.swapping.registry(), server.swapping.snapshots())
+                      server.backends, server.context.registry(), server.context.snapshots())
                   .export(ExportRequest.of(SwapServer.ACCOUNT, "Music", file), sofar -> true);
         });
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
-    assertTrue(Files.readString(file).contains("since"), "[RT-5/export] what was written since");
+    assertTrue(
+        Files.readString(file).contains("since"),
+        "[RT-5/export] includes a write made after cutover");
   }
 
-  /** As a source in memory: the process that switched took it along before the registry knew. */
+  /** Simulates an in-memory source whose server crashes before it updates the name registry. */
   @Test
-  void aSourceThatIsLostRightAfterTheSwitchIsNotMissed() {
-    server.fill("Music");
-    dieAt(SwapStep.SERVING, () -> swap("Music"));
-    server.lose("left", "Music");
+  void completesWhenSourceIsLostAfterCutover() {
+    server.createWithItems("Music");
+    crashAt(SwapStep.SERVING, () -> swap("Music"));
+    server.loseTable("left", "Music");
     server = open();
-    SwapSummary held = awaitOver();
-    assertEquals("CUT_OVER", held.state(), "[RT-5/lost-source] " + held);
-    assertEquals("right", held.from(), "[RT-5/lost-source] " + held);
+    SwapSummary summary = awaitSettled();
+    assertEquals("CUT_OVER", summary.state(), "[RT-5/lost-source] " + summary);
+    assertEquals("right", summary.from(), "[RT-5/lost-source] " + summary);
     assertEquals("right", server.servedBy("Music"));
     assertTrue(server.get("Music", 5).contains("'first5'"), "[RT-5/lost-source] a read");
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
@@ -957,66 +962,68 @@ class SwapTest {
     server.put("Music", 5, "after");
   }
 
-  /** The side that a table left was lost; the way back fills it anew, and is interrupted. */
+  /**
+   * The old copy is lost, so swap:back creates a new target. The server crashes before loading it.
+   */
   @Test
-  void aWayBackToALostSideBeginsAgainAfterItsServerDied() {
-    interruptWayBack();
+  void reloadsRecreatedTargetAfterCrash() {
+    crashDuringSwapBack();
     server = open();
-    awaitOver();
+    awaitSettled();
     assertEquals("left", server.servedBy("Music"), "[RT-5/part] " + server.status("Music"));
-    server.assertAlike("Music", "left", "right");
+    server.assertCopiesEqual("Music", "left", "right");
   }
 
   @Test
-  void aPartOfATableIsNotRecovered() {
-    interruptWayBack();
-    server.lose("right", "Music");
+  void rejectsRecoveryFromIncompleteCopy() {
+    crashDuringSwapBack();
+    server.loseTable("right", "Music");
     server = open();
     server.awaitState("Music", "CUT_OVER");
-    AdminException refusal =
+    AdminException error =
         assertThrows(
             AdminException.class,
             () -> server.swaps.recover(SwapServer.ACCOUNT, List.of("Music")),
             "[RT-5/part-recovered]");
-    assertTrue(refusal.getMessage().contains("a part only"), refusal::getMessage);
+    assertTrue(error.getMessage().contains("incomplete copy"), error::getMessage);
   }
 
-  private void interruptWayBack() {
-    server.fill("Music");
+  private void crashDuringSwapBack() {
+    server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
-    server.lose("left", "Music");
-    dieAt(SwapStep.CREATED, () -> server.swaps.back(SwapServer.ACCOUNT, List.of("Music")));
+    server.loseTable("left", "Music");
+    crashAt(SwapStep.CREATED, () -> server.swaps.back(SwapServer.ACCOUNT, List.of("Music")));
   }
 
-  /** The swap has let go of the table, and has not yet cleared away what is left of it. */
+  /** DeleteTable arrives after capture has stopped and before the old copy is deleted. */
   @Test
-  void aTableThatIsDeletedWhileItsSwapEndsTakesItsOtherSideAlong() {
-    server.fill("Music");
+  void deleteTableDuringCleanupRemovesBothCopies() {
+    server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
-    writeAt(
+    runOnceAt(
         SwapStep.RELEASED, "Music", () -> server.client.ok("DeleteTable", "{'TableName':'Music'}"));
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
-    SwapSummary ended = awaitOver();
+    SwapSummary ended = awaitSettled();
     assertEquals("ENDED", ended.state(), "[RT-5/deleted] " + ended);
-    assertNull(server.stored("left", "Music"), "[RT-5/deleted] the other side");
+    assertNull(server.stored("left", "Music"), "[RT-5/deleted] the old copy is deleted");
     SwapServer.await(
-        "DeleteTable is through",
+        "DeleteTable has completed",
         () -> server.client.ok("ListTables", "{}").equals("{'TableNames':[]}"));
     server.create("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
   }
 
-  /** Its instance comes back once the table is gone and no name leads to it. */
+  /** The old copy's instance returns after the table was deleted and unregistered. */
   @Test
-  void theOtherSideOfADeletedTableGoesWhenItsInstanceIsBack() {
-    server.fill("Music");
+  void dropsOldCopyOfDeletedTableWhenInstanceReturns() {
+    server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
     CountDownLatch deleted = new CountDownLatch(1);
-    writeAt(
+    runOnceAt(
         SwapStep.RELEASED,
         "Music",
         () -> {
@@ -1027,11 +1034,11 @@ class SwapTest {
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
     awaitLatch(deleted);
     SwapServer.await(
-        "DeleteTable is through",
+        "DeleteTable has completed",
         () -> server.client.ok("ListTables", "{}").equals("{'TableNames':[]}"));
-    installAgain("left");
-    SwapSummary ended = awaitOver();
+    reinstall("left");
+    SwapSummary ended = awaitSettled();
     assertEquals("ENDED", ended.state(), "[RT-5/deleted] " + ended);
-    SwapServer.await("the other side is gone", () -> server.stored("left", "Music") == null);
+    SwapServer.await("the old copy is deleted", () -> server.stored("left", "Music") == null);
   }
 }

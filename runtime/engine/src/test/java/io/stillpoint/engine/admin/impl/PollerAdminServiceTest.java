@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What operators see of the control plane. */
+/** Tests the control plane status shown to operators. */
 @Tag("OPS-4")
 class PollerAdminServiceTest {
   private static final String CREATE =
@@ -20,27 +20,27 @@ class PollerAdminServiceTest {
           + "\"KeySchema\":[{\"AttributeName\":\"a\",\"KeyType\":\"HASH\"}]}";
 
   @Test
-  void aDeletionThatIsNotDueIsShownWithItsTime() {
+  void reportsPendingDeletionWithDueTime() {
     try (TestBackend backend = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(backend)) {
       PollerAdminService poller = new PollerAdminService(engine.control, engine.backends);
       engine.create(CREATE);
       engine.awaitStatus("Music", "ACTIVE");
       assertEquals(List.of(), poller.status().operations());
-      TestEngine.await("it has nothing to do", () -> poller.status().state().equals("IDLE"));
+      TestEngine.await("the poller is idle", () -> poller.status().state().equals("IDLE"));
 
       engine.delay(backend.storage(), Duration.ofHours(1));
       engine.delete("Music");
       PollerStatus status =
           TestEngine.await(
-              "the next look is planned",
+              "the next pass is scheduled",
               () -> poller.status().nextWake().isPresent() ? poller.status() : null);
       PollerStatus.Operation deletion = status.operations().get(0);
       assertEquals("DeleteTable", deletion.name());
-      assertEquals("WORKING", status.state(), "a deletion is left to do");
+      assertEquals("WORKING", status.state(), "a deletion is pending");
       assertEquals("Music", deletion.table());
       assertEquals("local", deletion.instance());
-      // The plan is made of a delay, so it is not exact to the nanosecond.
+      // The pass is scheduled by a relative delay, so the two times differ slightly.
       assertTrue(
           Duration.between(deletion.due().orElseThrow(), status.nextWake().orElseThrow())
                   .abs()
@@ -52,13 +52,13 @@ class PollerAdminServiceTest {
 
       long before = status.passes();
       poller.wake();
-      TestEngine.await("a look after the wake", () -> poller.status().passes() > before);
+      TestEngine.await("a pass follows the wake-up", () -> poller.status().passes() > before);
       assertEquals(1, poller.status().wakes().get("operator"));
     }
   }
 
   @Test
-  void withoutTheHomeInstanceItSaysWhy() {
+  void reportsUnavailableHomeInstance() {
     try (TestEngine engine = new TestEngine(step -> {})) {
       PollerStatus status = new PollerAdminService(engine.control, engine.backends).status();
       assertTrue(status.problem().contains("'local'"), status.problem());

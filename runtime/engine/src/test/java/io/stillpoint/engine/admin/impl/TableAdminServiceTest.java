@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What operators see of the tables while backends come and go. */
+/** Tests table listings and name reuse as instances are added and removed. */
 @Tag("OPS-1")
 class TableAdminServiceTest {
   private static final String CREATE =
@@ -38,13 +38,13 @@ class TableAdminServiceTest {
   }
 
   @Test
-  void listsTablesAlsoWhileTheirBackendIsAway() {
+  void listsTablesOfUnavailableInstance() {
     try (TestBackend far = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(backend)) {
       ServiceException misplaced =
           assertThrows(ServiceException.class, () -> engine.create(CREATE));
       assertEquals(ErrorType.VALIDATION, misplaced.type());
-      assertTrue(misplaced.getMessage().contains("'far', which is not there. Running: 'local'."));
+      assertTrue(misplaced.getMessage().contains("'far', which is not running. Running: 'local'."));
 
       engine.add("far", far.storage(), far.coordination());
       TestEngine.await(
@@ -55,25 +55,26 @@ class TableAdminServiceTest {
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
-      TableSummary shown = tables.list().get(0);
-      assertEquals("ACTIVE", shown.status());
-      assertEquals(0, shown.items().getAsLong());
+      TableSummary summary = tables.list().get(0);
+      assertEquals("ACTIVE", summary.status());
+      assertEquals(0, summary.items().getAsLong());
       assertTrue(tables.describeJson(TestEngine.ACCOUNT, "FarAway").startsWith("{\"Table\":{"));
       assertThrows(AdminException.class, () -> tables.describeJson(TestEngine.ACCOUNT, "Missing"));
 
-      // The table's instance goes; that of the registry stays.
+      // Remove the table's instance and keep the home instance.
       engine.backends.services().removeStorage(far.storage());
       engine.backends.services().removeCoordination(far.coordination());
       List<TableSummary> listed = tables.list();
       assertEquals("UNAVAILABLE", listed.get(0).status());
-      assertEquals(List.of("FarAway"), tables.names(), "names need no instance but the home");
+      assertEquals(
+          List.of("FarAway"), tables.names(), "listing names needs only the home instance");
       assertTrue(listed.get(0).problem().contains("'far'"), listed.get(0).problem());
       assertEquals("{\"TableNames\":[\"FarAway\"]}", engine.list("{}"));
 
       engine.backends.services().removeStorage(backend.storage());
       engine.backends.services().removeCoordination(backend.coordination());
-      AdminException refusal = assertThrows(AdminException.class, tables::list);
-      assertTrue(refusal.getMessage().contains("'local'"), refusal.getMessage());
+      AdminException error = assertThrows(AdminException.class, tables::list);
+      assertTrue(error.getMessage().contains("'local'"), error.getMessage());
       assertEquals(
           "FarAway",
           engine.tables.cached(TestEngine.ACCOUNT, "FarAway").definition().name(),
@@ -81,9 +82,9 @@ class TableAdminServiceTest {
     }
   }
 
-  /** It lets the time of each call pass, which others need for theirs. */
+  /** The unresponsive instance uses up the whole deadline of each call. */
   @Test
-  void aFrozenInstanceMakesNoOtherTableUnavailable() {
+  void unresponsiveInstanceDoesNotAffectOtherTables() {
     Thread caller = Thread.currentThread();
     AtomicInteger waits = new AtomicInteger();
     AtomicBoolean frozen = new AtomicBoolean();
@@ -97,7 +98,7 @@ class TableAdminServiceTest {
                         while (!deadline.hasPassed()) {
                           LockSupport.parkNanos(deadline.remainingNanos());
                         }
-                        throw new TransientException("'far' does not answer");
+                        throw new TransientException("'far' does not respond");
                       }
                     });
         TestBackend home =
@@ -127,14 +128,14 @@ class TableAdminServiceTest {
       assertEquals(
           List.of("UNAVAILABLE", "UNAVAILABLE", "ACTIVE"),
           listed.stream().map(TableSummary::status).toList(),
-          "only the tables of the frozen instance are");
-      assertEquals("'far' does not answer", listed.get(1).problem());
-      assertEquals(1, waits.get(), "it is waited for once");
+          "only the unresponsive instance's tables are unavailable");
+      assertEquals("'far' does not respond", listed.get(1).problem());
+      assertEquals(1, waits.get(), "the listing waits for the instance only once");
     }
   }
 
-  /** As a backend in memory does when its bundle is replaced. */
-  private static void beginAnew(TestEngine engine, TestBackend old, TestBackend fresh) {
+  /** Replaces an in-memory instance with an empty one, as a bundle update does. */
+  private static void restartInMemory(TestEngine engine, TestBackend old, TestBackend fresh) {
     if (old != null) {
       engine.backends.services().removeStorage(old.storage());
     }
@@ -147,42 +148,44 @@ class TableAdminServiceTest {
   }
 
   @Test
-  void theNamesOfTablesThatWereInMemoryAreFreeAgain() {
+  void freesNamesOfLostInMemoryTables() {
     try (TestBackend first = TestBackend.inMemory();
         TestBackend second = TestBackend.inMemory();
         TestBackend third = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(backend)) {
-      beginAnew(engine, null, first);
+      restartInMemory(engine, null, first);
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
 
-      beginAnew(engine, first, second);
+      restartInMemory(engine, first, second);
       Tables tables =
           new TableAdminService(
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
       assertEquals(
-          "It was in the memory of 'far', which has begun anew: create it again, or delete it.",
+          "The table was lost when in-memory instance 'far' restarted. Create it again or"
+              + " delete it.",
           tables.list().get(0).problem());
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
 
-      beginAnew(engine, second, third);
-      ServiceException gone = assertThrows(ServiceException.class, () -> engine.delete("FarAway"));
-      assertEquals(ErrorType.RESOURCE_NOT_FOUND, gone.type());
+      restartInMemory(engine, second, third);
+      ServiceException notFound =
+          assertThrows(ServiceException.class, () -> engine.delete("FarAway"));
+      assertEquals(ErrorType.RESOURCE_NOT_FOUND, notFound.type());
       assertEquals("{\"TableNames\":[]}", engine.list("{}"));
     }
   }
 
-  /** A database may come back, and so may another instance that has the other side of a swap. */
+  /** A database may be restored, or an unavailable instance may hold a copy from a swap. */
   @Test
-  void theNameOfATableThatMayBeSomewhereStaysTaken() {
+  void keepsNameWhileTableMayStillExist() {
     try (TestBackend first = TestBackend.inMemory();
         TestBackend second = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(backend)) {
-      beginAnew(engine, null, first);
+      restartInMemory(engine, null, first);
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
-      beginAnew(engine, first, second);
+      restartInMemory(engine, first, second);
 
       Map<String, Object> connecting = TestEngine.properties("other");
       connecting.put(BackendProperties.STATUS, "CONNECTING");
@@ -200,31 +203,31 @@ class TableAdminServiceTest {
     }
   }
 
-  /** Each server has a memory of its own. */
+  /** An in-memory instance is private to each server. */
   @Test
-  void theNameOfATableInAnotherServersMemoryStaysTaken() {
+  void keepsNameOfTableInAnotherServersMemory() {
     try (TestBackend first = TestBackend.inMemory();
         TestBackend second = TestBackend.inMemory();
         TestEngine engine =
             TestEngine.sharing(
                 backend.storage(), backend.coordination(), step -> {}, TestEngine.TAKEOVER_DELAY)) {
-      beginAnew(engine, null, first);
+      restartInMemory(engine, null, first);
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
-      beginAnew(engine, first, second);
+      restartInMemory(engine, first, second);
       assertThrows(ServiceException.class, () -> engine.create(CREATE));
       assertEquals("{\"TableNames\":[\"FarAway\"]}", engine.list("{}"));
     }
   }
 
   @Test
-  void refusesAnInstanceOfAnotherCluster() {
+  void rejectsInstanceOfAnotherCluster() {
     TestBackend foreign = TestBackend.inMemory();
     foreign.storage().join("another-cluster", TestEngine.deadline());
     try (TestEngine engine = TestEngine.on(backend)) {
       engine.add("stray", foreign.storage(), foreign.coordination());
       TestEngine.await(
-          "the stray instance is refused",
+          "the foreign instance is rejected",
           () ->
               engine.backends.instances().stream()
                   .anyMatch(

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** The table operations: their answers, states and refusals. */
+/** Tests the responses, status transitions and errors of the table operations. */
 @Tag("DDB-1")
 class TableOperationsTest {
   private static final String MUSIC =
@@ -66,12 +66,12 @@ class TableOperationsTest {
     TableHandle open = engine.tables.open(TestEngine.ACCOUNT, "Music", TestEngine.deadline());
     Json.Obj deleted = (Json.Obj) engine.delete("Music").get("TableDescription");
     assertEquals("DELETING", TestEngine.text(deleted, "TableStatus"));
-    assertRefused(
+    assertRejected(
         ErrorType.RESOURCE_NOT_FOUND,
         "Requested resource not found",
         () -> engine.tables.reopen(open, TestEngine.deadline()));
     TestEngine.await("Music is gone", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
-    assertRefused(
+    assertRejected(
         ErrorType.RESOURCE_NOT_FOUND,
         "Requested resource not found: Table: Music not found",
         () -> engine.describe("Music"));
@@ -90,20 +90,20 @@ class TableOperationsTest {
     engine.update(protect);
     String updating =
         "Attempt to change a resource which is still in use: Table is being updated: Busy";
-    assertRefused(ErrorType.RESOURCE_IN_USE, updating, () -> engine.update(protect));
-    assertRefused(ErrorType.RESOURCE_IN_USE, updating, () -> engine.delete("Busy"));
-    // It goes on serving meanwhile.
+    assertRejected(ErrorType.RESOURCE_IN_USE, updating, () -> engine.update(protect));
+    assertRejected(ErrorType.RESOURCE_IN_USE, updating, () -> engine.delete("Busy"));
+    // An UPDATING table still serves requests.
     engine.tables.open(TestEngine.ACCOUNT, "Busy", TestEngine.deadline());
     engine.create(table("Slow"));
-    assertRefused(
+    assertRejected(
         ErrorType.RESOURCE_NOT_FOUND,
         "Requested resource not found",
         () -> engine.tables.open(TestEngine.ACCOUNT, "Slow", TestEngine.deadline()));
-    assertRefused(
+    assertRejected(
         ErrorType.RESOURCE_IN_USE,
         "Attempt to change a resource which is still in use: Table is being created: Slow",
         () -> engine.delete("Slow"));
-    assertRefused(
+    assertRejected(
         ErrorType.RESOURCE_IN_USE,
         "Attempt to change a resource which is still in use: Table is being created: Slow",
         () -> engine.update(json("{'TableName':'Slow','BillingMode':'PAY_PER_REQUEST'}")));
@@ -114,17 +114,17 @@ class TableOperationsTest {
     assertEquals(
         engine.describe("Going"),
         engine.delete("Going").get("TableDescription"),
-        "a second DeleteTable answers as DescribeTable and changes nothing");
-    assertRefused(
+        "a repeated DeleteTable returns the current description");
+    assertRejected(
         ErrorType.RESOURCE_IN_USE,
         "Table already exists: Going",
         () -> engine.create(table("Going")));
   }
 
   @Test
-  void refusesASecondTableOfAName() {
+  void rejectsDuplicateTableName() {
     engine.create(table("Twice"));
-    assertRefused(
+    assertRejected(
         ErrorType.RESOURCE_IN_USE,
         "Table already exists: Twice",
         () -> engine.create(table("Twice")));
@@ -162,7 +162,7 @@ class TableOperationsTest {
                 + "'WriteCapacityUnits':5},'AttributeDefinitions':[{'AttributeName':'a',"
                 + "'AttributeType':'S'}],'KeySchema':[{'AttributeName':'a','KeyType':'HASH'}]}"));
     engine.awaitStatus("Units", "ACTIVE");
-    assertRefused(
+    assertRejected(
         ErrorType.VALIDATION,
         "The provisioned throughput for the table will not change. The requested value equals the"
             + " current value. Current ReadCapacityUnits provisioned for the table: 5. Requested"
@@ -183,7 +183,7 @@ class TableOperationsTest {
             "{'TableName':'Units','DeletionProtectionEnabled':true,"
                 + "'TableClass':'STANDARD_INFREQUENT_ACCESS'}"));
     engine.awaitStatus("Units", "ACTIVE");
-    assertRefused(
+    assertRejected(
         ErrorType.VALIDATION,
         "Resource cannot be deleted as it is currently protected against deletion. Disable"
             + " deletion protection first.",
@@ -191,10 +191,10 @@ class TableOperationsTest {
   }
 
   @Test
-  void seesNoTableOfAnotherAccount() {
+  void hidesTablesOfOtherAccounts() {
     engine.create(table("Mine"));
     engine.awaitStatus("Mine", "ACTIVE");
-    assertRefused(
+    assertRejected(
         ErrorType.RESOURCE_NOT_FOUND,
         "Requested resource not found",
         () -> engine.tables.open("111111111111", "Mine", TestEngine.deadline()));
@@ -217,7 +217,7 @@ class TableOperationsTest {
     return text.replace('\'', '"');
   }
 
-  /** An index on year, with further definitions. */
+  /** Builds an UpdateTable request that adds the index byLabel. */
   private static String newIndex(String key, String definitions) {
     return json(
         "{'TableName':'Music','AttributeDefinitions':["
@@ -229,12 +229,12 @@ class TableOperationsTest {
 
   @Test
   @Tag("DDB-5")
-  void onlyWhatANewIndexUsesMustHaveTheTypeThatItHas() {
+  void checksTypesOnlyForKeysOfNewIndex() {
     engine.create(json(MUSIC));
     engine.awaitStatus("Music", "ACTIVE");
     String label = "{'AttributeName':'label','AttributeType':'S'}";
     String song = ",{'AttributeName':'song','AttributeType':'N'}";
-    assertRefused(
+    assertRejected(
         ErrorType.VALIDATION,
         "One or more parameter values were invalid: Attribute song is defined as S already and"
             + " cannot be redefined as N",
@@ -252,10 +252,10 @@ class TableOperationsTest {
 
   @Test
   @Tag("DDB-5")
-  void aGlobalIndexWithMoreKeyAttributesIsRefusedAsNotSupported() {
+  void rejectsMultiAttributeIndexKeys() {
     engine.create(json(MUSIC));
     engine.awaitStatus("Music", "ACTIVE");
-    assertRefused(
+    assertRejected(
         ErrorType.VALIDATION,
         "One or more parameter values were invalid: A global index with several HASH or RANGE"
             + " attributes is not supported by this version",
@@ -270,9 +270,9 @@ class TableOperationsTest {
                         + "{'AttributeName':'year','AttributeType':'N'}")));
   }
 
-  private static void assertRefused(ErrorType type, String message, Executable call) {
-    ServiceException refusal = assertThrows(ServiceException.class, call);
-    assertEquals(message, refusal.getMessage());
-    assertEquals(type, refusal.type());
+  private static void assertRejected(ErrorType type, String message, Executable call) {
+    ServiceException error = assertThrows(ServiceException.class, call);
+    assertEquals(message, error.getMessage());
+    assertEquals(type, error.type());
   }
 }

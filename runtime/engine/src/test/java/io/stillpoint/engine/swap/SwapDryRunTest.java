@@ -11,11 +11,11 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a dry run says of a swap. */
-class SwapPlansTest {
+/** Tests the estimates of a swap dry run. */
+class SwapDryRunTest {
   @Test
   @Tag("OPS-1")
-  void aTableThatTakesTooLongToMeasureIsNotCalledEmpty() {
+  void reportsUnknownSizeWhenMeasurementTimesOut() {
     try (TestBackend home = TestBackend.inMemory();
         TestBackend right = TestBackend.inMemory();
         TestBackend left =
@@ -23,7 +23,7 @@ class SwapPlansTest {
                 .before(
                     "measure",
                     deadline -> {
-                      throw new TransientException("the scan was cut short");
+                      throw new TransientException("the scan timed out");
                     });
         SwapServer server =
             new SwapServer(
@@ -32,8 +32,8 @@ class SwapPlansTest {
       SwapPlan plan =
           server.swaps.plan(SwapServer.ACCOUNT, List.of("Large"), "right", false).get(0);
       assertEquals(List.of(), plan.refusals());
-      assertEquals(OptionalLong.empty(), plan.items(), "its size is not known");
-      assertEquals(OptionalLong.empty(), plan.seconds(), "nor how long it takes");
+      assertEquals(OptionalLong.empty(), plan.items(), "the size is unknown");
+      assertEquals(OptionalLong.empty(), plan.seconds(), "the duration is unknown");
     }
   }
 }

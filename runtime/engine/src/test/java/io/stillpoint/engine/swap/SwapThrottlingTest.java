@@ -23,24 +23,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A swap ends although more keys are written than are carried over in the same time: the target
- * takes nothing before so many writes were acknowledged, unless writes wait.
+ * Tests that a swap completes when clients write faster than it replicates. Unless writes are
+ * paused, the target delays each load until many more writes have been acknowledged.
  */
 @Tag("RT-5")
-class OutrunSwapTest {
+class SwapThrottlingTest {
   private static final int WRITERS = 4;
   private static final int KEYS = 1_000;
 
-  /** More than may be left for the last pause. */
-  private static final int WRITES_PER_LOAD = CatchUpPass.FEW + 50;
+  /** More than the backlog that is left for a write pause. */
+  private static final int WRITES_PER_LOAD = CatchUpPass.SMALL_BACKLOG + 50;
 
   private final AtomicInteger next = new AtomicInteger();
   private final AtomicInteger written = new AtomicInteger();
-  private final Queue<String> told = new ConcurrentLinkedQueue<>();
-  private volatile boolean over;
+  private final Queue<String> problems = new ConcurrentLinkedQueue<>();
+  private volatile boolean stopped;
   private SwapServer server;
 
-  private StorageEngine outrun(StorageEngine storage) {
+  private StorageEngine slowerThanWriters(StorageEngine storage) {
     return (StorageEngine)
         Proxy.newProxyInstance(
             StorageEngine.class.getClassLoader(),
@@ -50,7 +50,7 @@ class OutrunSwapTest {
                 int enough = written.get() + WRITES_PER_LOAD;
                 SwapServer.await(
                     WRITES_PER_LOAD + " keys were written during a load",
-                    () -> over || written.get() >= enough);
+                    () -> stopped || written.get() >= enough);
               }
               try {
                 return method.invoke(storage, arguments);
@@ -65,7 +65,7 @@ class OutrunSwapTest {
   }
 
   private void write() {
-    while (!over) {
+    while (!stopped) {
       int number = next.getAndIncrement();
       server.put("Music", number % KEYS, "write" + number);
       written.incrementAndGet();
@@ -73,37 +73,37 @@ class OutrunSwapTest {
   }
 
   @Test
-  void aSwapEndsHoweverFastItsTableIsWrittenTo() throws Exception {
+  void completesWhenWritersOutpaceReplication() throws Exception {
     Map<String, TestBackend> instances =
         Map.of(
             "local", TestBackend.inMemory(),
             "left", TestBackend.inMemory(),
-            "right", TestBackend.inMemory().through(this::outrun));
+            "right", TestBackend.inMemory().through(this::slowerThanWriters));
     ExecutorService clients = Executors.newFixedThreadPool(WRITERS);
     server =
         new SwapServer(
             instances,
             (table, step) -> {
               if (step == SwapStep.PAUSED) {
-                told.add(server.status(table).problem());
+                problems.add(server.status(table).problem());
               }
             });
     try {
-      server.fill("Music");
+      server.createWithItems("Music");
       List<Future<?>> writers = new ArrayList<>();
       for (int i = 0; i < WRITERS; i++) {
         writers.add(clients.submit(this::write));
       }
       server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
-      SwapSummary held = server.awaitState("Music", "CUT_OVER");
-      assertEquals("right", server.servedBy("Music"), held::toString);
-      over = true;
+      SwapSummary summary = server.awaitState("Music", "CUT_OVER");
+      assertEquals("right", server.servedBy("Music"), summary::toString);
+      stopped = true;
       for (Future<?> writer : writers) {
         writer.get(20, TimeUnit.SECONDS);
       }
-      assertTrue(told.element().contains("written to faster"), told::toString);
+      assertTrue(problems.element().contains("written to faster"), problems::toString);
     } finally {
-      over = true;
+      stopped = true;
       clients.shutdownNow();
       server.close();
       instances.values().forEach(TestBackend::close);

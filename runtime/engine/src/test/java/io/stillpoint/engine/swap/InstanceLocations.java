@@ -9,24 +9,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where the instances of a server are that more than one process opens: 'local' is its home, a
- * table goes from 'left' to 'right'.
+ * Locates the databases that several test processes open. 'local' is the home instance, and tables
+ * move from 'left' to 'right'.
  *
- * @param folder of SQLite's files
- * @param port of the PostgreSQL server
- * @param database on it, with a schema for each instance
- * @param onPostgres whether all are there, so that two processes can serve at once; else 'right' is
+ * @param folder the directory of the SQLite files
+ * @param port the PostgreSQL port
+ * @param database the PostgreSQL database, with one schema per instance
+ * @param onPostgres true if all instances use PostgreSQL, so that two processes can run at once;
+ *     false if only 'right' does
  */
-record Places(Path folder, int port, String database, boolean onPostgres) {
-  /** As a program's arguments. */
-  List<String> words() {
+record InstanceLocations(Path folder, int port, String database, boolean onPostgres) {
+  List<String> toArguments() {
     return List.of(
         folder.toString(), Integer.toString(port), database, Boolean.toString(onPostgres));
   }
 
-  static Places of(String... words) {
-    return new Places(
-        Path.of(words[0]), Integer.parseInt(words[1]), words[2], Boolean.parseBoolean(words[3]));
+  static InstanceLocations of(String... args) {
+    return new InstanceLocations(
+        Path.of(args[0]), Integer.parseInt(args[1]), args[2], Boolean.parseBoolean(args[3]));
   }
 
   Map<String, TestBackend> open() {

@@ -25,48 +25,48 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A server that stood still between its look at a table and the step that follows, while others
- * moved the table on: the step is done late, from what was seen then.
+ * Tests a server that stalls between reading a swap's state and acting on it while another server
+ * advances the swap. The late action must do no harm.
  */
 @Tag("RT-5")
-class WokenServerTest {
+class StalledServerTest {
   private static final List<String> MUSIC = List.of("Music");
 
   private final Map<String, TestBackend> instances =
       Map.of(
           "local", TestBackend.inMemory(),
-          "left", TestBackend.inMemory().through(this::asleep),
-          "right", TestBackend.inMemory().through(this::asleep));
-  private final AtomicReference<Seen> seen = new AtomicReference<>();
-  private final AtomicReference<Stand> stand = new AtomicReference<>();
-  private final AtomicReference<Sleep> sleep = new AtomicReference<>();
-  private final SwapServer server = new SwapServer(instances, this::look);
+          "left", TestBackend.inMemory().through(this::stalling),
+          "right", TestBackend.inMemory().through(this::stalling));
+  private final AtomicReference<StaleState> staleState = new AtomicReference<>();
+  private final AtomicReference<Breakpoint> breakpoint = new AtomicReference<>();
+  private final AtomicReference<Stall> stall = new AtomicReference<>();
+  private final SwapServer server = new SwapServer(instances, this::onStep);
 
-  /** What a server has looked at before it tells the registry that the table is on 'right'. */
-  private record Seen(SwapRecord row, LocatedTable left) {}
+  /** The state that a server read just before registering the cutover to 'right'. */
+  private record StaleState(SwapRecord row, LocatedTable left) {}
 
-  /** Has the server that is awake wait once it has done a step. */
-  private record Stand(SwapStep at, CountDownLatch there, CountDownLatch go) {
-    Stand(SwapStep at) {
+  /** Blocks the active job owner after a step. */
+  private record Breakpoint(SwapStep at, CountDownLatch reached, CountDownLatch proceed) {
+    Breakpoint(SwapStep at) {
       this(at, new CountDownLatch(1), new CountDownLatch(1));
     }
   }
 
-  /** What others do before a call of the sleeper's thread to a storage. */
-  private record Sleep(Thread sleeper, String before, Runnable others) {}
+  /** Runs {@code meanwhile} before a thread's next call to the named storage method. */
+  private record Stall(Thread thread, String before, Runnable meanwhile) {}
 
-  private StorageEngine asleep(StorageEngine storage) {
+  private StorageEngine stalling(StorageEngine storage) {
     return (StorageEngine)
         Proxy.newProxyInstance(
             StorageEngine.class.getClassLoader(),
             new Class<?>[] {StorageEngine.class},
             (proxy, method, arguments) -> {
-              Sleep now = sleep.get();
-              if (now != null
-                  && now.sleeper() == Thread.currentThread()
-                  && now.before().equals(method.getName())
-                  && sleep.compareAndSet(now, null)) {
-                now.others().run();
+              Stall current = stall.get();
+              if (current != null
+                  && current.thread() == Thread.currentThread()
+                  && current.before().equals(method.getName())
+                  && stall.compareAndSet(current, null)) {
+                current.meanwhile().run();
               }
               try {
                 return method.invoke(storage, arguments);
@@ -78,55 +78,55 @@ class WokenServerTest {
 
   private static void await(CountDownLatch latch) {
     try {
-      assertTrue(latch.await(30, TimeUnit.SECONDS), "waited 30 s in vain");
+      assertTrue(latch.await(30, TimeUnit.SECONDS), "the latch was not released within 30 s");
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
   }
 
-  /** Returns once the server that is awake has done a step, and waits. */
-  private Stand standAt(SwapStep step, Runnable begin) {
-    Stand next = new Stand(step);
-    stand.set(next);
+  /** Runs an action and waits until the active job owner is blocked after the given step. */
+  private Breakpoint runUntil(SwapStep step, Runnable begin) {
+    Breakpoint next = new Breakpoint(step);
+    breakpoint.set(next);
     begin.run();
-    await(next.there());
+    await(next.reached());
     return next;
   }
 
-  /** Does one step for Music's swap, asleep before the first such call. */
-  private void stepAsleep(String before, Runnable others) {
+  /** Runs one step of Music's swap, stalling before its first call to the named storage method. */
+  private void runStalledStep(String before, Runnable meanwhile) {
     SwapRecord row = row("Music");
-    SwapJobHandler work =
-        new SwapJobHandler(server.swapping, SwapJobPayload.of(row), row.cutovers(), Bytes.EMPTY);
-    sleep.set(new Sleep(Thread.currentThread(), before, others));
-    work.step();
-    work.close();
-    assertNull(sleep.get(), "it slept");
+    SwapJobHandler handler =
+        new SwapJobHandler(server.context, SwapJobPayload.of(row), row.cutovers(), Bytes.EMPTY);
+    stall.set(new Stall(Thread.currentThread(), before, meanwhile));
+    handler.step();
+    handler.close();
+    assertNull(stall.get(), "the step reached the stall");
   }
 
   private SwapRecord row(String table) {
     return server
-        .swapping
+        .context
         .records()
         .find(SwapServer.ACCOUNT, table, SwapContext.defaultDeadline())
         .orElseThrow();
   }
 
-  private void look(String table, SwapStep step) {
-    Stand now = stand.get();
-    if (now != null && now.at() == step && stand.compareAndSet(now, null)) {
-      now.there().countDown();
-      await(now.go());
+  private void onStep(String table, SwapStep step) {
+    Breakpoint current = breakpoint.get();
+    if (current != null && current.at() == step && breakpoint.compareAndSet(current, null)) {
+      current.reached().countDown();
+      await(current.proceed());
     }
-    if (step == SwapStep.SERVING && seen.get() == null) {
+    if (step == SwapStep.SERVING && staleState.get() == null) {
       SwapRecord row = row(table);
-      seen.set(new Seen(row, side("left", row)));
+      staleState.set(new StaleState(row, copyOn("left", row)));
     }
   }
 
-  private LocatedTable side(String instance, SwapRecord row) {
+  private LocatedTable copyOn(String instance, SwapRecord row) {
     return server
-        .sides
+        .locator
         .describe(instance, row.table(), SwapContext.defaultDeadline())
         .orElseThrow();
   }
@@ -138,7 +138,7 @@ class WokenServerTest {
   }
 
   private void begin() {
-    server.fill("Music");
+    server.createWithItems("Music");
     server.swaps.begin(SwapServer.ACCOUNT, MUSIC, "right", true);
   }
 
@@ -150,7 +150,6 @@ class WokenServerTest {
     server.swaps.abort(SwapServer.ACCOUNT, MUSIC);
   }
 
-  /** The table goes to 'right' and comes back. */
   private void moveThereAndBack() {
     begin();
     server.awaitState("Music", "CUT_OVER");
@@ -173,26 +172,26 @@ class WokenServerTest {
   }
 
   @Test
-  void itDeletesNoTableThatCameBack() {
+  void doesNotDeleteCopyThatServesAgain() {
     moveThereAndBack();
     assertThrows(
         StaleRevisionException.class,
-        () -> new TargetProvisioner(server.swapping).delete(seen.get().left()),
-        "[RT-5/woken] the side that was left serves by now");
+        () -> new TargetProvisioner(server.context).delete(staleState.get().left()),
+        "[RT-5/woken] the old copy serves again");
     assertServedAsBefore();
   }
 
   @Test
-  void itDoesNotNameTheSideThatTheTableLeft() {
+  void doesNotRegisterOutdatedCutover() {
     moveThereAndBack();
-    SwapRecord row = seen.get().row();
+    SwapRecord row = staleState.get().row();
     assertThrows(
         StaleRevisionException.class,
-        () -> new CutoverFinalizer(server.swapping, row).complete(seen.get().left()),
-        "[RT-5/woken] the table is not where it went then");
+        () -> new CutoverFinalizer(server.context, row).complete(staleState.get().left()),
+        "[RT-5/woken] the table has moved back");
     TableRegistration registered =
         server
-            .swapping
+            .context
             .registry()
             .get(row.account(), row.name(), row.table(), SwapContext.defaultDeadline());
     assertEquals("left", registered.instance(), "[RT-5/woken] the registry");
@@ -200,62 +199,61 @@ class WokenServerTest {
   }
 
   @Test
-  void itBeginsNoSwapThatHasEnded() {
-    Stand awake = standAt(SwapStep.CAPTURING, this::begin);
-    stepAsleep(
+  void doesNotStartCaptureForEndedSwap() {
+    Breakpoint owner = runUntil(SwapStep.CAPTURING, this::begin);
+    runStalledStep(
         "describe",
         () -> {
           abort();
-          awake.go().countDown();
+          owner.proceed().countDown();
           server.awaitState("Music", "ENDED");
         });
-    assertNull(side("left", row("Music")).swap(), "[RT-5/woken] the table is in no swap");
+    assertNull(copyOn("left", row("Music")).swap(), "[RT-5/woken] the table is in no swap");
     server.client.ok("DeleteTable", "{'TableName':'Music'}");
   }
 
   @Test
-  void itHasNoSideServeThatIsBeingFilledByNow() {
+  void doesNotPromoteTargetOfLaterMove() {
     begin();
     server.awaitState("Music", "CUT_OVER");
-    Stand filling = standAt(SwapStep.CREATED, this::back);
+    Breakpoint firstSwapBack = runUntil(SwapStep.CREATED, this::back);
     abort();
-    AtomicReference<Stand> again = new AtomicReference<>();
-    stepAsleep(
+    AtomicReference<Breakpoint> again = new AtomicReference<>();
+    runStalledStep(
         "describe",
         () -> {
-          filling.go().countDown();
+          firstSwapBack.proceed().countDown();
           server.awaitState("Music", "CUT_OVER");
           back();
           awaitBack();
-          again.set(standAt(SwapStep.CREATED, this::back));
+          again.set(runUntil(SwapStep.CREATED, this::back));
         });
     assertServedAsBefore();
-    again.get().go().countDown();
+    again.get().proceed().countDown();
   }
 
   @Test
-  void itDeletesNoSideThatOthersMade() {
-    Stand awake = standAt(SwapStep.CAPTURING, this::begin);
-    stepAsleep(
+  void doesNotDeleteTargetOfAnotherOwner() {
+    Breakpoint owner = runUntil(SwapStep.CAPTURING, this::begin);
+    runStalledStep(
         "create",
         () -> {
-          awake.go().countDown();
+          owner.proceed().countDown();
           server.awaitState("Music", "CUT_OVER");
           back();
           awaitBack();
         });
-    assertNotNull(
-        server.stored("right", "Music"), "[RT-5/woken] the side that the table left is kept");
+    assertNotNull(server.stored("right", "Music"), "[RT-5/woken] the old copy is kept");
   }
 
   @Test
-  void itLeavesNoCopyOfASwapThatHasEnded() {
-    Stand awake = standAt(SwapStep.CAPTURING, this::begin);
-    stepAsleep(
+  void removesTargetCreatedAfterSwapEnded() {
+    Breakpoint owner = runUntil(SwapStep.CAPTURING, this::begin);
+    runStalledStep(
         "create",
         () -> {
           abort();
-          awake.go().countDown();
+          owner.proceed().countDown();
           server.awaitState("Music", "ENDED");
         });
     SwapServer.await(

@@ -25,12 +25,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How changed items come to a copy. */
+/** Tests the replication of dirty keys to a swap target. */
 @Tag("RT-5")
-class CarrierTest {
+class ChangeApplierTest {
   private static final int ITEMS = 60;
   private static final int ITEM_BYTES = 300_000;
-  private static final long MOST_AT_ONCE = 10_000_000;
+  private static final long MAX_BYTES_PER_CALL = 10_000_000;
 
   private final Map<String, TestBackend> instances =
       Map.of(
@@ -38,30 +38,30 @@ class CarrierTest {
           "left", TestBackend.inMemory(),
           "right", TestBackend.inMemory());
   private final BackendDirectory backends = new BackendDirectory(true);
-  private final List<Long> moved = new ArrayList<>();
+  private final List<Long> bytesPerCall = new ArrayList<>();
   private SwapServer server;
 
-  /** Which commit from now on is refused; 0 for none. */
-  private int commitsUntilRefusal;
+  /** Counts down to the commit that fails; 0 disables the failure. */
+  private int commitsUntilFailure;
 
-  /** Notes the bytes of the entries that each call takes or returns. */
-  private StorageEngine watched(StorageEngine storage) {
+  /** Wraps a backend to inject a commit failure and record the bytes that each call transfers. */
+  private StorageEngine instrumented(StorageEngine storage) {
     return (StorageEngine)
         Proxy.newProxyInstance(
             StorageEngine.class.getClassLoader(),
             new Class<?>[] {StorageEngine.class},
             (proxy, method, arguments) -> {
-              if (method.getName().equals("commit") && --commitsUntilRefusal == 0) {
+              if (method.getName().equals("commit") && --commitsUntilFailure == 0) {
                 return CompletableFuture.completedFuture(
                     new CommitOutcome.Transient("refused by the test"));
               }
               try {
                 Object result = method.invoke(storage, arguments);
-                moved.add(bytes(result));
-                moved.add(
+                bytesPerCall.add(bytes(result));
+                bytesPerCall.add(
                     Stream.ofNullable(arguments)
                         .flatMap(Arrays::stream)
-                        .mapToLong(CarrierTest::bytes)
+                        .mapToLong(ChangeApplierTest::bytes)
                         .sum());
                 return result;
               } catch (InvocationTargetException e) {
@@ -90,54 +90,55 @@ class CarrierTest {
     instances.values().forEach(TestBackend::close);
   }
 
-  /** Has the table served by 'right', while 'left' is a copy that only the test writes to. */
-  private void hold() {
+  /** Moves the table to 'right', leaving a copy on 'left' that only the test writes to. */
+  private void cutOver() {
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
     server.awaitState("Music", "CUT_OVER");
-    for (String side : List.of("left", "right")) {
+    for (String instance : List.of("left", "right")) {
       backends
           .services()
-          .addStorage(watched(instances.get(side).storage()), SwapServer.properties(side));
+          .addStorage(
+              instrumented(instances.get(instance).storage()), SwapServer.properties(instance));
     }
   }
 
-  private void carry(int keys) {
-    ChangeApplier carrier =
+  private void replicate(int keys) {
+    ChangeApplier applier =
         new ChangeApplier(new SwapContext(backends, null, null, null, null, null, null, null));
     LocatedTable source = LocatedTable.of("right", server.stored("right", "Music"));
-    LocatedTable copy = LocatedTable.of("left", server.stored("left", "Music"));
-    List<Entry> dirty = carrier.readDirtyKeys(source, null, 2 * keys).entries();
+    LocatedTable target = LocatedTable.of("left", server.stored("left", "Music"));
+    List<Entry> dirty = applier.readDirtyKeys(source, null, 2 * keys).entries();
     assertEquals(keys, dirty.size());
-    carrier.replicate(source, copy, dirty);
+    applier.replicate(source, target, dirty);
   }
 
   @Test
-  void largeItemsAreCarriedInPieces() {
+  void replicatesLargeItemsInBoundedBatches() {
     server.create("Music");
-    hold();
+    cutOver();
     for (int i = 0; i < ITEMS; i++) {
       server.put("Music", i, "v".repeat(ITEM_BYTES));
     }
-    carry(ITEMS);
-    server.assertAlike("Music", "right", "left");
-    long most = moved.stream().mapToLong(bytes -> bytes).max().orElseThrow();
-    assertTrue(most < MOST_AT_ONCE, "[RT-5/memory] " + most + " bytes at once");
+    replicate(ITEMS);
+    server.assertCopiesEqual("Music", "right", "left");
+    long largest = bytesPerCall.stream().mapToLong(bytes -> bytes).max().orElseThrow();
+    assertTrue(largest < MAX_BYTES_PER_CALL, "[RT-5/memory] " + largest + " bytes in one call");
   }
 
-  /** With two indexes an item is three deletes, so a batch ends between those of one item. */
+  /** With two indexes, each item needs three deletes, so a batch boundary splits one item. */
   @Test
-  void deletesThatWereBrokenOffLeaveNoIndexEntry() {
+  void leavesNoIndexEntryAfterInterruptedDeletes() {
     server.create("Music", List.of("byG", "byGAgain"));
     for (int i = 0; i < ITEMS; i++) {
       server.put("Music", i, "short");
     }
-    hold();
+    cutOver();
     for (int i = 0; i < ITEMS; i++) {
       server.delete("Music", i);
     }
-    commitsUntilRefusal = 2;
-    assertThrows(TransientException.class, () -> carry(ITEMS));
-    carry(ITEMS);
-    server.assertAlike("Music", "right", "left");
+    commitsUntilFailure = 2;
+    assertThrows(TransientException.class, () -> replicate(ITEMS));
+    replicate(ITEMS);
+    server.assertCopiesEqual("Music", "right", "left");
   }
 }

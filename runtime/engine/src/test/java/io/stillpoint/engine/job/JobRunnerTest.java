@@ -1,0 +1,452 @@
+package io.stillpoint.engine.job;
+
+import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.Job;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.testing.TestBackend;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests job runners that share a queue on SQLite. Each runner represents one server. */
+@Tag("COORD-5")
+class JobRunnerTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration LEASE = Duration.ofSeconds(20);
+  private static final int STEPS = 5;
+
+  private final TestBackend backend = TestBackend.inMemory();
+  private final BackendDirectory backends = directory();
+  private final List<ScheduledThreadPoolExecutor> executors = new ArrayList<>();
+
+  /** Creates one server's view of the shared backend. */
+  private BackendDirectory directory() {
+    BackendDirectory directory = new BackendDirectory(true);
+    directory.services().addStorage(backend.storage(), properties("SERVING"));
+    directory.services().addCoordination(backend.coordination(), properties("SERVING"));
+    return directory;
+  }
+
+  private static Map<String, Object> properties(String status) {
+    return Map.of(
+        BackendProperties.INSTANCE,
+        "local",
+        BackendProperties.CONTRACT,
+        BackendProperties.CONTRACT_VERSION,
+        BackendProperties.STATUS,
+        status);
+  }
+
+  private void setHomeStatus(String status) {
+    backends.services().updateCoordination(backend.coordination(), properties(status));
+  }
+
+  @AfterEach
+  void close() {
+    executors.forEach(ScheduledThreadPoolExecutor::shutdownNow);
+    backends.close();
+    backend.close();
+  }
+
+  /** A five-step job whose checkpoint is the number of the next step. */
+  private record CountingHandler(AtomicInteger next, IntConsumer before) implements JobHandler {
+    @Override
+    public Step step() {
+      before.accept(next.get());
+      int following = next.incrementAndGet();
+      return following == STEPS
+          ? new Step.Done(Bytes.utf8("done"))
+          : new Step.More(Bytes.utf8(Integer.toString(following)));
+    }
+  }
+
+  private JobRunner<CountingHandler> runner(Duration lease, IntConsumer step) {
+    return runner(backends, lease, step);
+  }
+
+  private JobRunner<CountingHandler> runner(
+      BackendDirectory directory, Duration lease, IntConsumer step) {
+    ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(2);
+    executors.add(executor);
+    JobKind<CountingHandler> kind =
+        new JobKind<>() {
+          @Override
+          public String queue() {
+            return "counting";
+          }
+
+          @Override
+          public CountingHandler resume(Job job) {
+            String from = job.progress().utf8();
+            return new CountingHandler(
+                new AtomicInteger(from.isEmpty() ? 0 : Integer.parseInt(from)), step);
+          }
+        };
+    return new JobRunner<>(NameRegistry.on(directory, () -> "local"), kind, executor, lease);
+  }
+
+  private Job job(String id) {
+    return backend.coordination().jobs().find(id, Deadline.after(TIMEOUT)).orElse(null);
+  }
+
+  private boolean isDone(String id) {
+    Job job = job(id);
+    return job != null && job.state() == Job.State.DONE;
+  }
+
+  private static void await(String what, BooleanSupplier condition) {
+    Deadline deadline = Deadline.after(TIMEOUT);
+    while (!condition.getAsBoolean()) {
+      assertTrue(!deadline.hasPassed(), "timed out after " + TIMEOUT + " waiting until " + what);
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  private static void awaitLatch(CountDownLatch proceed) {
+    try {
+      assertTrue(proceed.await(30, TimeUnit.SECONDS), "the latch was not released within 30 s");
+    } catch (InterruptedException e) {
+      throw new TransientException("the runner stopped", e);
+    }
+  }
+
+  @Test
+  void runsStepsInOrderAndAcceptsResubmission() {
+    List<Integer> steps = new CopyOnWriteArrayList<>();
+    JobRunner<CountingHandler> runner = runner(LEASE, steps::add);
+    runner.submit("a", Bytes.EMPTY);
+    await("a/1 is done", () -> isDone("a/1"));
+    assertEquals(List.of(0, 1, 2, 3, 4), steps);
+    assertEquals("done", job("a/1").result().utf8());
+    await("no job is claimed", () -> runner.status().isEmpty());
+    runner.submit("a", Bytes.EMPTY);
+    await("a/2 is done", () -> isDone("a/2"));
+  }
+
+  /** The lease outlasts the test, so the retry cannot be the result of lease expiry. */
+  @Test
+  void retriesAfterError() {
+    AtomicInteger errors = new AtomicInteger();
+    JobRunner<CountingHandler> runner =
+        runner(
+            Duration.ofHours(1),
+            step -> {
+              if (step == 2 && errors.getAndIncrement() == 0) {
+                throw new OutOfMemoryError("injected by the test");
+              }
+            });
+    runner.submit("a", Bytes.EMPTY);
+    await("a/1 is done", () -> isDone("a/1"));
+    assertEquals(2, errors.get());
+  }
+
+  @Test
+  void purgesOldJobsAndReusesTheirIds() {
+    JobRunner<CountingHandler> runner = runner(LEASE, step -> {});
+    for (int i = 0; i < 120; i++) {
+      runner.submit("job" + i, Bytes.EMPTY);
+    }
+    for (int i = 0; i < 120; i++) {
+      String id = "job" + i + "/1";
+      await(id + " is done", () -> isDone(id));
+    }
+    runner.purge(Duration.ofHours(1));
+    assertTrue(isDone("job0/1"));
+    runner.purge(Duration.ZERO);
+    for (int i = 0; i < 120; i++) {
+      assertEquals(null, job("job" + i + "/1"));
+    }
+    runner.submit("job0", Bytes.EMPTY);
+    await("it is done again", () -> isDone("job0/1"));
+  }
+
+  /** The control plane resubmits pending jobs on every full pass. */
+  @Test
+  void coalescesRepeatedSubmissions() {
+    JobRunner<CountingHandler> runner = runner(LEASE, step -> {});
+    setHomeStatus("CONNECTING");
+    for (int i = 0; i < 100; i++) {
+      runner.submit("a", Bytes.EMPTY);
+    }
+    await("few tasks are left", () -> executors.get(0).getQueue().size() < 10);
+    setHomeStatus("SERVING");
+    await("a/1 is done", () -> isDone("a/1"));
+  }
+
+  /** Purging frees the first job ID while the second job with that name is still running. */
+  @Test
+  void addsNoDuplicateAfterPurge() {
+    CountDownLatch proceed = new CountDownLatch(1);
+    AtomicInteger started = new AtomicInteger();
+    JobRunner<CountingHandler> runner =
+        runner(
+            LEASE,
+            step -> {
+              if (step == 0 && started.incrementAndGet() == 2) {
+                awaitLatch(proceed);
+              }
+            });
+    runner.submit("a", Bytes.EMPTY);
+    await("a/1 is done", () -> isDone("a/1"));
+    runner.submit("a", Bytes.EMPTY);
+    await("a/2 is running", () -> started.get() == 2);
+    runner.purge(Duration.ZERO);
+    runner.submit("a", Bytes.EMPTY);
+    runner.submit("b", Bytes.EMPTY);
+    await("the later submission is done", () -> isDone("b/1"));
+    assertEquals(null, job("a/1"), "no duplicate job is added");
+    runner.cancel("a");
+    await("the running job is canceled", () -> job("a/2").cancelled());
+    proceed.countDown();
+    await("a/2 is done", () -> isDone("a/2"));
+  }
+
+  @Test
+  void completesMoreJobsThanConcurrencyLimit() {
+    JobRunner<CountingHandler> runner = runner(LEASE, step -> {});
+    for (int i = 0; i < 30; i++) {
+      runner.submit("job" + i, Bytes.EMPTY);
+    }
+    for (int i = 0; i < 30; i++) {
+      String id = "job" + i + "/1";
+      await(id + " is done", () -> isDone(id));
+    }
+  }
+
+  @Test
+  void releasesFailedJobAndResumesFromCheckpoint() {
+    List<Integer> steps = new CopyOnWriteArrayList<>();
+    JobRunner<CountingHandler> runner =
+        runner(
+            LEASE,
+            step -> {
+              steps.add(step);
+              if (step == 2 && steps.size() == 3) {
+                throw new TransientException("away");
+              }
+            });
+    runner.submit("a", Bytes.EMPTY);
+    await(
+        "the failure is reported",
+        () -> runner.status().stream().anyMatch(status -> status.problem().equals("away")));
+    await("a/1 is done", () -> isDone("a/1"));
+    requireEqual(
+        "COORD-5/goes-on",
+        "a released job resumes from its last checkpoint",
+        List.of(0, 1, 2, 2, 3, 4),
+        steps);
+    assertEquals(2, job("a/1").generation());
+    await("no job is claimed", () -> runner.status().isEmpty());
+  }
+
+  /**
+   * The lease outlasts the test, so the second runner can claim the job only if it was released.
+   */
+  private void assertResumesAfterShutdown(IntConsumer stepWhenStopped, List<Integer> remainingSteps)
+      throws Exception {
+    CountDownLatch stepping = new CountDownLatch(1);
+    JobRunner<CountingHandler> stopped =
+        runner(
+            Duration.ofHours(1),
+            step -> {
+              if (step == 2) {
+                stepping.countDown();
+                stepWhenStopped.accept(step);
+              }
+            });
+    stopped.submit("a", Bytes.EMPTY);
+    awaitLatch(stepping);
+    stopped.close();
+    assertEquals(Job.State.READY, job("a/1").state());
+    List<Integer> steps = new CopyOnWriteArrayList<>();
+    runner(LEASE, steps::add).wake();
+    await("the second runner has completed the job", () -> isDone("a/1"));
+    assertEquals(remainingSteps, steps, "steps of the second runner");
+  }
+
+  @Test
+  @Tag("OPS-8")
+  void releasesJobsOnShutdown() throws Exception {
+    assertResumesAfterShutdown(step -> awaitLatch(new CountDownLatch(1)), List.of(2, 3, 4));
+  }
+
+  @Test
+  @Tag("OPS-8")
+  void savesStepThatCompletesDuringShutdown() throws Exception {
+    assertResumesAfterShutdown(
+        step -> {
+          try {
+            new CountDownLatch(1).await();
+          } catch (InterruptedException e) {
+            // Ignore the interrupt and complete the step.
+          }
+        },
+        List.of(3, 4));
+  }
+
+  @Test
+  void stopsCanceledJobBeforeNextStep() {
+    CountDownLatch stepping = new CountDownLatch(1);
+    CountDownLatch proceed = new CountDownLatch(1);
+    List<Integer> steps = new CopyOnWriteArrayList<>();
+    JobRunner<CountingHandler> runner =
+        runner(
+            LEASE,
+            step -> {
+              steps.add(step);
+              stepping.countDown();
+              awaitLatch(proceed);
+            });
+    runner.submit("a", Bytes.EMPTY);
+    awaitLatch(stepping);
+    runner.cancel("a");
+    await("the cancellation is stored", () -> job("a/1").cancelled());
+    proceed.countDown();
+    await("a/1 is done", () -> isDone("a/1"));
+    requireEqual("COORD-5/cancelled", "a canceled job runs no further step", List.of(0), steps);
+    assertEquals("cancelled", job("a/1").result().utf8());
+  }
+
+  /** Blocks a job at one step until the test releases it. */
+  private static final class Breakpoint {
+    private final CountDownLatch reached = new CountDownLatch(1);
+    private final CountDownLatch proceed = new CountDownLatch(1);
+    private final List<Integer> steps = new CopyOnWriteArrayList<>();
+    private final int at;
+
+    Breakpoint(int at) {
+      this.at = at;
+    }
+
+    void step(int step) {
+      steps.add(step);
+      if (step == at) {
+        reached.countDown();
+        awaitLatch(proceed);
+      }
+    }
+  }
+
+  /**
+   * Blocks one runner until a second has taken over its job, then resumes the first and waits until
+   * it has dropped the job.
+   */
+  private void forceTakeover(Breakpoint first, Breakpoint second) {
+    JobRunner<CountingHandler> frozen = runner(Duration.ofMillis(200), first::step);
+    frozen.submit("a", Bytes.EMPTY);
+    awaitLatch(first.reached);
+    JobRunner<CountingHandler> next = runner(LEASE, second::step);
+    await(
+        "the second runner has claimed the job",
+        () -> {
+          next.wake();
+          return second.reached.getCount() == 0;
+        });
+    first.proceed.countDown();
+    await("the first runner has dropped the job", () -> frozen.status().isEmpty());
+  }
+
+  @Test
+  @Tag("COORD-4")
+  void runsNoStepAfterTakeover() {
+    Breakpoint first = new Breakpoint(2);
+    Breakpoint second = new Breakpoint(2);
+    forceTakeover(first, second);
+    requireEqual(
+        "COORD-4/no-further-step",
+        "a runner detects a takeover before its next step",
+        List.of(0, 1, 2),
+        first.steps);
+    second.proceed.countDown();
+    await("the second runner has completed the job", () -> isDone("a/1"));
+    requireEqual(
+        "COORD-5/goes-on",
+        "the new owner resumes from the last checkpoint",
+        List.of(2, 3, 4),
+        second.steps);
+    assertEquals(2, job("a/1").generation());
+  }
+
+  /** A step fails during a metadata store outage, and another runner takes over before it ends. */
+  @Test
+  @Tag("COORD-4")
+  void detectsTakeoverAfterFailedRelease() {
+    List<Integer> steps = new CopyOnWriteArrayList<>();
+    JobRunner<CountingHandler> disconnected =
+        runner(
+            Duration.ofMillis(200),
+            step -> {
+              steps.add(step);
+              if (steps.size() == 3) {
+                setHomeStatus("CONNECTING");
+                throw new TransientException("away");
+              }
+            });
+    disconnected.submit("a", Bytes.EMPTY);
+    await("the step has failed", () -> steps.size() == 3);
+    Breakpoint second = new Breakpoint(2);
+    JobRunner<CountingHandler> next = runner(directory(), LEASE, second::step);
+    await(
+        "the second runner has claimed the job",
+        () -> {
+          next.wake();
+          return second.reached.getCount() == 0;
+        });
+    setHomeStatus("SERVING");
+    await("the first runner has dropped the job", () -> disconnected.status().isEmpty());
+    requireEqual(
+        "COORD-4/not-given-back",
+        "after a failed release, a runner detects a takeover before its next step",
+        List.of(0, 1, 2),
+        steps);
+    second.proceed.countDown();
+    await("the second runner has completed the job", () -> isDone("a/1"));
+  }
+
+  @Test
+  @Tag("COORD-4")
+  void cannotCompleteJobAfterTakeover() {
+    Breakpoint second = new Breakpoint(STEPS - 1);
+    forceTakeover(new Breakpoint(STEPS - 1), second);
+    requireEqual(
+        "COORD-4/ended-by-its-owner",
+        "a previous owner cannot complete the job",
+        Job.State.CLAIMED,
+        job("a/1").state());
+    second.proceed.countDown();
+    await("the second runner has completed the job", () -> isDone("a/1"));
+  }
+
+  @Test
+  void renewsLeaseWithEachCheckpoint() {
+    Breakpoint first = new Breakpoint(2);
+    runner(LEASE, first::step).submit("a", Bytes.EMPTY);
+    awaitLatch(first.reached);
+    // Jobs are claimed in queue order, so this runner would take the first job if it were free.
+    runner(LEASE, step -> {}).submit("b", Bytes.EMPTY);
+    await("the second is done", () -> isDone("b/1"));
+    requireEqual("COORD-5/kept", "each checkpoint renews the lease", 1L, job("a/1").generation());
+    first.proceed.countDown();
+    await("the first is done", () -> isDone("a/1"));
+  }
+}
