@@ -1,10 +1,9 @@
 package io.stillpoint.postgres;
 
-import io.stillpoint.api.backend.InstanceConfiguration;
 import io.stillpoint.postgres.database.Address;
+import io.stillpoint.support.config.InstanceConfiguration;
 import io.stillpoint.support.config.SecretReference;
 import java.nio.file.Path;
-import java.time.Duration;
 
 /**
  * Reads the settings of a file in {@code etc/}; defaults as {@link PostgresConfiguration} has them.
@@ -36,8 +35,8 @@ final class ConfiguredSettings {
         catalog(values, address),
         values.number("connections", 10),
         values.number("catalogConnections", 10),
-        Duration.ofMillis(values.number("controlPlaneDelay", 250)),
-        values.number("concurrency", 64),
+        values.millis("controlPlaneDelay", InstanceSettings.DEFAULT_CONTROL_PLANE_DELAY),
+        values.number("concurrency", InstanceSettings.DEFAULT_CONCURRENCY),
         data == null ? null : data.resolve("data").resolve(instance + "-epoch"));
   }
 

@@ -2,9 +2,6 @@ package io.stillpoint.postgres;
 
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.coordination.CoordinationStore;
-import io.stillpoint.api.coordination.EpochMark;
-import io.stillpoint.api.error.StorageException;
-import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.DeferredDrop;
 import io.stillpoint.api.storage.StorageEngine;
@@ -18,16 +15,13 @@ import io.stillpoint.postgres.snapshot.PostgresSnapshots;
 import io.stillpoint.postgres.snapshot.StepListener;
 import io.stillpoint.postgres.storage.PostgresStorage;
 import io.stillpoint.support.concurrent.Permits;
+import io.stillpoint.support.coordination.EpochMark;
 import io.stillpoint.support.drop.DropPoller;
 import io.stillpoint.support.drop.WakeReason;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One configured instance: reaches its database on a thread of its own, again and again until it
@@ -35,22 +29,10 @@ import org.slf4j.LoggerFactory;
  * serves, calls are transient. An outage later on is the pool's to mend; it is told as a status for
  * as long as it lasts.
  */
-public final class PostgresInstance implements AutoCloseable {
-  /** Told of each change, on the instance's own thread. */
-  public interface StatusListener {
-    /**
-     * The instance's status is another, or has another reason.
-     *
-     * @param reason one sentence; null while it serves and refuses nothing
-     */
-    void changed(InstanceStatus status, String reason);
-
-    /** Another server of the database has left something to look at. */
-    default void news() {}
-  }
+public final class PostgresInstance extends ReconnectingInstance<PostgresInstance.Open> {
 
   /** Open databases, and who drops what nobody reaches there. */
-  private record Open(Databases databases, DropPoller reclaimer) {
+  record Open(Databases databases, DropPoller reclaimer) {
     void abort(String reason) {
       databases.data().abort(reason);
       databases.catalog().abort(reason);
@@ -79,9 +61,7 @@ public final class PostgresInstance implements AutoCloseable {
     }
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(PostgresInstance.class);
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
 
   /** How often it is looked whether the database is there, and what its other servers tell. */
   private static final Duration LOOK = Duration.ofSeconds(1);
@@ -94,15 +74,11 @@ public final class PostgresInstance implements AutoCloseable {
   private final PostgresStorage storage;
   private final SnapshotEngine snapshots;
   private final CoordinationStore coordination;
-  private final Thread thread;
+
   private final DropPoller poller;
-  private final Semaphore closed = new Semaphore(0);
-  private volatile Open open;
-  private volatile boolean closing;
-  private volatile boolean aborted;
-  private volatile String reason = "it is connecting";
 
   private PostgresInstance(Settings settings, StatusListener listener, StepListener steps) {
+    super(settings, listener, BACKOFF);
     this.settings = settings;
     this.steps = steps;
     this.listener = listener;
@@ -110,17 +86,15 @@ public final class PostgresInstance implements AutoCloseable {
     poller = new DropPoller(settings.instance(), steps.dropRetryInterval());
     storage =
         new PostgresStorage(
-            () -> current().databases(),
+            () -> requireSession().databases(),
             permits,
             settings.controlPlaneDelay(),
             poller,
             this::abort);
     snapshots =
         new PostgresSnapshots(
-            settings.instance(), () -> current().databases(), permits, poller::wake, steps);
-    coordination = new PostgresCoordination(() -> current().databases());
-    thread = new Thread(this::run, "stillpoint-postgres-" + settings.instance());
-    thread.setDaemon(true);
+            settings.instance(), () -> requireSession().databases(), permits, poller::wake, steps);
+    coordination = new PostgresCoordination(() -> requireSession().databases());
   }
 
   /** Starts an instance; it serves, or says why not, soon after. */
@@ -132,29 +106,23 @@ public final class PostgresInstance implements AutoCloseable {
   public static PostgresInstance start(
       Settings settings, StatusListener listener, StepListener steps) {
     PostgresInstance instance = new PostgresInstance(settings, listener, steps);
-    instance.thread.start();
+    instance.startThread("postgres");
     return instance;
   }
 
+  @Override
   public StorageEngine storage() {
     return storage;
   }
 
+  @Override
   public SnapshotEngine snapshots() {
     return snapshots;
   }
 
+  @Override
   public CoordinationStore coordination() {
     return coordination;
-  }
-
-  private Open current() {
-    Open now = open;
-    if (now == null || aborted) {
-      throw new TransientException(
-          "Instance '" + settings.instance() + "' does not serve: " + reason);
-    }
-    return now;
   }
 
   /** What drops relations in the background. */
@@ -162,39 +130,17 @@ public final class PostgresInstance implements AutoCloseable {
     return poller;
   }
 
-  private void abort() {
-    aborted = true;
-    reason = "it left service";
-    Open now = open;
-    if (now != null) {
-      now.abort(reason);
-    }
+  @Override
+  protected void abortSession(Open open, String reason) {
+    open.abort(reason);
   }
 
-  private void run() {
-    Duration pause = FIRST_PAUSE;
-    while (!closing) {
-      try {
-        serve();
-        return;
-      } catch (DatabaseException e) {
-        report(
-            e.isUnavailable() ? InstanceStatus.CONNECTING : InstanceStatus.FAILED, e.getMessage());
-      } catch (StorageException e) {
-        report(InstanceStatus.FAILED, e.getMessage());
-      } catch (RuntimeException | LinkageError e) {
-        LOG.error("Instance {} cannot be opened", settings.instance(), e);
-        report(
-            InstanceStatus.FAILED,
-            "The "
-                + settings.address().location()
-                + " cannot be used ("
-                + e
-                + "): the log has the details.");
-      }
-      rest(pause);
-      Duration longer = pause.multipliedBy(2);
-      pause = longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE;
+  @Override
+  protected void runSession() {
+    try {
+      serve();
+    } catch (DatabaseException e) {
+      report(e.isUnavailable() ? InstanceStatus.CONNECTING : InstanceStatus.FAILED, e.getMessage());
     }
   }
 
@@ -223,17 +169,14 @@ public final class PostgresInstance implements AutoCloseable {
 
   private void serve(Databases databases) {
     Open opened = new Open(databases, poller);
-    open = opened;
-    if (aborted) {
-      opened.abort(reason);
-    }
+    setSession(opened);
     poller.start(databases.layout());
     try {
       report(InstanceStatus.SERVING, null);
       watch(opened);
     } finally {
       poller.stop();
-      open = null;
+      setSession(null);
     }
   }
 
@@ -245,8 +188,8 @@ public final class PostgresInstance implements AutoCloseable {
     boolean away = false;
     String refusal = null;
     Set<TableId> told = Set.of();
-    rest(LOOK);
-    while (!closing) {
+    awaitWakeup(LOOK);
+    while (!isClosing()) {
       Set<TableId> held = opened.held();
       if (!told.containsAll(held)) {
         // Whoever of the servers lives when they are let go drops them within its next looks.
@@ -268,52 +211,26 @@ public final class PostgresInstance implements AutoCloseable {
       away = outage != null;
       if (opened.databases().catalog().membership().pollNotification()) {
         opened.reclaimer().wake(WakeReason.OTHER_SERVER);
-        listener.news();
+        listener.coordinationChanged();
       }
-      rest(LOOK);
+      awaitWakeup(LOOK);
     }
   }
 
-  private void report(InstanceStatus status, String why) {
-    if (closing) {
-      return;
-    }
-    if (why == null) {
-      reason = "";
-      LOG.info("Instance {} serves the {}", settings.instance(), settings.place());
-    } else if (!why.equals(reason)) {
-      reason = why;
-      LOG.warn("Instance {} is {}: {}", settings.instance(), status, why);
-    }
-    listener.changed(status, why);
-  }
-
-  /** Waits until the instance is closed, at most for a while. */
-  private void rest(Duration most) {
-    try {
-      if (closed.tryAcquire(most.toMillis(), TimeUnit.MILLISECONDS)) {
-        closing = true;
-      }
-    } catch (InterruptedException e) {
-      closing = true;
+  /** Ignores the connection errors that closing the instance causes. */
+  @Override
+  protected void report(InstanceStatus status, String reason) {
+    if (!isClosing()) {
+      super.report(status, reason);
     }
   }
 
   /** Leaves service: every call returns, every connection is closed. */
   @Override
   public void close() {
-    closing = true;
+    beginClose();
     abort();
     storage.close();
-    closed.release();
-    try {
-      thread.join(CLOSE_BOUND.toMillis());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    if (thread.isAlive()) {
-      LOG.error(
-          "Instance {} did not close within {} s", settings.instance(), CLOSE_BOUND.toSeconds());
-    }
+    awaitClosed(CLOSE_BOUND);
   }
 }

@@ -1,6 +1,5 @@
 package io.stillpoint.postgres;
 
-import io.stillpoint.api.backend.InstanceConfiguration;
 import io.stillpoint.postgres.database.Address;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,34 +25,21 @@ public record Settings(
     int catalogConnections,
     Duration controlPlaneDelay,
     int concurrency,
-    Path epochMark) {
+    Path epochMark)
+    implements InstanceSettings {
   /**
    * @throws IllegalArgumentException naming the key, the value's problem and the allowed form
    */
   public Settings {
     Objects.requireNonNull(address, "address");
-    Objects.requireNonNull(controlPlaneDelay, "controlPlaneDelay");
-    InstanceConfiguration.requireName(instance);
-    if (connections < 4 || connections > 200) {
-      throw new IllegalArgumentException(
-          "connections=" + connections + ": use 4 to 200 connections");
-    }
-    if (catalogConnections < 2 || catalogConnections > 200) {
-      throw new IllegalArgumentException(
-          "catalogConnections=" + catalogConnections + ": use 2 to 200 connections");
-    }
+    InstanceSettings.validate(instance, controlPlaneDelay, concurrency);
+    InstanceSettings.requireRange("connections", connections, 4, 200, "connections");
+    InstanceSettings.requireRange("catalogConnections", catalogConnections, 2, 200, "connections");
     if (catalog != null && catalog.location().equals(address.location())) {
       throw new IllegalArgumentException(
           "catalogDatabase='"
               + catalog.database()
               + "': leave it out to keep catalog and data in one database");
-    }
-    if (controlPlaneDelay.isNegative() || controlPlaneDelay.compareTo(Duration.ofHours(1)) > 0) {
-      throw new IllegalArgumentException(
-          "controlPlaneDelay=" + controlPlaneDelay.toMillis() + ": use 0 to 3600000 milliseconds");
-    }
-    if (concurrency < 1 || concurrency > 1024) {
-      throw new IllegalArgumentException("concurrency=" + concurrency + ": use 1 to 1024 calls");
     }
   }
 
@@ -61,6 +47,7 @@ public record Settings(
    * Snapshots at once: half of the connections (SNAP-8). Of the other half a quarter is for
    * restores, so that a quarter is left for requests: hence at least four connections.
    */
+  @Override
   public int permits() {
     return connections / 2;
   }
@@ -72,7 +59,15 @@ public record Settings(
 
   /** With the defaults. */
   public static Settings of(String instance, Address address, Path epochMark) {
-    return new Settings(instance, address, null, 10, 10, Duration.ofMillis(250), 64, epochMark);
+    return new Settings(
+        instance,
+        address,
+        null,
+        10,
+        10,
+        DEFAULT_CONTROL_PLANE_DELAY,
+        DEFAULT_CONCURRENCY,
+        epochMark);
   }
 
   /** The same with the catalog in a database of its own. */
@@ -94,8 +89,8 @@ public record Settings(
         instance, address, catalog, connections, catalogConnections, delay, concurrency, epochMark);
   }
 
-  /** Where everything is, for people. */
-  public String place() {
+  @Override
+  public String location() {
     return catalog == null
         ? address.location()
         : address.location() + " with the catalog in the " + catalog.location();

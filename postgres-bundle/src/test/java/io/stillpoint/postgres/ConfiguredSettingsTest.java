@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.backend.InstanceConfiguration;
+import io.stillpoint.support.config.InstanceConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,9 +1,8 @@
 package io.stillpoint.sqlite;
 
-import io.stillpoint.api.backend.InstanceConfiguration;
+import io.stillpoint.support.config.InstanceConfiguration;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.Duration;
 
 /**
  * Reads the settings of a file in {@code etc/}; defaults as {@link SqliteConfiguration} has them.
@@ -31,8 +30,8 @@ final class ConfiguredSettings {
     return new Settings(
         instance,
         memory ? null : file(path, data),
-        Duration.ofMillis(values.number("controlPlaneDelay", 250)),
-        values.number("concurrency", 64),
+        values.millis("controlPlaneDelay", InstanceSettings.DEFAULT_CONTROL_PLANE_DELAY),
+        values.number("concurrency", InstanceSettings.DEFAULT_CONCURRENCY),
         values.number("readers", 8));
   }
 

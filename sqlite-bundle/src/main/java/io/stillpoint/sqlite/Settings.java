@@ -1,9 +1,7 @@
 package io.stillpoint.sqlite;
 
-import io.stillpoint.api.backend.InstanceConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 
 /**
  * One instance's settings, checked.
@@ -16,33 +14,30 @@ import java.util.Objects;
  *     counts its slots by this number all the same
  */
 public record Settings(
-    String instance, Path path, Duration controlPlaneDelay, int concurrency, int readers) {
+    String instance, Path path, Duration controlPlaneDelay, int concurrency, int readers)
+    implements InstanceSettings {
   /**
    * @throws IllegalArgumentException naming the key, the value's problem and the allowed form
    */
   public Settings {
-    Objects.requireNonNull(controlPlaneDelay, "controlPlaneDelay");
-    InstanceConfiguration.requireName(instance);
-    if (controlPlaneDelay.isNegative() || controlPlaneDelay.compareTo(Duration.ofHours(1)) > 0) {
-      throw new IllegalArgumentException(
-          "controlPlaneDelay=" + controlPlaneDelay.toMillis() + ": use 0 to 3600000 milliseconds");
-    }
-    if (concurrency < 1 || concurrency > 1024) {
-      throw new IllegalArgumentException("concurrency=" + concurrency + ": use 1 to 1024 calls");
-    }
-    if (readers < 1 || readers > 64) {
-      throw new IllegalArgumentException("readers=" + readers + ": use 1 to 64 connections");
-    }
+    InstanceSettings.validate(instance, controlPlaneDelay, concurrency);
+
+    InstanceSettings.requireRange("readers", readers, 1, 64, "connections");
   }
 
   /** A file database with the defaults. */
   public static Settings file(String instance, Path path) {
-    return new Settings(instance, path, Duration.ofMillis(250), 64, 8);
+    return new Settings(instance, path, DEFAULT_CONTROL_PLANE_DELAY, DEFAULT_CONCURRENCY, 8);
   }
 
   /** An in-memory database with the defaults. */
   public static Settings memory(String instance) {
-    return new Settings(instance, null, Duration.ofMillis(250), 64, 8);
+    return new Settings(instance, null, DEFAULT_CONTROL_PLANE_DELAY, DEFAULT_CONCURRENCY, 8);
+  }
+
+  @Override
+  public boolean durable() {
+    return !inMemory();
   }
 
   public boolean inMemory() {
@@ -50,12 +45,13 @@ public record Settings(
   }
 
   /** Long holders at once, and so snapshots: half as many as there are readers (SNAP-8). */
-  public int slots() {
+  @Override
+  public int permits() {
     return Math.max(1, readers / 2);
   }
 
-  /** Where the data is, for people. */
-  public String place() {
+  @Override
+  public String location() {
     return inMemory() ? "memory" : path.toString();
   }
 }

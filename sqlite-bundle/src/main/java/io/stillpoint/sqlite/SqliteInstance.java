@@ -3,8 +3,6 @@ package io.stillpoint.sqlite;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.backend.OnlineCopy;
 import io.stillpoint.api.coordination.CoordinationStore;
-import io.stillpoint.api.error.StorageException;
-import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.sqlite.coordination.SqliteCoordination;
@@ -14,12 +12,9 @@ import io.stillpoint.sqlite.database.DatabaseFile;
 import io.stillpoint.sqlite.snapshot.SnapshotParts;
 import io.stillpoint.sqlite.snapshot.SqliteCopies;
 import io.stillpoint.sqlite.snapshot.SqliteSnapshots;
-import io.stillpoint.sqlite.storage.CurrentStorage;
 import io.stillpoint.sqlite.storage.SqliteStorage;
 import io.stillpoint.support.concurrent.Permits;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,61 +23,54 @@ import org.slf4j.LoggerFactory;
  * again after an error that closed it (OPS-9). Its services can be called from the start; until it
  * serves, calls are transient.
  */
-public final class SqliteInstance implements AutoCloseable {
-  /** Told of each change, on the instance's own thread. */
-  public interface StatusListener {
-    /**
-     * The instance's status is another, or has another reason.
-     *
-     * @param reason one sentence; null while it serves
-     */
-    void changed(InstanceStatus status, String reason);
-  }
+public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Session> {
 
   private static final Logger LOG = LoggerFactory.getLogger(SqliteInstance.class);
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
-
-  /**
-   * Who served this long begins its next pauses anew: else a disk that fails at once is pressed.
-   */
-  private static final Duration STEADY = Duration.ofMinutes(1);
+  private static final Backoff BACKOFF =
+      new Backoff(Duration.ofMillis(250), Duration.ofSeconds(30));
 
   private static final Duration CLOSE_BOUND = Duration.ofSeconds(5);
 
   /** An open database, and the storage on it. */
-  private record Session(Database database, SqliteStorage storage) {}
+  record Session(Database database, SqliteStorage storage) {}
 
   private final Settings settings;
-  private final StatusListener listener;
+
   private final StorageEngine storage;
   private final CoordinationStore coordination;
   private final Permits slots;
   private final SnapshotEngine snapshots;
   private final OnlineCopy copies;
-  private final Thread thread;
-  private final Semaphore events = new Semaphore(0);
-  private volatile Session session;
-  private volatile boolean closing;
-  private volatile boolean aborted;
+
+  /** Null for an in-memory database. */
+  private final DatabaseFile file;
+
+  private boolean failedPermanently;
 
   /** What a lost file held is being saved, and ends with this process if that is not awaited. */
   private volatile boolean rescuing;
 
-  private volatile String reason = "it is connecting";
+  /** Why the open database failed; null while it is healthy. */
   private volatile String failure;
 
-  /** Starts at once; call nothing else on it before the constructor has returned. */
   private SqliteInstance(Settings settings, StatusListener listener, SnapshotParts parts) {
+    super(settings, listener, BACKOFF);
     this.settings = settings;
-    this.listener = listener;
-    slots = new Permits(settings.instance(), settings.slots(), "slot");
-    storage = new CurrentStorage(() -> current().storage(), slots, this::abort);
-    snapshots = new SqliteSnapshots(settings.instance(), () -> current().database(), slots, parts);
-    copies = new SqliteCopies(settings.instance(), () -> current().database(), slots);
-    coordination = new SqliteCoordination(() -> current().database());
-    thread = new Thread(this::run, "stillpoint-sqlite-" + settings.instance());
-    thread.setDaemon(true);
+    file = settings.inMemory() ? null : new DatabaseFile(settings.path());
+    slots = new Permits(settings.instance(), settings.permits(), "slot");
+    storage =
+        new DelegatingStorage(
+            () -> requireSession().storage(),
+            () -> SqliteStorage.limits(slots),
+            /* commitMayBlock= */ false,
+            this::abort);
+    snapshots =
+        new SqliteSnapshots(settings.instance(), () -> requireSession().database(), slots, parts);
+    copies =
+        settings.inMemory()
+            ? null
+            : new SqliteCopies(settings.instance(), () -> requireSession().database(), slots);
+    coordination = new SqliteCoordination(() -> requireSession().database());
   }
 
   /** Starts an instance; it serves, or says why not, soon after. */
@@ -94,81 +82,61 @@ public final class SqliteInstance implements AutoCloseable {
   public static SqliteInstance start(
       Settings settings, StatusListener listener, SnapshotParts parts) {
     SqliteInstance instance = new SqliteInstance(settings, listener, parts);
-    instance.thread.start();
+    instance.startThread("sqlite");
     return instance;
   }
 
+  @Override
   public StorageEngine storage() {
     return storage;
   }
 
+  @Override
   public CoordinationStore coordination() {
     return coordination;
   }
 
+  @Override
   public SnapshotEngine snapshots() {
     return snapshots;
   }
 
+  @Override
   public OnlineCopy copies() {
     return copies;
   }
 
-  private Session current() {
-    Session open = session;
-    if (open == null || aborted) {
-      throw new TransientException(
-          "Instance '" + settings.instance() + "' does not serve: " + reason);
-    }
-    return open;
+  @Override
+  protected void abortSession(Session open, String reason) {
+    open.storage().abort();
   }
 
-  private void abort() {
-    aborted = true;
-    reason = "it left service";
-    Session open = session;
-    if (open != null) {
-      open.database().abort(reason);
+  @Override
+  protected void runSession() {
+    failedPermanently = false;
+    try {
+      serve();
+    } catch (DatabaseException e) {
+      report(InstanceStatus.FAILED, e.getMessage());
+      failedPermanently = e.isLasting();
     }
   }
 
-  private void run() {
-    try (DatabaseFile file = settings.inMemory() ? null : new DatabaseFile(settings.path())) {
-      Duration pause = FIRST_PAUSE;
-      while (!closing) {
-        boolean lasting = false;
-        try {
-          long began = System.nanoTime();
-          serve(file);
-          if (System.nanoTime() - began > STEADY.toNanos()) {
-            pause = FIRST_PAUSE;
-          }
-        } catch (DatabaseException e) {
-          report(InstanceStatus.FAILED, e.getMessage());
-          lasting = e.isLasting();
-        } catch (StorageException e) {
-          report(InstanceStatus.FAILED, e.getMessage());
-        } catch (RuntimeException | LinkageError e) {
-          LOG.error("Instance {} cannot be opened", settings.instance(), e);
-          report(
-              InstanceStatus.FAILED,
-              settings.place() + " cannot be opened (" + e + "): the log has the details.");
-        }
-        if (closing) {
-          return;
-        }
-        // An in-memory database that failed is gone; a new one would hide that.
-        rest(lasting || settings.inMemory() ? null : pause);
-        pause =
-            pause.multipliedBy(2).compareTo(LONGEST_PAUSE) < 0
-                ? pause.multipliedBy(2)
-                : LONGEST_PAUSE;
-      }
+  @Override
+  protected boolean shouldReconnect() {
+    // A failed in-memory database has lost its data. Opening an empty one would hide the loss.
+    return !failedPermanently && !settings.inMemory();
+  }
+
+  @Override
+  protected void releaseResources() {
+    if (file != null) {
+      file.close();
     }
   }
 
   /** Opens, serves until the instance is closed or the database fails, and ends the database. */
-  private void serve(DatabaseFile file) throws DatabaseException {
+  private void serve() throws DatabaseException {
     failure = null;
     Database database =
         Database.open(
@@ -178,20 +146,20 @@ public final class SqliteInstance implements AutoCloseable {
             this::failed);
     try {
       SqliteStorage opened =
-          SqliteStorage.start(settings.instance(), database, settings.controlPlaneDelay());
-      session = new Session(database, opened);
+          SqliteStorage.start(settings.instance(), database, slots, settings.controlPlaneDelay());
+      setSession(new Session(database, opened));
       report(InstanceStatus.SERVING, null);
-      while (!closing && failure == null) {
-        rest(null);
+      while (!isClosing() && failure == null) {
+        awaitWakeup(null);
       }
       opened.stop();
     } finally {
-      session = null;
-      if (!database.end(failure == null ? "it left service" : failure)) {
+      setSession(null);
+      if (!database.end(failure == null ? STOPPED : failure)) {
         LOG.warn(
             "Instance {}: a call has not come back; {} is given up when it has",
             settings.instance(),
-            settings.place());
+            settings.location());
         if (failure != null) {
           reportEnding(failure);
         }
@@ -226,31 +194,7 @@ public final class SqliteInstance implements AutoCloseable {
   private void failed(String sentence) {
     if (failure == null) {
       failure = sentence;
-      reason = sentence;
-      events.release();
-    }
-  }
-
-  private void report(InstanceStatus status, String why) {
-    if (why != null) {
-      reason = why;
-      LOG.warn("Instance {} is {}: {}", settings.instance(), status, why);
-    } else {
-      LOG.info("Instance {} serves {}", settings.instance(), settings.place());
-    }
-    listener.changed(status, why);
-  }
-
-  /** Waits for the next event; at most for a while, if one is given. */
-  private void rest(Duration most) {
-    try {
-      if (most == null) {
-        events.acquire();
-      } else if (events.tryAcquire(most.toMillis(), TimeUnit.MILLISECONDS)) {
-        events.drainPermits();
-      }
-    } catch (InterruptedException e) {
-      closing = true;
+      wakeUp(sentence);
     }
   }
 
@@ -266,24 +210,11 @@ public final class SqliteInstance implements AutoCloseable {
 
   /** The same with another bound, which is above zero. */
   void close(Duration bound) {
-    closing = true;
-    reason = "it left service";
-    events.release();
-    try {
-      thread.join(bound.toMillis());
-      if (rescuing) {
-        LOG.warn("Instance {} closes when what it held is saved", settings.instance());
-        thread.join();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    if (thread.isAlive()) {
-      LOG.warn(
-          "Instance {} did not close within {} s; whoever opens {} next waits for it",
-          settings.instance(),
-          bound.toSeconds(),
-          settings.place());
+    beginClose();
+    awaitClosed(bound);
+    if (rescuing) {
+      LOG.warn("Instance {} will close once its data is saved", settings.instance());
+      awaitClosed(null);
     }
   }
 }

@@ -3,7 +3,7 @@ package io.stillpoint.sqlite;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.stillpoint.api.backend.InstanceConfiguration;
+import io.stillpoint.support.config.InstanceConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

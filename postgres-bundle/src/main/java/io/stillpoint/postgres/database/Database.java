@@ -2,13 +2,13 @@ package io.stillpoint.postgres.database;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import io.stillpoint.api.coordination.EpochMark;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.support.coordination.EpochMark;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

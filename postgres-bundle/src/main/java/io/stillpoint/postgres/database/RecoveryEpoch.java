@@ -1,6 +1,6 @@
 package io.stillpoint.postgres.database;
 
-import io.stillpoint.api.coordination.EpochMark;
+import io.stillpoint.support.coordination.EpochMark;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -1,13 +1,13 @@
 package io.stillpoint.postgres.snapshot;
 
 import io.stillpoint.api.error.SnapshotExpiredException;
-import io.stillpoint.api.snapshot.PagedSnapshot;
 import io.stillpoint.api.snapshot.SnapshotMarker;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.storage.SpaceQuery;
 import io.stillpoint.support.drop.WakeReason;
+import io.stillpoint.support.snapshot.PagedSnapshot;
 import java.sql.SQLException;
 
 /** A table snapshot that reads all its spaces in one {@link SnapshotTransaction}. */

@@ -3,12 +3,12 @@ package io.stillpoint.postgres.snapshot;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.error.StorageException;
-import io.stillpoint.api.snapshot.PagedSnapshot;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.SqlErrors;
 import io.stillpoint.postgres.storage.SpaceQuery;
 import io.stillpoint.support.drop.WakeReason;
+import io.stillpoint.support.snapshot.PagedSnapshot;
 import java.sql.SQLException;
 import java.util.Queue;
 

@@ -120,7 +120,7 @@ class OperatorIT {
     Files.writeString(file, "instance=bad\npath=/a/b\nreaders=0\npassword=hunter2\n");
     StillpointProcess diag = awaitDiagnosis("bad", "FAILED");
     assertShows(diag, "keys set +instance, password, path, readers");
-    assertShows(diag, "reason +.*Its configuration is refused: readers=0.*");
+    assertShows(diag, "reason +.*Invalid configuration: readers=0.*");
     assertFalse(diag.transcript().contains("hunter2"), diag::transcript);
 
     // Other tests count what is wrong.

@@ -102,12 +102,7 @@ public final class Database {
     longReaders = new LongReaders(path, this::about, this::fail);
     housekeeping =
         Executors.newScheduledThreadPool(
-            2,
-            task -> {
-              Thread thread = new Thread(task, "stillpoint-sqlite-housekeeping-" + instance);
-              thread.setDaemon(true);
-              return thread;
-            });
+            2, Threads.factory("stillpoint-sqlite-housekeeping-" + instance));
   }
 
   /**

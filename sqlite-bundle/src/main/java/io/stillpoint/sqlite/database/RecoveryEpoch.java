@@ -1,6 +1,6 @@
 package io.stillpoint.sqlite.database;
 
-import io.stillpoint.api.coordination.EpochMark;
+import io.stillpoint.support.coordination.EpochMark;
 import java.io.IOException;
 import java.io.StreamCorruptedException;
 import java.nio.file.Files;

@@ -119,8 +119,7 @@ final class Writer {
     this.turn = turn;
     this.listener = listener;
     this.nanoTime = nanoTime;
-    thread = new Thread(this::run, "stillpoint-sqlite-writer-" + instance);
-    thread.setDaemon(true);
+    thread = Threads.create("stillpoint-sqlite-writer-" + instance, this::run);
   }
 
   void start() {

@@ -1,6 +1,6 @@
 package io.stillpoint.sqlite.snapshot;
 
-import io.stillpoint.api.snapshot.PagedSnapshot;
+import io.stillpoint.support.snapshot.PagedSnapshot;
 
 /** Reads a relation at an instant, each page after the one before. */
 final class InstantPages implements PagedSnapshot.PageReader {

@@ -1,10 +1,10 @@
 package io.stillpoint.sqlite.snapshot;
 
-import io.stillpoint.api.snapshot.PagedSnapshot;
 import io.stillpoint.api.snapshot.SnapshotMarker;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.sqlite.storage.Relation;
 import io.stillpoint.sqlite.storage.TableRow;
+import io.stillpoint.support.snapshot.PagedSnapshot;
 
 /** An open snapshot, which ends with the instant's reader. */
 final class SqliteSnapshot extends PagedSnapshot {

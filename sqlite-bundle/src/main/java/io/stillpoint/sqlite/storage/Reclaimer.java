@@ -40,8 +40,7 @@ final class Reclaimer {
     this.database = database;
     this.catalog = catalog;
     this.delay = delay;
-    thread = new Thread(this::run, "stillpoint-sqlite-reclaimer-" + instance);
-    thread.setDaemon(true);
+    thread = Threads.create("stillpoint-sqlite-reclaimer-" + instance, this::run);
   }
 
   void start() {

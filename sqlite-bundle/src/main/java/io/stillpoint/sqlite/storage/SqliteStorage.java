@@ -34,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The storage contract on one open database. */
-public final class SqliteStorage {
+public final class SqliteStorage implements StorageEngine, Diagnostics {
   /**
    * 100 items with 25 index entries each, old ones removed and new ones put, and their tokens; a
    * dirty key for each item and token.
@@ -58,6 +58,7 @@ public final class SqliteStorage {
   private final String instance;
   private final Database database;
   private final Catalog catalog;
+  private final Permits slots;
   private final Reads reads;
   private final Ranges ranges;
   private final Tables tables;
@@ -65,10 +66,15 @@ public final class SqliteStorage {
   private final Duration controlPlaneDelay;
 
   private SqliteStorage(
-      String instance, Database database, Catalog catalog, Duration controlPlaneDelay) {
+      String instance,
+      Database database,
+      Catalog catalog,
+      Permits slots,
+      Duration controlPlaneDelay) {
     this.instance = instance;
     this.database = database;
     this.catalog = catalog;
+    this.slots = slots;
     this.controlPlaneDelay = controlPlaneDelay;
     reads = new Reads(catalog);
     ranges = new Ranges(reads);
@@ -78,9 +84,10 @@ public final class SqliteStorage {
 
   /** Loads the catalog and begins to serve. */
   public static SqliteStorage start(
-      String instance, Database database, Duration controlPlaneDelay) {
+      String instance, Database database, Permits slots, Duration controlPlaneDelay) {
     Catalog catalog = database.read(Catalog::load, Deadline.after(Duration.ofSeconds(30)));
-    SqliteStorage storage = new SqliteStorage(instance, database, catalog, controlPlaneDelay);
+    SqliteStorage storage =
+        new SqliteStorage(instance, database, catalog, slots, controlPlaneDelay);
     database.start(catalog);
     storage.reclaimer.start();
     return storage;
@@ -91,7 +98,8 @@ public final class SqliteStorage {
     reclaimer.stop();
   }
 
-  String join(String cluster, Deadline deadline) {
+  @Override
+  public String join(String cluster, Deadline deadline) {
     return database.change(connection -> join(connection, cluster), deadline);
   }
 
@@ -107,16 +115,19 @@ public final class SqliteStorage {
     }
   }
 
+  @Override
   public StoredTable create(NewTable table, Deadline deadline) {
     return database.change(c -> tables.create(c, table), deadline).orThrow();
   }
 
+  @Override
   public Optional<StoredTable> describe(TableId table, Deadline deadline) {
     return database.read(
         connection -> Optional.ofNullable(catalog.committed().get(table)).map(TableRow::table),
         deadline);
   }
 
+  @Override
   public List<StoredTable> tables(Deadline deadline) {
     return database.read(
         connection ->
@@ -129,6 +140,7 @@ public final class SqliteStorage {
         deadline);
   }
 
+  @Override
   public StoredTable alter(
       TableId table,
       long expectedRevision,
@@ -143,6 +155,7 @@ public final class SqliteStorage {
     return altered;
   }
 
+  @Override
   public Optional<StoredTable> delete(TableRevision table, Deadline deadline) {
     boolean atOnce = controlPlaneDelay.compareTo(AT_ONCE) < 0;
     Optional<StoredTable> left =
@@ -153,6 +166,7 @@ public final class SqliteStorage {
     return left;
   }
 
+  @Override
   public List<Entry> read(
       List<TableRevision> planned, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     if (keys.size() == 1 && planned.size() == 1) {
@@ -165,10 +179,12 @@ public final class SqliteStorage {
     return database.read(c -> reads.several(c, planned, keys), deadline);
   }
 
+  @Override
   public Page range(RangeRequest request, Deadline deadline) {
     return database.read(c -> ranges.page(c, request), deadline);
   }
 
+  @Override
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
     CommitBatch operation = new CommitBatch(catalog, batch);
     try {
@@ -194,6 +210,7 @@ public final class SqliteStorage {
         "Instance '" + instance + "': a batch failed: " + cause.getMessage(), cause);
   }
 
+  @Override
   public void load(TableRevision table, int space, List<Entry> entries, Deadline deadline) {
     List<Database.Operation<Tables.Answer<Boolean>>> pieces = new ArrayList<>();
     int from = 0;
@@ -229,18 +246,34 @@ public final class SqliteStorage {
     return Tables.Answer.of(true);
   }
 
+  @Override
   public SpaceSize measure(TableRevision table, int space, Deadline deadline) {
     return database.read(c -> ranges.measure(c, table, space), deadline);
   }
 
   /** Limits that belong to the instance and not to the database that is open now. */
-  static Limits limits(Permits slots) {
+  public static Limits limits(Permits slots) {
     int free = slots.free();
     return new Limits(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES, slots.total(), free, slots.total(), free);
   }
 
-  /** How far the log has grown. */
-  List<Gauge> numbers() {
+  @Override
+  public Limits limits() {
+    return limits(slots);
+  }
+
+  @Override
+  public void abort() {
+    database.abort("the instance was stopped");
+  }
+
+  @Override
+  public Diagnostics diagnostics() {
+    return this;
+  }
+
+  @Override
+  public List<Gauge> gauges() {
     return database.inMemory()
         ? List.of()
         : List.of(

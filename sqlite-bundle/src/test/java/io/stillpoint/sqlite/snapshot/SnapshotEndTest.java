@@ -150,7 +150,7 @@ class SnapshotEndTest {
         items.next();
         started.storage().abort();
         SnapshotExpiredException ended = assertThrows(SnapshotExpiredException.class, items::next);
-        assertTrue(ended.getMessage().contains("left service"), ended.getMessage());
+        assertTrue(ended.getMessage().contains("was stopped"), ended.getMessage());
         assertNull(items.next());
       }
     },

@@ -8,7 +8,7 @@ final class EndMutants {
   private static final String FAILED =
       FILE + "Releases#aFailedFetchEndsTheStreamOnceAndReleasesAll";
   private static final String LIMIT = FILE + "Refusals#overTheLimitAnOpenIsRefusedAtOnce";
-  private static final String SNAPSHOT = "api/snapshot/PagedSnapshot.java";
+  private static final String SNAPSHOT = "support/snapshot/PagedSnapshot.java";
 
   /** Ends a snapshot whose backend has not done so itself. */
   static final String FAILURE_ENDS =

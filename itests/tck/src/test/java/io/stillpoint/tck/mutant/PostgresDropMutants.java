@@ -95,7 +95,7 @@ final class PostgresDropMutants {
                 "snapshot/SnapshotPageReader.java",
                 "    snapshot.end(Wake.SNAPSHOT_FAILED, why);\n    return earlier",
                 "    return earlier")
-            .edit("api/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
+            .edit("support/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
         Mutant.ofPostgres(
                 "an open that is cut off and keeps all",
                 POLLER + "anOpenThatIsCutOffWakesIt",

@@ -152,7 +152,7 @@ final class PostgresSnapshotMutants {
                 RELEASES + "aFailedFetchEndsTheStreamOnceAndReleasesAll",
                 "SNAP-3/thrown-once")
             .edit(
-                "api/snapshot/PagedSnapshot.java",
+                "support/snapshot/PagedSnapshot.java",
                 "        told = true;\n        page = new ArrayDeque<>();",
                 ""),
         Mutant.ofPostgres(
@@ -163,7 +163,7 @@ final class PostgresSnapshotMutants {
                 "snapshot/SnapshotPageReader.java",
                 "    snapshot.end(Wake.SNAPSHOT_FAILED, why);\n    return earlier",
                 "    return earlier")
-            .edit("api/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
+            .edit("support/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
         Mutant.ofPostgres(
                 "more permits than there are",
                 CONTRACT + "Refusals#overTheLimitAnOpenIsRefusedAtOnce",
@@ -214,7 +214,7 @@ final class PostgresSnapshotMutants {
                 "snapshot/SnapshotPageReader.java",
                 "      snapshot.end(Wake.SNAPSHOT_FAILED, why);\n      throw new",
                 "throw new")
-            .edit("api/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
+            .edit("support/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
         Mutant.ofPostgres(
                 "a close that waits for the fetch",
                 ONE + "closeEndsAFetchThatTheDatabaseDoesNotAnswer",

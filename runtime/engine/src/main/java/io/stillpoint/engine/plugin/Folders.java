@@ -1,8 +1,8 @@
 package io.stillpoint.engine.plugin;
 
-import io.stillpoint.api.backend.InstanceConfiguration;
 import io.stillpoint.deploy.DeployFolder;
 import io.stillpoint.deploy.PluginJar;
+import io.stillpoint.support.config.InstanceConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

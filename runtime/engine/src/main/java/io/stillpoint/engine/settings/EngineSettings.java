@@ -1,6 +1,6 @@
 package io.stillpoint.engine.settings;
 
-import io.stillpoint.api.backend.InstanceConfiguration;
+import io.stillpoint.support.config.InstanceConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

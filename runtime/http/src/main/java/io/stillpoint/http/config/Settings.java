@@ -1,6 +1,6 @@
 package io.stillpoint.http.config;
 
-import io.stillpoint.api.backend.InstanceConfiguration;
+import io.stillpoint.support.config.InstanceConfiguration;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

@@ -1,4 +1,4 @@
-package io.stillpoint.api.backend;
+package io.stillpoint.support.config;
 
 import java.util.List;
 import java.util.Map;
@@ -79,6 +79,15 @@ public final class InstanceConfiguration {
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(key + "=" + text + ": use a whole number", e);
     }
+  }
+
+  /**
+   * Returns a duration given in milliseconds, or the default if the key is absent or empty.
+   *
+   * @throws IllegalArgumentException if the value is not an integer
+   */
+  public Duration millis(String key, Duration defaultValue) {
+    return Duration.ofMillis(number(key, Math.toIntExact(defaultValue.toMillis())));
   }
 
   /**

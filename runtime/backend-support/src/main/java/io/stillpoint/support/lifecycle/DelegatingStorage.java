@@ -1,4 +1,4 @@
-package io.stillpoint.sqlite.storage;
+package io.stillpoint.support.lifecycle;
 
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.bytes.Bytes;
@@ -8,7 +8,6 @@ import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Diagnostics;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
@@ -18,7 +17,6 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
-import io.stillpoint.support.concurrent.Permits;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,20 +25,30 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * The storage that an instance registers: calls go to the database that is open now, and are
- * transient while none is.
+ * Forwards storage calls to the current session, so that the registered service stays the same
+ * object when the instance reopens its database.
  */
-public final class CurrentStorage implements StorageEngine {
-  private final Supplier<SqliteStorage> current;
-  private final Permits slots;
+public final class DelegatingStorage implements StorageEngine {
+  private final Supplier<StorageEngine> current;
+  private final Supplier<Limits> limits;
+  private final boolean commitMayBlock;
   private final Runnable onAbort;
 
   /**
-   * @param current the open one; throws TransientException while there is none
+   * Creates the service. The last three arguments implement the methods that must also work without
+   * a session.
+   *
+   * @param current returns the session's storage, or throws {@link TransientException} if there is
+   *     none
    */
-  public CurrentStorage(Supplier<SqliteStorage> current, Permits slots, Runnable onAbort) {
+  public DelegatingStorage(
+      Supplier<StorageEngine> current,
+      Supplier<Limits> limits,
+      boolean commitMayBlock,
+      Runnable onAbort) {
     this.current = current;
-    this.slots = slots;
+    this.limits = limits;
+    this.commitMayBlock = commitMayBlock;
     this.onAbort = onAbort;
   }
 
@@ -86,13 +94,29 @@ public final class CurrentStorage implements StorageEngine {
   }
 
   @Override
+  public Optional<CompletionStage<List<Entry>>> beginRead(
+      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    try {
+      return current.get().beginRead(tables, keys, consistent, deadline);
+    } catch (TransientException e) {
+      // The caller falls back to read(), which reports the error.
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public Optional<KeyLock> lock(List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
+    return current.get().lock(tables, keys, deadline);
+  }
+
+  @Override
   public Page range(RangeRequest request, Deadline deadline) {
     return current.get().range(request, deadline);
   }
 
   @Override
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
-    SqliteStorage storage;
+    StorageEngine storage;
     try {
       storage = current.get();
     } catch (TransientException e) {
@@ -103,7 +127,7 @@ public final class CurrentStorage implements StorageEngine {
 
   @Override
   public boolean commitMayBlock() {
-    return false;
+    return commitMayBlock;
   }
 
   @Override
@@ -118,21 +142,16 @@ public final class CurrentStorage implements StorageEngine {
 
   @Override
   public Limits limits() {
-    return SqliteStorage.limits(slots);
+    return limits.get();
   }
 
   @Override
   public Diagnostics diagnostics() {
-    return new Diagnostics() {
-      @Override
-      public List<Gauge> gauges() {
-        try {
-          return current.get().numbers();
-        } catch (TransientException e) {
-          return List.of();
-        }
-      }
-    };
+    try {
+      return current.get().diagnostics();
+    } catch (TransientException e) {
+      return Diagnostics.NONE;
+    }
   }
 
   @Override

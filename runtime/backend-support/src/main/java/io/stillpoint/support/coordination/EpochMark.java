@@ -1,4 +1,4 @@
-package io.stillpoint.api.coordination;
+package io.stillpoint.support.coordination;
 
 import java.io.IOException;
 import java.io.StreamCorruptedException;

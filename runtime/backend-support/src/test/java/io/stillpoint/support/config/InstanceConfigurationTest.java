@@ -1,4 +1,4 @@
-package io.stillpoint.api.backend;
+package io.stillpoint.support.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

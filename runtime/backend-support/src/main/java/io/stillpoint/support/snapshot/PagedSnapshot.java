@@ -1,8 +1,11 @@
-package io.stillpoint.api.snapshot;
+package io.stillpoint.support.snapshot;
 
 import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableNotFoundException;
+import io.stillpoint.api.snapshot.EntryCursor;
+import io.stillpoint.api.snapshot.SnapshotMarker;
+import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;

@@ -1,4 +1,4 @@
-package io.stillpoint.api.snapshot;
+package io.stillpoint.support.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.snapshot.EntryCursor;
+import io.stillpoint.api.snapshot.SnapshotMarker;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;

@@ -1,0 +1,65 @@
+package io.stillpoint.support.config;
+
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * The settings that database backends have in common. A backend's settings record implements it.
+ */
+public interface InstanceSettings {
+  int DEFAULT_CONCURRENCY = 64;
+  Duration DEFAULT_CONTROL_PLANE_DELAY = Duration.ofMillis(250);
+
+  /** Returns the instance name. */
+  String instance();
+
+  /** Returns the minimum duration of a table state transition (DROP-10). */
+  Duration controlPlaneDelay();
+
+  /** Returns the maximum number of concurrent calls. */
+  int concurrency();
+
+  /** Returns the maximum number of open snapshots, which is also the number of slots (SNAP-8). */
+  int permits();
+
+  /** Describes where the data is stored, for messages. Must not contain secrets. */
+  String location();
+
+  /** Returns whether committed data survives the process. */
+  default boolean durable() {
+    return true;
+  }
+
+  /** Returns these settings as service properties. */
+  default Map<String, ?> serviceProperties() {
+    return Map.of(
+        BackendProperties.CONCURRENCY, concurrency(),
+        BackendProperties.PERMITS, permits(),
+        BackendProperties.SLOTS, permits(),
+        BackendProperties.DURABLE, durable(),
+        BackendProperties.CONTROL_PLANE_DELAY, controlPlaneDelay().toMillis());
+  }
+
+  /**
+   * Validates the common settings.
+   *
+   * @throws IllegalArgumentException naming the invalid key and the allowed values
+   */
+  static void validate(String instance, Duration controlPlaneDelay, int concurrency) {
+    InstanceConfiguration.requireName(instance);
+    requireRange("controlPlaneDelay", controlPlaneDelay.toMillis(), 0, 3_600_000, "milliseconds");
+    requireRange("concurrency", concurrency, 1, 1024, "calls");
+  }
+
+  /**
+   * Checks that a value lies between {@code min} and {@code max}, both inclusive.
+   *
+   * @throws IllegalArgumentException naming the key and the allowed values
+   */
+  static void requireRange(String key, long value, long min, long max, String unit) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(
+          key + "=" + value + ": use " + min + " to " + max + " " + unit);
+    }
+  }
+}

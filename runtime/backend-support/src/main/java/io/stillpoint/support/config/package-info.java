@@ -1,0 +1,2 @@
+/** Parses and validates instance configuration. */
+package io.stillpoint.support.config;

@@ -1,0 +1,2 @@
+/** Helpers for backends that implement a coordination store. */
+package io.stillpoint.support.coordination;

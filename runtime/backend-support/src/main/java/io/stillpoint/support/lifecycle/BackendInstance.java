@@ -1,0 +1,34 @@
+package io.stillpoint.support.lifecycle;
+
+import java.util.Map;
+
+/**
+ * The services of one configured instance, for {@link InstanceRegistration} to publish. Each getter
+ * always returns the same object and must not block.
+ */
+public interface BackendInstance extends AutoCloseable {
+  /** Returns the storage service, never null. */
+  StorageEngine storage();
+
+  /** Returns the snapshot service, or null to register none. */
+  SnapshotEngine snapshots();
+
+  /** Returns the coordination store, or null if the instance cannot be the home instance. */
+  default CoordinationStore coordination() {
+    return null;
+  }
+
+  /** Returns the online copy service, or null if the instance cannot copy its database. */
+  default OnlineCopy copies() {
+    return null;
+  }
+
+  /** Returns the service properties that depend on this instance's settings. */
+  default Map<String, ?> serviceProperties() {
+    return Map.of();
+  }
+
+  /** Releases all threads and connections. Called after the services are unregistered. */
+  @Override
+  void close();
+}

@@ -1,0 +1,140 @@
+package io.stillpoint.support.lifecycle;
+
+import java.nio.file.Path;
+import java.util.Dictionary;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a backend instance and publishes it as OSGi services whose properties track its status
+ * (RT-1). A backend's component creates one on activation and closes it on deactivation.
+ *
+ * <p>The status is CONNECTING until the instance reports otherwise. An invalid configuration is
+ * published as a FAILED instance, so that the operator sees the reason in the shell.
+ */
+public final class InstanceRegistration implements AutoCloseable {
+  /** Starts the instances of one backend. */
+  public interface Factory {
+    /**
+     * Reads the configuration and starts an instance, without waiting for its database.
+     *
+     * @param dataFolder the server's data folder, or null if it has none
+     * @param listener must be told once the instance is SERVING, before or after this call returns
+     * @throws IllegalArgumentException if the configuration is invalid
+     */
+    BackendInstance start(
+        InstanceConfiguration configuration, Path dataFolder, StatusListener listener);
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(InstanceRegistration.class);
+
+  private final BackendInstance instance;
+
+  // Both maps are guarded by this.
+  private final Map<String, Object> properties = new HashMap<>();
+  private final Map<Class<?>, ServiceRegistration<?>> registrations = new LinkedHashMap<>();
+
+  /**
+   * Starts an instance and registers its services.
+   *
+   * @param configuration the component's configuration, as Declarative Services passes it
+   * @param backendProperties the {@link BackendProperties} shared by all instances of the backend,
+   *     including its name. The instance name, contract version and status are added here.
+   * @throws IllegalArgumentException if the instance name is invalid; nothing is registered
+   */
+  public InstanceRegistration(
+      BundleContext context,
+      Map<String, ?> configuration,
+      Map<String, ?> backendProperties,
+      Factory factory) {
+    InstanceConfiguration values = new InstanceConfiguration(configuration);
+    properties.putAll(backendProperties);
+    properties.put(BackendProperties.INSTANCE, values.instance());
+    properties.put(BackendProperties.CONTRACT, BackendProperties.CONTRACT_VERSION);
+    properties.put(BackendProperties.STATUS, InstanceStatus.CONNECTING.name());
+    properties.put(BackendProperties.CHANGE_COUNT, 0L);
+    // Distinguishes two configurations that claim the same instance name.
+    properties.put(Constants.SERVICE_PID, configuration.get(Constants.SERVICE_PID));
+    instance = start(factory, values, context.getProperty("stillpoint.data"));
+    synchronized (this) {
+      properties.putAll(instance.serviceProperties());
+      register(context, SnapshotEngine.class, instance.snapshots());
+      register(context, OnlineCopy.class, instance.copies());
+      register(context, StorageEngine.class, instance.storage());
+      register(context, CoordinationStore.class, instance.coordination());
+    }
+  }
+
+  private BackendInstance start(Factory factory, InstanceConfiguration values, String dataFolder) {
+    String name = values.instance();
+    StatusListener listener = new PropertyUpdater();
+    try {
+      BackendInstance started =
+          factory.start(values, dataFolder == null ? null : Path.of(dataFolder), listener);
+      values.unknownKeys().ifPresent(warning -> LOG.warn("Instance '{}': {}", name, warning));
+      return started;
+    } catch (IllegalArgumentException e) {
+      String reason = "Invalid configuration: " + e.getMessage() + ".";
+      LOG.error("Instance '{}': {}", name, reason);
+      listener.changed(InstanceStatus.FAILED, reason);
+      return new MisconfiguredInstance("Instance '" + name + "': " + reason);
+    }
+  }
+
+  private <S> void register(BundleContext context, Class<S> type, S service) {
+    if (service != null) {
+      registrations.put(type, context.registerService(type, service, copyProperties()));
+    }
+  }
+
+  private Dictionary<String, Object> copyProperties() {
+    properties.values().removeIf(Objects::isNull);
+    return FrameworkUtil.asDictionary(Map.copyOf(properties));
+  }
+
+  /** Unregisters the services, which makes the engine drain them, and then closes the instance. */
+  @Override
+  public void close() {
+    List<ServiceRegistration<?>> registered;
+    synchronized (this) {
+      registered = List.copyOf(registrations.values());
+      registrations.clear();
+    }
+    // Outside the lock: the instance may report a status while the engine drains it.
+    registered.forEach(ServiceRegistration::unregister);
+    instance.close();
+  }
+
+  private final class PropertyUpdater implements StatusListener {
+    private long changeCount;
+
+    @Override
+    public void changed(InstanceStatus status, String reason) {
+      synchronized (InstanceRegistration.this) {
+        properties.put(BackendProperties.STATUS, status.name());
+        properties.put(BackendProperties.STATUS_REASON, reason);
+        registrations.values().forEach(service -> service.setProperties(copyProperties()));
+      }
+    }
+
+    @Override
+    public void coordinationChanged() {
+      synchronized (InstanceRegistration.this) {
+        properties.put(BackendProperties.CHANGE_COUNT, ++changeCount);
+        ServiceRegistration<?> store = registrations.get(CoordinationStore.class);
+        if (store != null) {
+          store.setProperties(copyProperties());
+        }
+      }
+    }
+  }
+}

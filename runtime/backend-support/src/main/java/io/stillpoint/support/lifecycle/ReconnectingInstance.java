@@ -1,0 +1,198 @@
+package io.stillpoint.support.lifecycle;
+
+import java.time.Duration;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Base class for an instance that opens its database on a background thread, and retries with
+ * backoff after a failure (OPS-9). The services exist from the start; their calls fail with {@link
+ * TransientException} while no session is open.
+ *
+ * @param <S> the session: the open database and the objects that live as long as it does
+ */
+public abstract class ReconnectingInstance<S> implements BackendInstance {
+  /** The reason given to calls that are rejected or aborted because the instance stops. */
+  protected static final String STOPPED = "the instance was stopped";
+
+  private static final Logger LOG = LoggerFactory.getLogger(ReconnectingInstance.class);
+
+  /** Only a session this long resets the backoff, so a flapping database is not hammered. */
+  private static final Duration STABLE_SESSION = Duration.ofMinutes(1);
+
+  private final InstanceSettings settings;
+  private final StatusListener listener;
+  private final Backoff backoff;
+  private final Semaphore wakeups = new Semaphore(0);
+  private volatile Thread thread;
+  private volatile S session;
+  private volatile boolean closing;
+  private volatile boolean aborted;
+  private volatile String unavailableReason = "it is connecting";
+  private String lastLoggedReason;
+
+  protected ReconnectingInstance(
+      InstanceSettings settings, StatusListener listener, Backoff backoff) {
+    this.settings = settings;
+    this.listener = listener;
+    this.backoff = backoff;
+  }
+
+  /**
+   * Runs one session on the background thread. An implementation opens the database, calls {@link
+   * #setSession}, reports SERVING, and waits until the instance {@linkplain #isClosing closes} or
+   * the database fails. It then clears the session and closes the database. An unchecked exception
+   * is reported as FAILED.
+   */
+  protected abstract void runSession();
+
+  /** Makes the session's in-flight calls return. Must not block, and may be called repeatedly. */
+  protected abstract void abortSession(S open, String reason);
+
+  /** Returns whether to retry after the last session. If not, the instance idles until closed. */
+  protected boolean shouldReconnect() {
+    return true;
+  }
+
+  /** Releases resources that outlive a session. Runs last on the background thread. */
+  protected void releaseResources() {}
+
+  @Override
+  public Map<String, ?> serviceProperties() {
+    return settings.serviceProperties();
+  }
+
+  /** Starts the background thread. Call once, after construction. */
+  protected final void startThread(String backend) {
+    thread = Threads.start("stillpoint-" + backend + "-" + settings.instance(), this::run);
+  }
+
+  private void run() {
+    try {
+      for (int retries = 0; !closing; retries++) {
+        long start = System.nanoTime();
+        try {
+          runSession();
+        } catch (StorageException e) {
+          report(InstanceStatus.FAILED, e.getMessage());
+        } catch (RuntimeException | LinkageError e) {
+          LOG.error("Cannot open instance {}", settings.instance(), e);
+          report(
+              InstanceStatus.FAILED,
+              "Cannot open " + settings.location() + " (" + e + "). See the log for details.");
+        }
+        if (System.nanoTime() - start > STABLE_SESSION.toNanos()) {
+          retries = 0;
+        }
+        awaitWakeup(shouldReconnect() ? backoff.delay(retries) : null);
+      }
+    } finally {
+      releaseResources();
+    }
+  }
+
+  /** Makes a session available to calls, or withdraws it if {@code open} is null. */
+  protected final void setSession(S open) {
+    session = open;
+    if (aborted && open != null) {
+      abortSession(open, STOPPED);
+    }
+  }
+
+  /** Returns the open session, if any, even after an abort. */
+  protected final Optional<S> session() {
+    return Optional.ofNullable(session);
+  }
+
+  /**
+   * Returns the session on which to run a call.
+   *
+   * @throws TransientException if none is open or the instance was aborted
+   */
+  protected final S requireSession() {
+    S open = session;
+    if (open == null || aborted) {
+      throw new TransientException(
+          "Instance '" + settings.instance() + "' is unavailable: " + unavailableReason);
+    }
+    return open;
+  }
+
+  /** Aborts in-flight calls and rejects all later ones. Does not block. */
+  protected final void abort() {
+    aborted = true;
+    unavailableReason = STOPPED;
+    session().ifPresent(open -> abortSession(open, STOPPED));
+  }
+
+  /**
+   * Passes a status to the listener, and logs it unless the reason is unchanged. Call only from the
+   * background thread.
+   *
+   * @param reason a sentence for the operator; null if the instance is fully operational
+   */
+  protected void report(InstanceStatus status, String reason) {
+    if (reason == null) {
+      LOG.info("Instance {} is serving from {}", settings.instance(), settings.location());
+    } else {
+      unavailableReason = reason;
+      if (!reason.equals(lastLoggedReason)) {
+        LOG.warn("Instance {} is {}: {}", settings.instance(), status, reason);
+      }
+    }
+    lastLoggedReason = reason;
+    listener.changed(status, reason);
+  }
+
+  protected final boolean isClosing() {
+    return closing;
+  }
+
+  /** Wakes the background thread, and sets the reason given to calls once the session is gone. */
+  protected final void wakeUp(String reason) {
+    unavailableReason = reason;
+    wakeups.release();
+  }
+
+  /**
+   * Blocks the background thread until it is woken or the instance closes.
+   *
+   * @param timeout the longest wait, or null for no limit
+   */
+  protected final void awaitWakeup(Duration timeout) {
+    try {
+      long nanos = timeout == null ? Long.MAX_VALUE : timeout.toNanos();
+      if (!closing && wakeups.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
+        wakeups.drainPermits();
+      }
+    } catch (InterruptedException e) {
+      closing = true;
+    }
+  }
+
+  /** Asks the background thread to end its session and exit. Does not block. */
+  protected final void beginClose() {
+    closing = true;
+    wakeUp(STOPPED);
+  }
+
+  /**
+   * Waits for the background thread after {@link #beginClose}, and logs a warning if it still runs.
+   *
+   * @param timeout the longest wait (at least a millisecond), or null for no limit
+   */
+  protected final void awaitClosed(Duration timeout) {
+    try {
+      thread.join(timeout == null ? 0 : timeout.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    if (thread.isAlive()) {
+      LOG.warn(
+          "Instance {} did not close in time and is still using {}",
+          settings.instance(),
+          settings.location());
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** Runs a backend instance: service registration, status reporting and reconnection. */
+package io.stillpoint.support.lifecycle;
