@@ -2,6 +2,7 @@ package io.stillpoint.postgres;
 
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.support.config.InstanceConfiguration;
+import io.stillpoint.support.config.InstanceSettings;
 import io.stillpoint.support.config.SecretReference;
 import java.nio.file.Path;
 

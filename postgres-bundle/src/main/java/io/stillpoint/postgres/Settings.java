@@ -1,6 +1,7 @@
 package io.stillpoint.postgres;
 
 import io.stillpoint.postgres.database.Address;
+import io.stillpoint.support.config.InstanceSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;

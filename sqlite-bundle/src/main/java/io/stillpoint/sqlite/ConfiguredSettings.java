@@ -1,6 +1,7 @@
 package io.stillpoint.sqlite;
 
 import io.stillpoint.support.config.InstanceConfiguration;
+import io.stillpoint.support.config.InstanceSettings;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 

@@ -1,5 +1,6 @@
 package io.stillpoint.sqlite;
 
+import io.stillpoint.support.config.InstanceSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 

@@ -3,6 +3,7 @@ package io.stillpoint.sqlite;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.ScanOrder;
 import io.stillpoint.api.backend.UpdateMode;
+import io.stillpoint.support.lifecycle.InstanceRegistration;
 import java.util.Map;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;

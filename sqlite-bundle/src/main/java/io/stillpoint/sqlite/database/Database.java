@@ -4,6 +4,7 @@ import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -1,6 +1,7 @@
 package io.stillpoint.sqlite.database;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.support.concurrent.Threads;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

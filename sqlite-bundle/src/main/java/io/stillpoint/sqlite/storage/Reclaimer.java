@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
+import io.stillpoint.support.concurrent.Threads;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,5 +1,6 @@
 package io.stillpoint.support.config;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.stillpoint.support.config;
 
+import io.stillpoint.api.backend.BackendProperties;
 import java.time.Duration;
 import java.util.Map;
 

@@ -1,5 +1,9 @@
 package io.stillpoint.support.lifecycle;
 
+import io.stillpoint.api.backend.OnlineCopy;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.storage.StorageEngine;
 import java.util.Map;
 
 /**

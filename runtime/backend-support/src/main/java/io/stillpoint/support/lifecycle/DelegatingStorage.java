@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Diagnostics;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;

@@ -1,5 +1,12 @@
 package io.stillpoint.support.lifecycle;
 
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.backend.OnlineCopy;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.support.config.InstanceConfiguration;
 import java.nio.file.Path;
 import java.util.Dictionary;
 import java.util.HashMap;

@@ -1,13 +1,17 @@
 package io.stillpoint.support.lifecycle;
 
 import io.stillpoint.api.backend.Limits;
+import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Epoch;
 import io.stillpoint.api.coordination.Intents;
 import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.coordination.Ownership;
 import io.stillpoint.api.coordination.Publications;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
 
 /**
  * Stands in for an instance whose configuration is invalid, and rejects every call. It includes a

@@ -1,7 +1,16 @@
 package io.stillpoint.support.lifecycle;
 
+import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.config.InstanceSettings;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

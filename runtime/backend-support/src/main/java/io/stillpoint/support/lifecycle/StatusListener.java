@@ -1,5 +1,7 @@
 package io.stillpoint.support.lifecycle;
 
+import io.stillpoint.api.backend.InstanceStatus;
+
 /** Receives the events of a backend instance, on the thread that detects them. */
 public interface StatusListener {
   /**

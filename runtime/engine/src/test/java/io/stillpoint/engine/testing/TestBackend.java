@@ -35,7 +35,7 @@ public final class TestBackend implements AutoCloseable {
   private TestBackend(Settings settings) {
     CompletableFuture<Void> serving = new CompletableFuture<>();
     SqliteInstance instance = SqliteInstance.start(settings, told(serving)::accept);
-    await(serving, "SQLite serves " + settings.place());
+    await(serving, "SQLite serves " + settings.location());
     storage = instance.storage();
     coordination = instance.coordination();
     snapshots = instance.snapshots();
@@ -46,7 +46,7 @@ public final class TestBackend implements AutoCloseable {
   private TestBackend(io.stillpoint.postgres.Settings settings) {
     CompletableFuture<Void> serving = new CompletableFuture<>();
     PostgresInstance instance = PostgresInstance.start(settings, told(serving)::accept);
-    await(serving, "PostgreSQL serves " + settings.place());
+    await(serving, "PostgreSQL serves " + settings.location());
     storage = instance.storage();
     coordination = instance.coordination();
     snapshots = instance.snapshots();
