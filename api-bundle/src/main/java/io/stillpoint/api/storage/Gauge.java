@@ -7,11 +7,11 @@ import java.util.Objects;
  * is.
  *
  * @param name letters, digits and {@code _}, with the unit as its last part: {@code log_bytes}
- * @param meaning half a sentence that says what it counts, and why one looks at it
+ * @param description half a sentence that says what it counts, and why one looks at it
  */
-public record Gauge(String name, long value, String meaning) {
+public record Gauge(String name, long value, String description) {
   public Gauge {
     Objects.requireNonNull(name, "name");
-    Objects.requireNonNull(meaning, "meaning");
+    Objects.requireNonNull(description, "description");
   }
 }

@@ -36,7 +36,7 @@ public final class BackendCopy extends ShellCommand {
   String answer(Arguments arguments) {
     String instance = arguments.operand(0);
     Path file = Path.of(arguments.operand(1));
-    LongWork work = new LongWork(System.err, "This goes on when the shell closes.");
+    ProgressReporter work = new ProgressReporter(System.err, "This goes on when the shell closes.");
     long bytes =
         work.run(
             "stillpoint-copy",
@@ -46,7 +46,8 @@ public final class BackendCopy extends ShellCommand {
                     .copy(
                         instance,
                         file,
-                        sofar -> work.show(() -> String.format(Locale.ROOT, "%,d bytes", sofar))));
+                        sofar ->
+                            work.update(() -> String.format(Locale.ROOT, "%,d bytes", sofar))));
     return String.format(Locale.ROOT, "Copied %,d bytes to %s.", bytes, arguments.operand(1));
   }
 }

@@ -62,7 +62,7 @@ public final class BackendInfo extends ShellCommand {
     table.row("batch entries", TextTable.number(details.maxBatchEntries()));
     table.row("batch bytes", TextTable.number(details.maxBatchBytes()));
     table.row("transition delay", details.controlPlaneDelay().toMillis() + " ms");
-    new TreeMap<>(details.numbers()).forEach((name, value) -> table.row(name, value.toString()));
+    new TreeMap<>(details.gauges()).forEach((name, value) -> table.row(name, value.toString()));
     return table.toString();
   }
 
@@ -87,7 +87,7 @@ public final class BackendInfo extends ShellCommand {
           Json.number(json, "maxBatchBytes", row.maxBatchBytes());
           json.writeNumberField("controlPlaneDelayMillis", row.controlPlaneDelay().toMillis());
           json.writeObjectFieldStart("numbers");
-          for (var number : new TreeMap<>(row.numbers()).entrySet()) {
+          for (var number : new TreeMap<>(row.gauges()).entrySet()) {
             json.writeNumberField(number.getKey(), number.getValue());
           }
           json.writeEndObject();

@@ -59,7 +59,7 @@ public final class BackendQuarantine extends ShellCommand {
   private List<Row> rows() {
     List<Row> rows = new ArrayList<>();
     for (QuarantineSummary one : engine.quarantine().list()) {
-      long left = (one.left().toMillis() + 999) / 1000;
+      long left = (one.remaining().toMillis() + 999) / 1000;
       rows.add(
           new Row(
               one.instance(),

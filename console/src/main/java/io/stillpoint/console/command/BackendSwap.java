@@ -61,8 +61,8 @@ public final class BackendSwap extends ShellCommand {
   /** An answer that something is in the way is a failure, so that scripts can ask. */
   private static String planned(List<SwapPlan> plans, boolean json) {
     String answer = json ? json(plans) : text(plans);
-    if (plans.stream().anyMatch(plan -> !plan.refusals().isEmpty())) {
-      throw CommandException.found(answer, "The swap would be refused.");
+    if (plans.stream().anyMatch(plan -> !plan.blockers().isEmpty())) {
+      throw CommandException.failedWithOutput(answer, "The swap would be refused.");
     }
     return answer;
   }
@@ -73,12 +73,12 @@ public final class BackendSwap extends ShellCommand {
     for (SwapPlan plan : plans) {
       table.row(
           plan.table(),
-          plan.from(),
-          plan.to(),
+          plan.source(),
+          plan.target(),
           TextTable.number(plan.items()),
           TextTable.number(plan.bytes()),
-          TextTable.number(plan.seconds()) + " s",
-          plan.refusals().isEmpty() ? "nothing" : String.join(" ", plan.refusals()));
+          TextTable.number(plan.estimatedSeconds()) + " s",
+          plan.blockers().isEmpty() ? "nothing" : String.join(" ", plan.blockers()));
     }
     return table.toString();
   }
@@ -88,12 +88,12 @@ public final class BackendSwap extends ShellCommand {
         plans,
         (json, plan) -> {
           json.writeStringField("table", plan.table());
-          json.writeStringField("from", plan.from());
-          json.writeStringField("to", plan.to());
+          json.writeStringField("from", plan.source());
+          json.writeStringField("to", plan.target());
           Json.number(json, "items", plan.items());
           Json.number(json, "bytes", plan.bytes());
-          Json.number(json, "seconds", plan.seconds());
-          Json.texts(json, "refusals", plan.refusals());
+          Json.number(json, "seconds", plan.estimatedSeconds());
+          Json.texts(json, "refusals", plan.blockers());
         });
   }
 }

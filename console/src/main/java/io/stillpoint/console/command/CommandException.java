@@ -1,16 +1,16 @@
 package io.stillpoint.console.command;
 
 /**
- * A command that did not do what it was asked. The message is printed as it is and names what to
- * do; it carries no stack trace, since it is an answer and not a defect.
+ * Reports an expected command failure. The shell prints the message unchanged, so it should say
+ * what to do next. The exception has no stack trace because it does not indicate a defect.
  */
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The exit status of a command that could not do its work. */
+  /** The exit status of a command that failed. */
   public static final int FAILED = 1;
 
-  /** The exit status of a command line that is wrong. */
+  /** The exit status of an invalid command line. */
   public static final int USAGE = 2;
 
   private final int status;
@@ -27,11 +27,9 @@ public final class CommandException extends RuntimeException {
   }
 
   /**
-   * A command that has an answer, and whose answer is that something is wrong.
-   *
-   * @param output the answer, for standard output
+   * Creates a failure that also has a result to print, such as a health report with a failed check.
    */
-  static CommandException found(String output, String message) {
+  static CommandException failedWithOutput(String output, String message) {
     return new CommandException(FAILED, output, message);
   }
 
@@ -39,17 +37,17 @@ public final class CommandException extends RuntimeException {
     return new CommandException(USAGE, "", problem + "\nUsage: " + usage.line());
   }
 
-  /** A line that is wrong before any command of it has begun. */
-  public static CommandException line(String problem) {
+  /** Creates the exception for an invalid command line. */
+  public static CommandException usageError(String problem) {
     return new CommandException(USAGE, "", problem);
   }
 
-  /** The exit status that the client shall end with. */
+  /** Returns the client's exit status. */
   public int status() {
     return status;
   }
 
-  /** What goes to standard output before the message goes to standard error; may be empty. */
+  /** Returns the text to print on standard output before the error message; may be empty. */
   public String output() {
     return output;
   }

@@ -1,7 +1,7 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.console.bundles.BackendBundles;
-import io.stillpoint.console.contract.ContractKit;
+import io.stillpoint.console.contract.TckRunner;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -35,10 +35,10 @@ public final class ContractRun extends ShellCommand {
   private static final String POSTGRES = "postgres";
 
   private final BackendBundles bundles;
-  private final ContractKit kit;
+  private final TckRunner kit;
 
   @Activate
-  public ContractRun(@Reference BackendBundles bundles, @Reference ContractKit kit) {
+  public ContractRun(@Reference BackendBundles bundles, @Reference TckRunner kit) {
     super(USAGE, true);
     this.bundles = bundles;
     this.kit = kit;
@@ -59,7 +59,7 @@ public final class ContractRun extends ShellCommand {
     }
     // The session's, so that progress is apart from the result; Gogo sets it for each thread.
     PrintStream err = System.err;
-    ContractKit.Result result;
+    TckRunner.Result result;
     try {
       result =
           kit.run(
@@ -75,10 +75,10 @@ public final class ContractRun extends ShellCommand {
     } catch (IOException e) {
       throw CommandException.failed("The contract kit cannot run: " + e.getMessage() + ".");
     }
-    if (!result.matches()) {
-      throw CommandException.failed(result.answer());
+    if (!result.passed()) {
+      throw CommandException.failed(result.summary());
     }
-    return result.answer();
+    return result.summary();
   }
 
   private void requirePattern(String rows) {

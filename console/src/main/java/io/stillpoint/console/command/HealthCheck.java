@@ -80,7 +80,7 @@ public final class HealthCheck extends ShellCommand {
     String shown = arguments.wantsJson() ? json(results) : text(results);
     long wrong = results.stream().filter(result -> !result.ok()).count();
     if (wrong > 0) {
-      throw CommandException.found(
+      throw CommandException.failedWithOutput(
           shown, wrong == 1 ? "1 check failed." : wrong + " checks failed.");
     }
     return shown;
@@ -182,15 +182,15 @@ public final class HealthCheck extends ShellCommand {
       if (!status.problem().isEmpty()) {
         return new Result("unsettled work", false, status.problem());
       }
-      List<PollerStatus.Build> stuck =
-          status.builds().stream().filter(build -> !build.problem().isEmpty()).toList();
+      List<PollerStatus.Backfill> stuck =
+          status.backfills().stream().filter(build -> !build.problem().isEmpty()).toList();
       return stuck.isEmpty()
           ? new Result(
               "unsettled work",
               true,
               count(status.operations().size(), "table", "tables")
                   + " being created or deleted, "
-                  + count(status.builds().size(), "index", "indexes")
+                  + count(status.backfills().size(), "index", "indexes")
                   + " being filled")
           : new Result(
               "unsettled work",

@@ -50,7 +50,7 @@ public final class PollerShow extends ShellCommand {
     facts.row("state", status.state());
     facts.row("looks", Long.toString(status.passes()));
     facts.row("last look", status.lastPass().map(PollerShow::time).orElse("never"));
-    facts.row("it took", status.lastPassTook().toMillis() + " ms");
+    facts.row("it took", status.lastPassDuration().toMillis() + " ms");
     facts.row(
         "next look",
         status.nextWake().map(PollerShow::time).orElse("within 10 s, or when something wakes it"));
@@ -72,9 +72,9 @@ public final class PollerShow extends ShellCommand {
       }
       text.append("\n\n").append(table);
     }
-    if (!status.builds().isEmpty()) {
+    if (!status.backfills().isEmpty()) {
       TextTable table = new TextTable("INDEX", "TABLE", "INSTANCE", "STATE", "#ITEMS", "PROBLEM");
-      for (PollerStatus.Build row : status.builds()) {
+      for (PollerStatus.Backfill row : status.backfills()) {
         table.row(
             row.index(),
             row.table(),
@@ -92,9 +92,9 @@ public final class PollerShow extends ShellCommand {
             row.table(),
             row.instance(),
             row.session().isEmpty() ? "nobody: see the log" : row.session(),
-            row.data(),
-            row.mode(),
-            row.since().map(PollerShow::time).orElse(""));
+            row.object(),
+            row.lockMode(),
+            row.heldSince().map(PollerShow::time).orElse(""));
       }
       text.append("\n\n").append(table);
     }
@@ -112,7 +112,7 @@ public final class PollerShow extends ShellCommand {
           json.writeStringField("state", row.state());
           json.writeNumberField("passes", row.passes());
           json.writeStringField("lastPass", row.lastPass().map(Instant::toString).orElse(null));
-          json.writeNumberField("lastPassMillis", row.lastPassTook().toMillis());
+          json.writeNumberField("lastPassMillis", row.lastPassDuration().toMillis());
           json.writeStringField("nextWake", row.nextWake().map(Instant::toString).orElse(null));
           json.writeObjectFieldStart("wakes");
           for (Map.Entry<String, Long> wake : new TreeMap<>(row.wakes()).entrySet()) {
@@ -131,7 +131,7 @@ public final class PollerShow extends ShellCommand {
           }
           json.writeEndArray();
           json.writeArrayFieldStart("indexBuilds");
-          for (PollerStatus.Build build : row.builds()) {
+          for (PollerStatus.Backfill build : row.backfills()) {
             json.writeStartObject();
             json.writeStringField("index", build.index());
             json.writeStringField("table", build.table());
@@ -148,9 +148,9 @@ public final class PollerShow extends ShellCommand {
             json.writeStringField("table", drop.table());
             json.writeStringField("instance", drop.instance());
             json.writeStringField("session", drop.session());
-            json.writeStringField("data", drop.data());
-            json.writeStringField("mode", drop.mode());
-            json.writeStringField("since", drop.since().map(Instant::toString).orElse(null));
+            json.writeStringField("data", drop.object());
+            json.writeStringField("mode", drop.lockMode());
+            json.writeStringField("since", drop.heldSince().map(Instant::toString).orElse(null));
             json.writeEndObject();
           }
           json.writeEndArray();

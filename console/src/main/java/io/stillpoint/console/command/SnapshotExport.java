@@ -62,8 +62,8 @@ public final class SnapshotExport extends ShellCommand {
             rate,
             arguments.has("--any-order"));
     long total = items(account, table);
-    LongWork work =
-        new LongWork(
+    ProgressReporter work =
+        new ProgressReporter(
             System.err,
             "This goes on when the shell closes: snapshot:list shows it, snapshot:close ends it.");
     ExportSummary done =
@@ -75,7 +75,7 @@ public final class SnapshotExport extends ShellCommand {
                     .export(
                         request,
                         sofar -> {
-                          work.show(() -> line(sofar) + work.timeLeft(sofar.items(), total));
+                          work.update(() -> line(sofar) + work.timeLeft(sofar.items(), total));
                           return true;
                         }));
     return line(done)
@@ -102,7 +102,7 @@ public final class SnapshotExport extends ShellCommand {
         "%,d items, %,d bytes, %,.0f items/s, %.1f s",
         summary.items(),
         summary.bytes(),
-        summary.rate(),
-        summary.took().toMillis() / 1e3);
+        summary.itemsPerSecond(),
+        summary.elapsed().toMillis() / 1e3);
   }
 }

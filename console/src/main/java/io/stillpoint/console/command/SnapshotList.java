@@ -58,11 +58,11 @@ public final class SnapshotList extends ShellCommand {
             Long.toString(row.id()),
             row.table(),
             row.instance(),
-            row.since().truncatedTo(ChronoUnit.SECONDS).toString(),
-            Duration.between(row.since(), Instant.now()).toSeconds() + " s",
+            row.openedAt().truncatedTo(ChronoUnit.SECONDS).toString(),
+            Duration.between(row.openedAt(), Instant.now()).toSeconds() + " s",
             Long.toString(row.items()),
-            Long.toString(Math.round(row.rate())),
-            row.holder());
+            Long.toString(Math.round(row.itemsPerSecond())),
+            row.purpose());
       }
       text.append(table);
     }
@@ -75,7 +75,7 @@ public final class SnapshotList extends ShellCommand {
           .append(" of ")
           .append(capacity.permits())
           .append(" permits free");
-      new TreeMap<>(capacity.numbers())
+      new TreeMap<>(capacity.gauges())
           .forEach((name, value) -> text.append(", ").append(name).append(" ").append(value));
     }
     return text.toString().stripTrailing();
@@ -89,10 +89,10 @@ public final class SnapshotList extends ShellCommand {
           json.writeStringField("account", row.account());
           json.writeStringField("table", row.table());
           json.writeStringField("instance", row.instance());
-          json.writeStringField("since", row.since().toString());
+          json.writeStringField("since", row.openedAt().toString());
           json.writeNumberField("items", row.items());
-          json.writeNumberField("itemsPerSecond", Math.round(row.rate()));
-          json.writeStringField("holder", row.holder());
+          json.writeNumberField("itemsPerSecond", Math.round(row.itemsPerSecond()));
+          json.writeStringField("holder", row.purpose());
         });
   }
 }

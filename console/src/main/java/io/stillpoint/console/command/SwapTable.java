@@ -2,7 +2,7 @@ package io.stillpoint.console.command;
 
 import io.stillpoint.console.output.Json;
 import io.stillpoint.console.output.TextTable;
-import io.stillpoint.engine.admin.Pace;
+import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.admin.SwapSummary;
 import java.util.List;
 import java.util.Locale;
@@ -33,13 +33,13 @@ final class SwapTable {
     for (SwapSummary row : rows) {
       table.row(
           row.table(),
-          row.from(),
-          row.to(),
+          row.servingInstance(),
+          row.otherInstance(),
           row.state(),
           progress(row),
           Long.toString(row.entries()),
           Long.toString(row.bytes()),
-          Long.toString(row.carried()),
+          Long.toString(row.replicatedKeys()),
           Long.toString(row.pauseMillis()),
           row.problem());
     }
@@ -73,14 +73,14 @@ final class SwapTable {
         progress(row).isEmpty() ? "" : " " + progress(row),
         row.entries(),
         row.bytes(),
-        row.carried(),
+        row.replicatedKeys(),
         row.problem().isEmpty() ? "" : ": " + row.problem());
   }
 
   /** What is being done, how much of it, how fast, and how long it goes on. */
   private static String progress(SwapSummary row) {
-    Pace pace = row.pace();
-    StringBuilder text = new StringBuilder(row.doing());
+    Progress pace = row.progress();
+    StringBuilder text = new StringBuilder(row.phase());
     if (pace.total() > 0) {
       // More may be there by now than at the count.
       text.append(' ').append(Math.min(PERCENT, PERCENT * pace.done() / pace.total())).append('%');
@@ -98,23 +98,23 @@ final class SwapTable {
         (json, row) -> {
           json.writeStringField("account", row.account());
           json.writeStringField("table", row.table());
-          json.writeStringField("on", row.from());
-          json.writeStringField("otherSide", row.to());
+          json.writeStringField("on", row.servingInstance());
+          json.writeStringField("otherSide", row.otherInstance());
           json.writeStringField("state", row.state());
-          json.writeStringField("doing", row.doing());
-          json.writeNumberField("done", row.pace().done());
-          json.writeNumberField("total", row.pace().total());
-          json.writeNumberField("perSecond", row.pace().perSecond());
-          Json.number(json, "secondsLeft", row.pace().secondsLeft());
+          json.writeStringField("doing", row.phase());
+          json.writeNumberField("done", row.progress().done());
+          json.writeNumberField("total", row.progress().total());
+          json.writeNumberField("perSecond", row.progress().perSecond());
+          Json.number(json, "secondsLeft", row.progress().secondsLeft());
           json.writeNumberField("entries", row.entries());
           json.writeNumberField("bytes", row.bytes());
-          json.writeNumberField("carried", row.carried());
-          json.writeNumberField("dirty", row.dirty());
-          json.writeNumberField("switches", row.switches());
+          json.writeNumberField("carried", row.replicatedKeys());
+          json.writeNumberField("dirty", row.dirtyKeys());
+          json.writeNumberField("switches", row.cutovers());
           json.writeNumberField("pauses", row.pauses());
           json.writeNumberField("pauseMillis", row.pauseMillis());
-          json.writeStringField("began", row.began().toString());
-          json.writeStringField("changed", row.changed().toString());
+          json.writeStringField("began", row.startedAt().toString());
+          json.writeStringField("changed", row.updatedAt().toString());
           json.writeStringField("problem", row.problem());
         });
   }

@@ -49,16 +49,16 @@ public final class TableOrphans extends ShellCommand {
     }
     TextTable table = new TextTable("INSTANCE", "DATA", "#BYTES", "PROBLEM");
     for (OrphanSummary row : rows) {
-      table.row(row.instance(), row.data(), TextTable.number(row.bytes()), row.problem());
+      table.row(row.instance(), row.name(), TextTable.number(row.bytes()), row.problem());
     }
     Map<String, List<String>> found =
         rows.stream()
-            .filter(row -> !row.data().isEmpty())
+            .filter(row -> !row.name().isEmpty())
             .collect(
                 Collectors.groupingBy(
                     OrphanSummary::instance,
                     TreeMap::new,
-                    Collectors.mapping(OrphanSummary::data, Collectors.toList())));
+                    Collectors.mapping(OrphanSummary::name, Collectors.toList())));
     StringBuilder text = new StringBuilder(table.toString());
     if (!found.isEmpty()) {
       text.append("\n\nTo remove it for good:");
@@ -77,7 +77,7 @@ public final class TableOrphans extends ShellCommand {
         rows,
         (json, row) -> {
           json.writeStringField("instance", row.instance());
-          json.writeStringField("data", row.data());
+          json.writeStringField("data", row.name());
           Json.number(json, "bytes", row.bytes());
           json.writeStringField("problem", row.problem());
         });

@@ -40,7 +40,7 @@ public final class TableReclaim extends ShellCommand {
     left.removeAll(removed);
     String answer = removed.isEmpty() ? "" : "Removed: " + String.join(", ", removed);
     if (!left.isEmpty()) {
-      throw CommandException.found(
+      throw CommandException.failedWithOutput(
           answer,
           "Not removed, since it belongs to a table, is in use or protected, or is not there: "
               + String.join(", ", left)

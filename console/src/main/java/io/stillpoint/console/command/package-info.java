@@ -1,2 +1,2 @@
-/** The shell commands: one class each, found by Gogo through its service properties (OPS-1). */
+/** Connects picocli command classes to the Gogo shell and provides help and completion (OPS-1). */
 package io.stillpoint.console.command;

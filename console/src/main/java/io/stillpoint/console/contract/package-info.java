@@ -1,2 +1,4 @@
-/** The contract kit, which runs beside the server and never in it. */
+/**
+ * The {@code contract:run} command, which tests the coordination contract in a separate process.
+ */
 package io.stillpoint.console.contract;

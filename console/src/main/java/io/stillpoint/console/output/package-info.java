@@ -1,2 +1,2 @@
-/** How commands print: tables for people, JSON for programs. */
+/** Formats command output as readable text or as JSON. */
 package io.stillpoint.console.output;

@@ -11,24 +11,23 @@ import org.apache.felix.gogo.runtime.Parser.Statement;
 import org.apache.felix.gogo.runtime.Token;
 
 /**
- * Takes a line apart as Gogo reads it. Gogo would also redirect and pipe, on the machine and with
- * the rights of the server: over its files. Operators have a shell of their own for that.
+ * Splits a command line using Gogo's parser and rejects pipes and redirections. Gogo would run
+ * those inside the server, where they could overwrite the server's files.
  */
 final class CommandLines {
-  /** The part of a string in which Gogo runs a command. */
-  private static final String INSERTED = "$(";
+  /** Starts a command substitution inside a quoted string. */
+  private static final String SUBSTITUTION = "$(";
 
   private CommandLines() {}
 
   /**
-   * The commands of a line, in order.
+   * Returns the commands of a line in order.
    *
-   * @throws CommandException if it has a redirection, a pipe or the like, or cannot be read, as
-   *     where a quote is not closed; nothing of it has run
+   * @throws CommandException if the line has a syntax error or an unsupported operator
    */
-  static List<String> commands(String line) {
-    Program program = parsed(line);
-    check(program);
+  static List<String> split(String line) {
+    Program program = parse(line);
+    validate(program);
     List<String> commands = new ArrayList<>();
     for (Executable part : program.tokens()) {
       if (!(part instanceof Operator)) {
@@ -38,61 +37,61 @@ final class CommandLines {
     return commands;
   }
 
-  private static Program parsed(String line) {
+  private static Program parse(String line) {
     try {
       return new Parser(line).program();
     } catch (RuntimeException e) {
-      // Gogo's own errors have no type in common but this.
-      throw CommandException.line("This line cannot be read: " + e.getMessage());
+      // Gogo's syntax errors have no more specific common supertype.
+      throw CommandException.usageError("Syntax error: " + e.getMessage());
     }
   }
 
-  private static void check(Program program) {
-    program.tokens().forEach(CommandLines::check);
+  private static void validate(Program program) {
+    program.tokens().forEach(CommandLines::validate);
   }
 
-  private static void check(Token token) {
+  private static void validate(Token token) {
     if (token instanceof Operator) {
       if (Token.eq("&", token) || Token.eq("||", token)) {
-        throw CommandException.line(
+        throw CommandException.usageError(
             "'"
                 + token
-                + "' has no meaning here: part commands with ';'. The first that fails ends the"
-                + " line.");
+                + "' is not supported. Separate commands with ';'. Execution stops at the first "
+                + "failure.");
       }
     } else if (token instanceof Parser.Pipeline pipeline) {
-      throw refused(pipeline.tokens().get(1));
+      throw unsupported(pipeline.tokens().get(1));
     } else if (token instanceof Statement statement) {
       if (!statement.redirections().isEmpty()) {
-        throw refused(statement.redirections().get(0));
+        throw unsupported(statement.redirections().get(0));
       }
-      statement.tokens().forEach(CommandLines::check);
+      statement.tokens().forEach(CommandLines::validate);
     } else if (token instanceof Parser.Sequence sequence) {
-      check(sequence.program());
+      validate(sequence.program());
     } else if (token instanceof Parser.Closure closure) {
-      check(closure.program());
+      validate(closure.program());
     } else if (token instanceof Parser.Array array) {
-      array.list().forEach(CommandLines::check);
-      array.map().values().forEach(CommandLines::check);
+      array.list().forEach(CommandLines::validate);
+      array.map().values().forEach(CommandLines::validate);
     } else {
-      checkString(token.toString());
+      validateString(token.toString());
     }
   }
 
-  /** Gogo parses it only when it is evaluated; until then a '>' in it may be one. */
-  private static void checkString(String text) {
-    int inserted = text.indexOf(INSERTED);
-    if (inserted >= 0 && text.indexOf('>', inserted) >= 0) {
-      throw refused(">");
+  /** Rejects any {@code >} after a substitution, since Gogo parses it only during evaluation. */
+  private static void validateString(String text) {
+    int substitution = text.indexOf(SUBSTITUTION);
+    if (substitution >= 0 && text.indexOf('>', substitution) >= 0) {
+      throw unsupported(">");
     }
   }
 
-  private static CommandException refused(CharSequence operator) {
-    return CommandException.line(
+  private static CommandException unsupported(CharSequence operator) {
+    return CommandException.usageError(
         "'"
             + operator
-            + "' is for your own shell: here it would mean files and programs of the server. For"
-            + " example: bin/stillpoint table:list "
+            + "' is not supported in the server's shell. Use it in your system shell instead:"
+            + " bin/stillpoint table:list "
             + operator
             + " …");
   }

@@ -12,12 +12,14 @@ import org.apache.felix.service.command.Converter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One Gogo session: runs command lines and turns what happens into output and an exit status. */
+/**
+ * Runs command lines in one Gogo session and converts their results to output and an exit status.
+ */
 final class CommandRunner implements AutoCloseable {
-  /** As POSIX shells have it. */
+  /** The POSIX exit status for an unknown command. */
   static final int NOT_FOUND = 127;
 
-  /** Gogo's variable: the scopes whose commands may be called without naming theirs. */
+  /** The Gogo variable that lists the scopes searched for an unqualified command name. */
   private static final String SCOPE = "SCOPE";
 
   private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
@@ -30,19 +32,19 @@ final class CommandRunner implements AutoCloseable {
     this.out = new PrintStream(out, true, StandardCharsets.UTF_8);
     this.err = new PrintStream(err, true, StandardCharsets.UTF_8);
     session = processor.createSession(InputStream.nullInputStream(), this.out, this.err);
-    // Else 'stop' would be whichever came first at this start: server:stop or backend:stop.
+    // By default Gogo searches all scopes, so 'stop' could mean server:stop or backend:stop.
     session.put(SCOPE, "help");
   }
 
   /**
-   * Runs the commands of one line, prints what each answers, and ends with the first that fails.
+   * Runs the commands of a line and prints their results, stopping at the first failure.
    *
-   * @return 0, or the status that says what went wrong; the sentence is on the error stream
+   * @return the exit status; if it is not 0, the reason has been written to the error stream
    */
   int run(String line) {
     String running = line;
     try {
-      for (String command : CommandLines.commands(line)) {
+      for (String command : CommandLines.split(line)) {
         running = command;
         Object value = session.execute(command);
         if (value != null) {
@@ -51,41 +53,40 @@ final class CommandRunner implements AutoCloseable {
         }
       }
       return 0;
-      // Gogo declares Exception, and whatever a command throws must become a status, not a hung
-      // client.
+      // Every failure must produce an exit status, or the client would wait forever.
     } catch (Exception e) {
-      return explain(running, e);
+      return reportFailure(running, e);
     } catch (LinkageError | StackOverflowError | AssertionError e) {
-      return explain(running, e);
+      return reportFailure(running, e);
     }
   }
 
-  private int explain(String line, Throwable thrown) {
+  private int reportFailure(String line, Throwable thrown) {
     for (Throwable t = thrown; t != null; t = t.getCause()) {
-      if (t instanceof CommandException refused) {
-        if (!refused.output().isEmpty()) {
-          out.println(refused.output());
+      if (t instanceof CommandException failure) {
+        if (!failure.output().isEmpty()) {
+          out.println(failure.output());
         }
-        err.println(refused.getMessage());
-        return refused.status();
+        err.println(failure.getMessage());
+        return failure.status();
       }
       if (t instanceof InterruptedException) {
-        err.println("Interrupted: whoever asked has gone, or the server stops.");
+        err.println("Interrupted: the shell disconnected or the server is stopping.");
         return CommandException.FAILED;
       }
       if (t instanceof CommandNotFoundException) {
         err.println(
-            "There is no such command: "
+            "Unknown command: "
                 + line.strip()
-                + "\n'help' lists the commands ('exec help' outside the shell).");
+                + "\nRun 'help' to list the commands ('bin/stillpoint exec help' outside the shell).");
         return NOT_FOUND;
       }
     }
-    // The line may hold a secret, so the log has only the command's name.
-    LOG.warn("command {} failed", line.strip().split("\\s", 2)[0], thrown);
+    // Log only the command name, because the arguments may contain a secret.
+    LOG.warn("Command {} failed", line.strip().split("\\s", 2)[0], thrown);
     String message = thrown.getMessage();
     err.println(message == null || message.isBlank() ? thrown.toString() : message);
-    err.println("The server's log has the details.");
+    err.println("See log/stillpoint.log for details.");
     return CommandException.FAILED;
   }
 

@@ -9,30 +9,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client. Its own thread reads frames; a command runs on a second one, so that a client that
- * goes away is noticed while its command runs, and interrupts it.
+ * Serves one shell client. Commands run on a worker thread while this connection's thread keeps
+ * reading, so it can detect a disconnect and interrupt the command.
  */
 final class Connection implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-  /** How long a worker may still run after it sent the exit status, which is its last act. */
-  private static final long LAST_ACT_MILLIS = 5_000;
+  /** Time allowed for a worker thread to terminate after it has sent the exit status. */
+  private static final long WORKER_EXIT_TIMEOUT_MILLIS = 5_000;
 
   private final SocketChannel channel;
-  private final Frames frames;
+  private final FrameChannel frames;
   private final CommandProcessor processor;
-  private final Runnable onEnd;
+  private final Runnable onClose;
 
   private volatile Thread worker;
 
   /**
-   * @param onEnd called once, when the connection is over
+   * Creates a connection that owns the channel.
+   *
+   * @param onClose called once when the connection has ended
    */
-  Connection(SocketChannel channel, CommandProcessor processor, Runnable onEnd) {
+  Connection(SocketChannel channel, CommandProcessor processor, Runnable onClose) {
     this.channel = channel;
-    this.frames = new Frames(channel);
+    this.frames = new FrameChannel(channel);
     this.processor = processor;
-    this.onEnd = onEnd;
+    this.onClose = onClose;
   }
 
   @Override
@@ -40,24 +42,24 @@ final class Connection implements Runnable {
     try (CommandRunner runner =
         new CommandRunner(
             processor,
-            new FrameOutput(frames, Frames.OUTPUT),
-            new FrameOutput(frames, Frames.ERROR))) {
+            new FrameOutputStream(frames, FrameChannel.OUTPUT),
+            new FrameOutputStream(frames, FrameChannel.ERROR))) {
       for (byte[] line = frames.readCommand(); line != null; line = frames.readCommand()) {
         start(runner, new String(line, StandardCharsets.UTF_8));
       }
     } catch (IOException e) {
-      LOG.debug("shell connection ended", e);
+      LOG.debug("Shell connection closed", e);
     } finally {
       close();
-      onEnd.run();
+      onClose.run();
     }
   }
 
   private void start(CommandRunner runner, String line) throws IOException {
-    if (!awaitWorker(LAST_ACT_MILLIS)) {
-      throw new IOException("a command came before the last one's exit status");
+    if (!awaitWorker(WORKER_EXIT_TIMEOUT_MILLIS)) {
+      throw new IOException("Received a command while the previous command was still running");
     }
-    String user = Peer.name(channel);
+    String user = PeerAuthorizer.userName(channel);
     Thread next =
         new Thread(
             () -> {
@@ -65,7 +67,7 @@ final class Connection implements Runnable {
               try {
                 frames.writeExit(runner.run(line));
               } catch (IOException e) {
-                LOG.debug("client left before its command's status", e);
+                LOG.debug("Shell client disconnected before receiving the exit status", e);
               }
             },
             Thread.currentThread().getName() + "-command");
@@ -74,7 +76,7 @@ final class Connection implements Runnable {
     next.start();
   }
 
-  /** Waits for the command that runs, if any. Returns whether none runs any more. */
+  /** Waits for the current command, if any, and returns false if it is still running. */
   boolean awaitWorker(long millis) {
     Thread running = worker;
     if (running == null) {
@@ -88,9 +90,7 @@ final class Connection implements Runnable {
     return !running.isAlive();
   }
 
-  /**
-   * Ends the connection; a command that still runs is interrupted. Any thread, any number of times.
-   */
+  /** Closes the channel and interrupts the current command. Idempotent and thread-safe. */
   void close() {
     Thread running = worker;
     if (running != null) {
@@ -99,15 +99,15 @@ final class Connection implements Runnable {
     try {
       channel.close();
     } catch (IOException e) {
-      LOG.debug("cannot close a shell connection", e);
+      LOG.debug("Cannot close a shell connection", e);
     }
   }
 
-  /** Refuses a client in one sentence. */
-  static void refuse(SocketChannel channel, String sentence) throws IOException {
-    Frames frames = new Frames(channel);
-    byte[] text = (sentence + "\n").getBytes(StandardCharsets.UTF_8);
-    frames.write(Frames.ERROR, text, 0, text.length);
+  /** Sends an error message and a failure status to a client that will not be served. */
+  static void reject(SocketChannel channel, String message) throws IOException {
+    FrameChannel frames = new FrameChannel(channel);
+    byte[] text = (message + "\n").getBytes(StandardCharsets.UTF_8);
+    frames.write(FrameChannel.ERROR, text, 0, text.length);
     frames.writeExit(1);
   }
 }

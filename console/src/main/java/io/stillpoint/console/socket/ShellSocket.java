@@ -1,5 +1,6 @@
 package io.stillpoint.console.socket;
 
+import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -23,13 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens on the shell's socket while the console and Gogo are there. Without a data folder
- * (framework property {@value #RUN}) there is no socket, and the server works without a shell.
+ * Accepts shell connections on a Unix domain socket. If the framework property {@value
+ * #RUN_DIRECTORY_PROPERTY} is not set, the server runs without a shell.
  */
 @Component(service = ShellSocket.class, immediate = true)
 public final class ShellSocket {
-  /** Framework property: the absolute path of the data folder's run/. */
-  public static final String RUN = "stillpoint.run";
+  /** The framework property that holds the absolute path of the data folder's run directory. */
+  public static final String RUN_DIRECTORY_PROPERTY = "stillpoint.run";
 
   private static final Logger LOG = LoggerFactory.getLogger(ShellSocket.class);
   private static final int MAX_CONNECTIONS = 16;
@@ -37,40 +38,38 @@ public final class ShellSocket {
 
   private final CommandProcessor processor;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
-  private final AtomicInteger number = new AtomicInteger();
-  private SocketPlace place;
+  private final AtomicInteger connectionIds = new AtomicInteger();
+  private SocketLocation location;
   private ServerSocketChannel server;
-  private Peer peer;
+  private PeerAuthorizer authorizer;
 
   /**
-   * Binds the socket. A failure leaves the server without a shell and is logged with its reason: it
-   * must not take the tables down.
+   * Binds the socket. A failure is only logged, because the server can serve tables without a
+   * shell.
    */
   @Activate
   public ShellSocket(BundleContext context, @Reference CommandProcessor processor) {
     this.processor = processor;
-    String run = context.getProperty(RUN);
-    if (run == null) {
-      LOG.info("no shell: the framework property {} is not set", RUN);
+    String runDirectory = context.getProperty(RUN_DIRECTORY_PROPERTY);
+    if (runDirectory == null) {
+      LOG.info("The shell is disabled: framework property {} is not set", RUN_DIRECTORY_PROPERTY);
       return;
     }
     try {
-      open(Path.of(run));
+      open(Path.of(runDirectory));
     } catch (IOException | UnsupportedOperationException e) {
-      LOG.warn("no shell on this server: {}", e.getMessage(), e);
+      LOG.warn("The shell is disabled: cannot open its socket: {}", e.getMessage(), e);
       close();
     }
   }
 
-  private void open(Path run) throws IOException {
-    place = SocketPlace.prepare(run);
+  private void open(Path runDirectory) throws IOException {
+    location = SocketLocation.prepare(runDirectory);
     server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-    server.bind(UnixDomainSocketAddress.of(place.socket()));
-    Files.setPosixFilePermissions(place.socket(), PosixFilePermissions.fromString("rw-------"));
-    peer = Peer.check(place.socket());
-    Thread acceptor = new Thread(this::accept, "stillpoint-shell");
-    acceptor.setDaemon(true);
-    acceptor.start();
+    server.bind(UnixDomainSocketAddress.of(location.socket()));
+    Files.setPosixFilePermissions(location.socket(), PosixFilePermissions.fromString("rw-------"));
+    authorizer = PeerAuthorizer.forOwnerOf(location.socket());
+    Threads.start("stillpoint-shell", this::accept);
   }
 
   private void accept() {
@@ -80,9 +79,8 @@ public final class ShellSocket {
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException e) {
-        // Out of file descriptors, say. The next attempt may work; the pause keeps it from
-        // spinning.
-        LOG.warn("cannot take a shell connection: {}", e.getMessage());
+        // The cause may be temporary, such as too many open files. Pause to avoid a busy loop.
+        LOG.warn("Cannot accept a shell connection: {}", e.getMessage());
         if (!pause()) {
           return;
         }
@@ -101,16 +99,18 @@ public final class ShellSocket {
   }
 
   private void serve(SocketChannel channel) throws IOException {
-    String refusal = null;
-    if (!peer.allows(channel)) {
-      refusal = "This server's shell is for the user that runs it, and for root.";
-      LOG.warn("refused a shell connection of another user");
+    String rejection = null;
+    if (!authorizer.allows(channel)) {
+      rejection = "Permission denied: only the server's user and root can use the shell.";
+      LOG.warn("Rejected a shell connection from an unauthorized user");
     } else if (connections.size() >= MAX_CONNECTIONS) {
-      refusal = MAX_CONNECTIONS + " shells are connected, which is the limit. Close one.";
+      rejection =
+          MAX_CONNECTIONS
+              + " shells are already connected, which is the limit. Close one and try again.";
     }
-    if (refusal != null) {
+    if (rejection != null) {
       try (channel) {
-        Connection.refuse(channel, refusal);
+        Connection.reject(channel, rejection);
       }
       return;
     }
@@ -118,23 +118,21 @@ public final class ShellSocket {
     Connection connection = new Connection(channel, processor, () -> connections.remove(self[0]));
     self[0] = connection;
     connections.add(connection);
-    Thread reader = new Thread(connection, "stillpoint-shell-" + number.incrementAndGet());
-    reader.setDaemon(true);
-    reader.start();
+    Threads.start("stillpoint-shell-" + connectionIds.incrementAndGet(), connection);
   }
 
-  /** Takes no more connections, gives running commands a second, then interrupts them. */
+  /** Stops accepting connections and interrupts commands that do not finish within one second. */
   @Deactivate
   public void close() {
     try {
       if (server != null) {
         server.close();
       }
-      if (place != null) {
-        place.remove();
+      if (location != null) {
+        location.remove();
       }
     } catch (IOException e) {
-      LOG.warn("cannot remove the shell's socket: {}", e.getMessage());
+      LOG.warn("Cannot remove the shell socket: {}", e.getMessage());
     }
     long deadline = System.nanoTime() + DRAIN_NANOS;
     for (Connection connection : connections) {

@@ -1,18 +1,14 @@
 /**
- * The Unix domain socket through which {@code bin/stillpoint exec} and {@code shell} reach Gogo
- * (OPS-2, DESIGN.md 6).
+ * Connects {@code bin/stillpoint exec} and {@code shell} to Gogo through a Unix domain socket
+ * (OPS-2). Each connection is one Gogo session with its own variables.
  *
- * <p>Both directions carry frames: one byte of type, four bytes of length (big-endian), the
- * payload.
+ * <p>A frame consists of a type byte, a four-byte big-endian length and the payload.
  *
  * <ul>
- *   <li>client to server: {@code C} a command line, UTF-8, at most 1 MiB. The client sends the next
- *       one only after the exit status of the last. Closing the connection interrupts a command
- *       that still runs.
- *   <li>server to client: any number of {@code O} (bytes of standard output) and {@code E} (of
- *       standard error), then one {@code X} whose payload is the exit status (four bytes).
+ *   <li>The client sends {@code C} with a UTF-8 command line of at most 1 MiB, and waits for the
+ *       exit status before it sends another. Closing the connection interrupts the running command.
+ *   <li>The server sends any number of {@code O} (standard output) and {@code E} (standard error)
+ *       frames, then one {@code X} frame with a four-byte exit status.
  * </ul>
- *
- * One connection is one Gogo session: variables live as long as it does.
  */
 package io.stillpoint.console.socket;

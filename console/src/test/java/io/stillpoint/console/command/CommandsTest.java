@@ -371,7 +371,7 @@ class CommandsTest {
         "1,200 items, 34,000 bytes, 800 items/s, 1.5 s\nAs of kind text, in key order.",
         new SnapshotExport(engine).export("Music", "/m", "--rate", "500"));
     ExportRequest music = ExportRequest.of("000000000000", "Music", Path.of("/m"));
-    assertEquals(List.of(music.paced(500)), snapshots.asked);
+    assertEquals(List.of(music.withRateLimit(500)), snapshots.asked);
     assertEquals("Snapshot 3 is closed.", new SnapshotClose(engine).close("3"));
     assertEquals("Copied 81,920 bytes to /c.db.", new BackendCopy(engine).copy("local", "/c.db"));
     CommandException refused =

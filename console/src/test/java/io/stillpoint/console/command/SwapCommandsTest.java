@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.engine.admin.Pace;
+import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag("OPS-1")
 @Tag("OPS-3")
 class SwapCommandsTest {
-  private static final Pace HALF = new Pace(1000, 2000, Duration.ofSeconds(4));
+  private static final Progress HALF = new Progress(1000, 2000, Duration.ofSeconds(4));
 
   private final List<String> asked = new ArrayList<>();
   private final Engine engine = new Engine(new Recorded(), null);
@@ -35,7 +35,7 @@ class SwapCommandsTest {
         "pg",
         state,
         state.equals("SWITCH") ? "LOADING" : "",
-        state.equals("SWITCH") ? HALF : Pace.NONE,
+        state.equals("SWITCH") ? HALF : Progress.NONE,
         0,
         1000,
         90_000,

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class TextTableTest {
   @Test
-  void columns_are_as_wide_as_their_widest_cell_and_numbers_stand_right() {
+  void padsColumnsAndRightAlignsNumbers() {
     TextTable table = new TextTable("NAME", "#ITEMS", "STATUS");
     table.row("Music", "5", "ACTIVE");
     table.row("Ä", "1200", "CREATING");
@@ -21,7 +21,7 @@ class TextTableTest {
   }
 
   @Test
-  void a_column_without_content_is_left_out() {
+  void omitsEmptyColumn() {
     TextTable table = new TextTable("NAME", "PROBLEM", "STATUS");
     table.row("a", "", "ACTIVE");
 
@@ -29,7 +29,7 @@ class TextTableTest {
   }
 
   @Test
-  void a_cell_cannot_break_the_row_or_the_terminal() {
+  void replacesControlCharacters() {
     TextTable table = new TextTable("NAME");
     table.row("two\nlines\u001b[31m");
 
@@ -37,7 +37,7 @@ class TextTableTest {
   }
 
   @Test
-  void a_row_of_another_width_is_a_mistake() {
+  void rejectsWrongCellCount() {
     TextTable table = new TextTable("NAME");
 
     assertThrows(IllegalArgumentException.class, () -> table.row("a", "b"));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a line may hold, and what comes of it. */
+/** Tests command line syntax, output and exit statuses against a real Gogo processor. */
 @Tag("OPS-1")
 class CommandRunnerTest {
   /** Gogo finds commands by the names of public methods. */
@@ -44,7 +44,7 @@ class CommandRunnerTest {
   private CommandRunner runner;
 
   @BeforeEach
-  void begin() {
+  void setUp() {
     threads.start();
     CommandProcessorImpl processor = new CommandProcessorImpl(threads);
     Commands commands = new Commands();
@@ -55,7 +55,7 @@ class CommandRunnerTest {
   }
 
   @AfterEach
-  void end() {
+  void tearDown() {
     runner.close();
     threads.stop();
   }
@@ -69,28 +69,28 @@ class CommandRunnerTest {
   }
 
   @Test
-  void each_command_of_a_line_answers() {
+  void printsResultOfEachCommand() {
     assertEquals(0, runner.run("t:say a; t:say 'b > c; d | e' && t:say \"$(t:say f)\""));
     assertEquals("said a\nsaid b > c; d | e\nsaid said f\n", out());
   }
 
   @Test
-  void the_first_that_fails_ends_the_line() {
+  void stopsAtFirstFailure() {
     assertEquals(1, runner.run("t:say a; t:fail; t:say b"));
     assertEquals("said a\n", out());
     assertTrue(err().startsWith("it failed\n"), err());
   }
 
   @Test
-  void a_command_that_is_none_is_named_alone() {
+  void namesOnlyTheUnknownCommand() {
     assertEquals(127, runner.run("t:say a; t:no b; t:say c"));
-    assertTrue(err().startsWith("There is no such command: t:no b\n"), err());
+    assertTrue(err().startsWith("Unknown command: t:no b\n"), err());
   }
 
   @Test
-  void only_help_is_found_without_its_scope() {
+  void resolvesOnlyHelpWithoutScope() {
     assertEquals(127, runner.run("say a"));
-    assertTrue(err().startsWith("There is no such command: say a\n"), err());
+    assertTrue(err().startsWith("Unknown command: say a\n"), err());
     assertEquals(0, runner.run("help"));
     assertEquals("helped\n", out());
   }
@@ -110,27 +110,27 @@ class CommandRunnerTest {
         "t:say [a $(t:say a > F)]",
         "t:say < F",
       })
-  void files_and_pipes_of_the_server_are_refused(String line) throws Exception {
+  void rejectsRedirectionsAndPipes(String line) throws Exception {
     Path file = Files.writeString(folder.resolve("f"), "precious");
     assertEquals(2, runner.run(line.replace("F", "'" + file + "'")));
-    assertTrue(err().contains("' is for your own shell: "), err());
+    assertTrue(err().contains("' is not supported in the server's shell."), err());
     assertEquals("", out());
     assertEquals("precious", Files.readString(file));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"t:say a; t:say \"b", "t:say (("})
-  void a_line_that_cannot_be_read_is_wrong_usage(String line) {
+  void reportsSyntaxErrorAsUsageError(String line) {
     assertEquals(2, runner.run(line));
-    assertTrue(err().startsWith("This line cannot be read: "), err());
+    assertTrue(err().startsWith("Syntax error: "), err());
     assertEquals("", out());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"t:say a & t:say b", "t:fail || t:say b"})
-  void commands_run_one_after_the_other(String line) {
+  void rejectsBackgroundAndOrOperators(String line) {
     assertEquals(2, runner.run(line));
-    assertTrue(err().contains("part commands with ';'"), err());
+    assertTrue(err().contains("Separate commands with ';'"), err());
     assertFalse(out().contains("said"), out());
   }
 }

@@ -3,9 +3,9 @@ package io.stillpoint.engine.admin;
 import java.util.Objects;
 
 /**
- * An operator's question that cannot be answered. The message is one sentence for the operator: it
- * names the table or instance and says what to do. Carries no stack trace: it is an answer, not a
- * defect.
+ * Reports that an administrative operation was rejected or failed. The message is shown to the
+ * operator, so it names the table or instance and says what to do next. The exception has no stack
+ * trace because it does not indicate a defect.
  */
 public final class AdminException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -14,13 +14,13 @@ public final class AdminException extends RuntimeException {
     super(Objects.requireNonNull(message, "message"), null, false, false);
   }
 
-  /** The answer to a question about a table that there is not. */
-  public static AdminException noTable(String account, String table) {
+  /** Creates the exception for a table that does not exist. */
+  public static AdminException tableNotFound(String account, String table) {
     return new AdminException(
-        "There is no table "
+        "Table '"
             + table
-            + " of account "
+            + "' does not exist in account "
             + account
-            + "; table:list shows what there is.");
+            + ". Run table:list to see all tables.");
   }
 }

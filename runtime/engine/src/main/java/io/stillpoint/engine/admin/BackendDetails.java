@@ -6,23 +6,24 @@ import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * One backend instance in full.
+ * Describes a backend instance, its limits and its current load. The optional values are empty
+ * while the instance is not serving.
  *
- * @param summary its row of the list
- * @param bundleId the bundle that provides it; -1 outside a framework
- * @param contract the version of the storage contract it was built for
- * @param updateMode {@code exclusive} or {@code shared}: whether a successor may open beside it
- * @param concurrency calls that may run at once; over it clients get a 503
- * @param callsInFlight calls that run now
- * @param maxBatchEntries entries that one batch may have; empty while it does not serve, as are the
- *     other limits
- * @param maxBatchBytes bytes of one batch
- * @param permits snapshots that may be open at once
- * @param freePermits how many more may be opened now
- * @param slots long holders that may exist at once
- * @param freeSlots how many more may come now
- * @param controlPlaneDelay how long creating, changing or deleting a table takes at least
- * @param numbers the backend's own live numbers by name, such as {@code log_bytes}
+ * @param summary the instance's identity and status
+ * @param bundleId the ID of the providing bundle, or -1 outside an OSGi framework
+ * @param contract the storage contract version that the backend was built for
+ * @param updateMode {@code shared} if a new version of the bundle may open the database while the
+ *     old one still runs, otherwise {@code exclusive}
+ * @param concurrency the maximum number of concurrent calls; further requests receive HTTP 503
+ * @param callsInFlight the number of calls in progress
+ * @param maxBatchEntries the maximum number of entries in a batch
+ * @param maxBatchBytes the maximum size of a batch
+ * @param permits the maximum number of open snapshots
+ * @param freePermits the number of unused permits
+ * @param slots the maximum number of long-running operations
+ * @param freeSlots the number of unused slots
+ * @param controlPlaneDelay the minimum time that creating, updating or deleting a table takes
+ * @param gauges backend-specific measurements
  */
 public record BackendDetails(
     BackendSummary summary,
@@ -38,12 +39,12 @@ public record BackendDetails(
     int slots,
     OptionalLong freeSlots,
     Duration controlPlaneDelay,
-    Map<String, Long> numbers) {
+    Map<String, Long> gauges) {
   public BackendDetails {
     Objects.requireNonNull(summary, "summary");
     Objects.requireNonNull(contract, "contract");
     Objects.requireNonNull(updateMode, "updateMode");
     Objects.requireNonNull(controlPlaneDelay, "controlPlaneDelay");
-    numbers = Map.copyOf(numbers);
+    gauges = Map.copyOf(gauges);
   }
 }

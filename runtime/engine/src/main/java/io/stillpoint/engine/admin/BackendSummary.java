@@ -3,16 +3,16 @@ package io.stillpoint.engine.admin;
 import java.util.Objects;
 
 /**
- * One row of the list of backend instances. Text that a backend did not declare is empty.
+ * Summarizes a backend instance. Properties that the backend did not declare are empty strings.
  *
- * @param instance the instance's name, as tables are placed on it
- * @param backend the kind of backend, for example {@code sqlite}
- * @param bundle symbolic name and version of the bundle that provides it
- * @param status the service's {@code stillpoint.status} ({@code CONNECTING}, {@code SERVING},
- *     {@code FAILED}), or {@code REFUSED} where the directory did not take it
- * @param reason empty while it serves, else one sentence that says why not
- * @param home whether it is the home instance, which holds the name registry
- * @param durable whether acknowledged writes survive a stop of the server
+ * @param instance the instance name
+ * @param backend the backend name, such as {@code sqlite}
+ * @param bundle the symbolic name and version of the providing bundle
+ * @param status {@code CONNECTING}, {@code SERVING} or {@code FAILED} as reported by the backend,
+ *     or {@code REFUSED} if the engine rejected the instance
+ * @param reason the instance's current problem, or empty
+ * @param home whether this instance holds the metadata store
+ * @param durable whether acknowledged writes survive a restart
  * @param scanOrder {@code key} or {@code token}
  */
 public record BackendSummary(

@@ -4,23 +4,22 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The backend instances of this server, for operators (OPS-1). Any thread; does not wait for a
- * database.
+ * Reports on this server's backend instances (OPS-1). Implementations are thread-safe and never
+ * wait for a database.
  */
 @ProviderType
 public interface Backends {
   /**
-   * Every instance that the backend directory knows, ordered by instance name. One that cannot
-   * serve (connecting, failed, refused as a second of its name, of another contract version) is a
-   * summary whose {@link BackendSummary#reason()} says why; this method throws nothing.
+   * Returns all registered instances, ordered by name. An instance that cannot serve is included,
+   * with the cause in {@link BackendSummary#reason()}.
    */
   List<BackendSummary> list();
 
   /**
-   * Everything that is known of one instance. Where two services have one name it is the one that
-   * serves.
+   * Returns the details of an instance. If two services registered the same name, describes the one
+   * that was accepted.
    *
-   * @throws AdminException if the directory knows no such instance
+   * @throws AdminException if the instance is not registered
    */
   BackendDetails describe(String instance);
 }

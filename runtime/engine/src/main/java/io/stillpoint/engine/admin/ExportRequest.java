@@ -4,13 +4,12 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * What to export, and how.
+ * Specifies a table export.
  *
- * @param file an absolute path of the server's machine; must not exist, its folder must; null to
- *     read all and keep nothing
- * @param itemsPerSecond at most so many, or 0 for as many as possible
- * @param anyOrder whether items may come in the order that the backend reads fastest, instead of by
- *     key
+ * @param file the absolute path of a new file in an existing directory on the server, or null to
+ *     read the items and discard them
+ * @param itemsPerSecond the rate limit, or 0 for none
+ * @param anyOrder whether to use the backend's fastest read order instead of key order
  */
 public record ExportRequest(
     String account, String table, Path file, long itemsPerSecond, boolean anyOrder) {
@@ -19,17 +18,17 @@ public record ExportRequest(
     Objects.requireNonNull(table, "table");
   }
 
-  /** All of a table in key order, as fast as possible. */
+  /** Creates a request for an export in key order with no rate limit. */
   public static ExportRequest of(String account, String table, Path file) {
     return new ExportRequest(account, table, file, 0, false);
   }
 
-  /** The same with at most so many items a second. */
-  public ExportRequest paced(long itemsPerSecond) {
+  /** Returns a copy with the given rate limit. */
+  public ExportRequest withRateLimit(long itemsPerSecond) {
     return new ExportRequest(account, table, file, itemsPerSecond, anyOrder);
   }
 
-  /** The same in the order that is read fastest. */
+  /** Returns a copy that uses the backend's fastest read order. */
   public ExportRequest inAnyOrder() {
     return new ExportRequest(account, table, file, itemsPerSecond, true);
   }

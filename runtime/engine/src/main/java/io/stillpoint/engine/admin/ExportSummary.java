@@ -4,23 +4,22 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * What an export did, or has done so far.
+ * Reports the progress or result of an export.
  *
- * @param items lines written
- * @param bytes bytes written
- * @param took since the snapshot was opened
- * @param keyOrdered whether the lines are in key order
- * @param marker which instant it is of: kind and text
+ * @param items the number of items written
+ * @param bytes the number of bytes written
+ * @param elapsed the time since the snapshot was opened
+ * @param keyOrdered whether the items are in key order
+ * @param marker the database's own identifier of the snapshot
  */
 public record ExportSummary(
-    long items, long bytes, Duration took, boolean keyOrdered, String marker) {
+    long items, long bytes, Duration elapsed, boolean keyOrdered, String marker) {
   public ExportSummary {
-    Objects.requireNonNull(took, "took");
+    Objects.requireNonNull(elapsed, "elapsed");
     Objects.requireNonNull(marker, "marker");
   }
 
-  /** Items a second. */
-  public double rate() {
-    return items / Math.max(1e-3, took.toNanos() / 1e9);
+  public double itemsPerSecond() {
+    return items / Math.max(1e-3, elapsed.toNanos() / 1e9);
   }
 }

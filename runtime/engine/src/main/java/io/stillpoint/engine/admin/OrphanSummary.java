@@ -4,18 +4,20 @@ import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * Data in an instance's database that belongs to no table, a whole table that no name leads to,
- * what a swap left of one that is elsewhere, or an instance that does not say.
+ * Describes an orphan, or an instance that could not be searched for orphans. An orphan is stored
+ * data that belongs to no table, a table missing from the name registry, or a copy left behind by a
+ * swap.
  *
- * @param data as {@link Tables#reclaim} takes it; empty if the instance could not be asked, or the
- *     table is protected against deletion
- * @param bytes how much space it takes, about; empty if that is not known
- * @param problem one sentence if the instance could not be asked or it is a table; else empty
+ * @param name the name to pass to {@link Tables#reclaim}; empty if the instance could not be
+ *     searched or the table has deletion protection
+ * @param bytes the approximate size, if known
+ * @param problem an explanation if the search failed or the orphan is a whole table; otherwise
+ *     empty
  */
-public record OrphanSummary(String instance, String data, OptionalLong bytes, String problem) {
+public record OrphanSummary(String instance, String name, OptionalLong bytes, String problem) {
   public OrphanSummary {
     Objects.requireNonNull(instance, "instance");
-    Objects.requireNonNull(data, "data");
+    Objects.requireNonNull(name, "name");
     Objects.requireNonNull(bytes, "bytes");
     Objects.requireNonNull(problem, "problem");
   }

@@ -3,19 +3,19 @@ package io.stillpoint.engine.admin;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * What the engine does by itself (OPS-4): it takes instances into service, settles creations and
- * deletions that were left half done, ends transitions that are due and fills indexes. It looks
- * when something woke it and when something is due; builds that another server left are looked for
- * every 10 s as well. Any thread.
+ * Gives access to the engine's background reconciliation (OPS-4). The poller brings instances into
+ * service, completes interrupted table creations and deletions, applies scheduled state transitions
+ * and starts index backfills. It runs on events, when a transition is due, and at least every 10
+ * seconds. Implementations are thread-safe.
  */
 @ProviderType
 public interface Poller {
   /**
-   * What it does now. Blocks for a few seconds at most, for the home instance's list of what is
-   * under way; where that cannot be read, {@link PollerStatus#problem()} says why.
+   * Returns the current status. May block for a few seconds to read the pending operations from the
+   * metadata store; a failure to read them is reported in {@link PollerStatus#problem()}.
    */
   PollerStatus status();
 
-  /** Makes it look soon at everything that may have to be done. Returns at once. */
+  /** Requests a reconciliation pass and returns without waiting for it. */
   void wake();
 }

@@ -8,48 +8,47 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What the engine's control plane did and does, since the engine started.
+ * Reports the poller's activity since the engine started, and its pending work.
  *
- * @param state {@code WORKING} while it looks or anything below is left to do, else {@code IDLE}
- * @param passes how often it has looked at everything
- * @param lastPass when the last look began
- * @param lastPassTook how long the last whole one took
- * @param nextWake when something is due; empty if nothing is: then it looks within 10 s, or when
- *     something wakes it
- * @param wakes how often it was woken, by reason
- * @param operations creations and deletions under way
- * @param builds indexes that this server fills; another server of the catalog has its own
- * @param drops data that instances could not drop yet, and who uses it
- * @param problem empty, or why the operations cannot be listed
+ * @param state {@code WORKING} during a pass or while work is pending, otherwise {@code IDLE}
+ * @param passes the number of reconciliation passes started
+ * @param lastPass the start time of the latest pass
+ * @param lastPassDuration the duration of the latest completed pass
+ * @param nextWake the time of the next scheduled transition, if any
+ * @param wakes the number of wake-ups by reason
+ * @param operations table creations and deletions in progress
+ * @param backfills index backfills running on this server
+ * @param drops deferred drops, with one element for each lock that blocks one
+ * @param problem the reason why the operations could not be listed, or empty
  */
 public record PollerStatus(
     String state,
     long passes,
     Optional<Instant> lastPass,
-    Duration lastPassTook,
+    Duration lastPassDuration,
     Optional<Instant> nextWake,
     Map<String, Long> wakes,
     List<Operation> operations,
-    List<Build> builds,
+    List<Backfill> backfills,
     List<Drop> drops,
     String problem) {
   public PollerStatus {
     Objects.requireNonNull(state, "state");
     Objects.requireNonNull(lastPass, "lastPass");
-    Objects.requireNonNull(lastPassTook, "lastPassTook");
+    Objects.requireNonNull(lastPassDuration, "lastPassDuration");
     Objects.requireNonNull(nextWake, "nextWake");
     Objects.requireNonNull(problem, "problem");
     wakes = Map.copyOf(wakes);
     operations = List.copyOf(operations);
-    builds = List.copyOf(builds);
+    backfills = List.copyOf(backfills);
     drops = List.copyOf(drops);
   }
 
   /**
-   * A creation or deletion that has begun and not ended.
+   * A table creation or deletion in progress.
    *
    * @param name {@code CreateTable} or {@code DeleteTable}
-   * @param due when it may end; empty if nothing but its steps is waited for
+   * @param due the earliest completion time; empty if the operation is not delayed
    */
   public record Operation(
       String name, String account, String table, String instance, Optional<Instant> due) {
@@ -63,44 +62,44 @@ public record PollerStatus(
   }
 
   /**
-   * Data that an instance drops as soon as somebody lets go of it.
+   * A deferred drop and a database session that blocks it. The session, object and lock mode are
+   * empty if the cause is not a lock; the log then gives the cause.
    *
-   * @param table the table's name; its id if it has no row any more
-   * @param session who uses it, in the database's words; empty if something else is in the way,
-   *     which the log names
-   * @param data what is used; empty as above
-   * @param mode how, in the database's words; empty as above
-   * @param since when the use began, if the database says
+   * @param table the table name, or its ID if the backend no longer has its definition
+   * @param session the blocking session, as the database identifies it
+   * @param object the locked database object
+   * @param lockMode the database's name for the lock mode
+   * @param heldSince the start of the blocking transaction, if the database reveals it
    */
   public record Drop(
       String instance,
       String table,
       String session,
-      String data,
-      String mode,
-      Optional<Instant> since) {
+      String object,
+      String lockMode,
+      Optional<Instant> heldSince) {
     public Drop {
       Objects.requireNonNull(instance, "instance");
       Objects.requireNonNull(table, "table");
       Objects.requireNonNull(session, "session");
-      Objects.requireNonNull(data, "data");
-      Objects.requireNonNull(mode, "mode");
-      Objects.requireNonNull(since, "since");
+      Objects.requireNonNull(object, "object");
+      Objects.requireNonNull(lockMode, "lockMode");
+      Objects.requireNonNull(heldSince, "heldSince");
     }
   }
 
   /**
-   * An index that is being filled.
+   * An index backfill in progress.
    *
-   * @param table the table's name; its id until the first page
-   * @param index the index's name; empty until the first page
-   * @param items how many items were looked at since this server claimed the build
-   * @param state {@code FILLING}, {@code WAITING} after a failure, or {@code ENDING}
-   * @param problem empty, or why it waits
+   * @param table the table name, or its ID until the first page has been read
+   * @param index the index name; empty until the first page has been read
+   * @param items the number of items scanned since this server claimed the job
+   * @param state {@code BACKFILLING}, {@code WAITING} after a failure, or {@code ACTIVATING}
+   * @param problem the reason for waiting, or empty
    */
-  public record Build(
+  public record Backfill(
       String instance, String table, String index, long items, String state, String problem) {
-    public Build {
+    public Backfill {
       Objects.requireNonNull(instance, "instance");
       Objects.requireNonNull(table, "table");
       Objects.requireNonNull(index, "index");

@@ -4,18 +4,18 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The instances whose code failed against the contract, and those that are put aside for it (RT-6);
- * docs/operating/plugins.md says for what and how long. Any thread.
+ * Reports instances that violated the storage contract and releases them from quarantine (RT-6).
+ * See docs/operating/plugins.md for the policy. Implementations are thread-safe.
  */
 @ProviderType
 public interface Quarantine {
-  /** Every instance that has failed since the server's start, by name. */
+  /** Returns the instances with recorded violations, ordered by name. */
   List<QuarantineSummary> list();
 
   /**
-   * Forgets what an instance has done, and lets it serve at once if it was put aside.
+   * Clears an instance's violations and ends its quarantine immediately.
    *
-   * @throws AdminException if it has done nothing
+   * @throws AdminException if the instance has no recorded violations
    */
   void lift(String instance);
 }

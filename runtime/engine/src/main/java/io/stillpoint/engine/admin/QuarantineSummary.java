@@ -4,16 +4,17 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * What an instance did against the contract.
+ * Summarizes an instance's contract violations.
  *
- * @param failures how often, since the server's start or the last lift
- * @param cause the last one: half a sentence that goes on after the instance's name
- * @param left how long it stays in quarantine; zero if it is not
+ * @param failures the number of violations since the server started or the quarantine was last
+ *     lifted
+ * @param cause the latest violation, phrased to follow the instance name in a sentence
+ * @param remaining the time until the quarantine ends; zero if the instance is not quarantined
  */
-public record QuarantineSummary(String instance, int failures, String cause, Duration left) {
+public record QuarantineSummary(String instance, int failures, String cause, Duration remaining) {
   public QuarantineSummary {
     Objects.requireNonNull(instance, "instance");
     Objects.requireNonNull(cause, "cause");
-    Objects.requireNonNull(left, "left");
+    Objects.requireNonNull(remaining, "remaining");
   }
 }

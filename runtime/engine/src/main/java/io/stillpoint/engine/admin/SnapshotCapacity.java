@@ -4,17 +4,16 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * How many more snapshots an instance allows now.
+ * Reports how many snapshots a backend instance can still open.
  *
- * @param instance the backend instance
- * @param permits snapshots that may be open at once
- * @param freePermits how many more may be opened now
- * @param numbers the backend's own live numbers by name, such as {@code log_bytes}
+ * @param permits the maximum number of open snapshots
+ * @param freePermits the number of unused permits
+ * @param gauges backend-specific measurements
  */
 public record SnapshotCapacity(
-    String instance, int permits, int freePermits, Map<String, Long> numbers) {
+    String instance, int permits, int freePermits, Map<String, Long> gauges) {
   public SnapshotCapacity {
     Objects.requireNonNull(instance, "instance");
-    numbers = Map.copyOf(numbers);
+    gauges = Map.copyOf(gauges);
   }
 }

@@ -4,28 +4,27 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * One row of the list of open snapshots.
+ * Describes an open snapshot.
  *
- * @param id what {@link Snapshots#close} takes; unique in a server's life
- * @param since when it was opened
- * @param items how many items were read from it so far
- * @param rate items a second since it was opened
- * @param holder what it is open for, such as {@code export to FILE}
+ * @param id the ID to pass to {@link Snapshots#close}; unique until the server restarts
+ * @param items the number of items read so far
+ * @param itemsPerSecond the average read rate
+ * @param purpose the operation that uses the snapshot, such as {@code export to FILE}
  */
 public record SnapshotSummary(
     long id,
     String account,
     String table,
     String instance,
-    Instant since,
+    Instant openedAt,
     long items,
-    double rate,
-    String holder) {
+    double itemsPerSecond,
+    String purpose) {
   public SnapshotSummary {
     Objects.requireNonNull(account, "account");
     Objects.requireNonNull(table, "table");
     Objects.requireNonNull(instance, "instance");
-    Objects.requireNonNull(since, "since");
-    Objects.requireNonNull(holder, "holder");
+    Objects.requireNonNull(openedAt, "openedAt");
+    Objects.requireNonNull(purpose, "purpose");
   }
 }

@@ -6,39 +6,39 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The open snapshots of this server, and what operators do with them (OPS-1). Any thread. */
+/** Lists, exports and closes snapshots on this server (OPS-1). Implementations are thread-safe. */
 @ProviderType
 public interface Snapshots {
-  /** Every open snapshot that this server's engine holds, oldest first. */
+  /** Returns the open snapshots, oldest first. */
   List<SnapshotSummary> list();
 
-  /** What each instance that has snapshots allows now, ordered by instance. */
+  /** Returns the capacity of each instance that supports snapshots, ordered by instance name. */
   List<SnapshotCapacity> capacities();
 
   /**
-   * Ends a snapshot; what reads from it fails with one error.
+   * Closes a snapshot, which makes the operation that reads it fail.
    *
-   * @throws AdminException if no snapshot of that id is open
+   * @throws AdminException if no open snapshot has this ID
    */
   void close(long id);
 
   /**
-   * Writes a table's items as of one instant to a file, a line {@code {"Item":…}} of canonical
-   * DynamoDB JSON each. Blocks until the file is whole and synced under its name, or nothing is
-   * left of it.
+   * Writes a snapshot of a table to a file, one {@code {"Item":...}} line of canonical DynamoDB
+   * JSON per item. Blocks until the file is complete and synced. A failed export leaves no file.
    *
-   * @param progress shown about once a second how far it is; false cancels the export
-   * @throws AdminException if it cannot be done, or was cancelled; one sentence
+   * @param progress called about once a second; returns false to cancel the export
+   * @throws AdminException if the export fails or is canceled
    */
   ExportSummary export(ExportRequest request, Predicate<ExportSummary> progress);
 
   /**
-   * Copies an instance's whole database as of one instant to a file, while it serves (LITE-5).
+   * Writes a consistent copy of an instance's database to a file while the instance keeps serving
+   * (LITE-5).
    *
-   * @param file as an {@link ExportRequest}'s, not null
-   * @param progress told now and then how many bytes were written
-   * @return the file's size in bytes
-   * @throws AdminException if it cannot be done; one sentence
+   * @param file the absolute path of a new file in an existing directory on the server
+   * @param progress called periodically with the number of bytes written
+   * @return the size of the file in bytes
+   * @throws AdminException if the copy fails or the backend does not support copies
    */
   long copy(String instance, Path file, LongConsumer progress);
 }

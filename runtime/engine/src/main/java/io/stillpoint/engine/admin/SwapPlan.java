@@ -5,23 +5,24 @@ import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * What a swap would do.
+ * Reports the result of a swap's dry run for one table.
  *
- * @param from the instance that has the table
- * @param refusals why it would be refused, each a sentence; empty if it would not
- * @param items about how many items the table has; empty if that could not be told in time
- * @param bytes about how many bytes they have; empty if the items are
+ * @param source the instance that serves the table
+ * @param target the instance that the table would move to
+ * @param blockers the reasons why the swap would be rejected; empty if it can start
+ * @param items the approximate item count; empty if measuring the table timed out
+ * @param bytes the approximate table size; empty if measuring the table timed out
  */
 public record SwapPlan(
     String table,
-    String from,
-    String to,
-    List<String> refusals,
+    String source,
+    String target,
+    List<String> blockers,
     OptionalLong items,
     OptionalLong bytes) {
   /**
-   * What a whole swap did between SQLite and PostgreSQL on two processors, the slower way, in items
-   * of 200 bytes (docs/performance.md).
+   * Swap throughput measured between SQLite and PostgreSQL in the slower direction, with 200-byte
+   * items on two cores (docs/performance.md).
    */
   private static final long ITEMS_PER_SECOND = 30_000;
 
@@ -29,18 +30,15 @@ public record SwapPlan(
 
   public SwapPlan {
     Objects.requireNonNull(table, "table");
-    Objects.requireNonNull(from, "from");
-    Objects.requireNonNull(to, "to");
-    refusals = List.copyOf(refusals);
+    Objects.requireNonNull(source, "source");
+    Objects.requireNonNull(target, "target");
+    blockers = List.copyOf(blockers);
     Objects.requireNonNull(items, "items");
     Objects.requireNonNull(bytes, "bytes");
   }
 
-  /**
-   * About how long it may take where nothing else keeps the databases busy; empty if the table's
-   * size is not known.
-   */
-  public OptionalLong seconds() {
+  /** Estimates the duration of the swap on idle databases; empty if the table size is unknown. */
+  public OptionalLong estimatedSeconds() {
     return items.isEmpty() || bytes.isEmpty()
         ? OptionalLong.empty()
         : OptionalLong.of(

@@ -4,57 +4,57 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * A swap as operators see it.
+ * Reports the state and progress of a swap.
  *
- * @param from the instance that has the table
- * @param to the other one
- * @param state SWITCH while the table is on its way, HOLD once it has changed sides, ABORT or
- *     FINISH while the swap ends, ENDED
- * @param doing what is done just now, in a word; empty if nothing is
- * @param pace how far that is
- * @param switches how often the table has changed sides
- * @param entries entries that were copied from a snapshot: items, index entries, tokens
- * @param bytes their bytes
- * @param carried keys that were written meanwhile and carried over
- * @param dirty keys that were left at the last look
- * @param pauses how often writes were paused
- * @param pauseMillis how long the last pause took
- * @param problem why it waits or why it was given up; empty if nothing is wrong
+ * @param servingInstance the instance that currently serves the table
+ * @param otherInstance the target before cutover; the instance with the old copy after cutover
+ * @param state {@code MOVING}, {@code CUT_OVER}, {@code ABORTING}, {@code FINISHING} or {@code
+ *     ENDED}
+ * @param phase the current step, such as {@code COPYING}; empty if the swap is settled
+ * @param progress the progress of the current phase
+ * @param cutovers the number of cutovers, including those of {@link Swaps#back}
+ * @param entries the number of items, index entries and idempotency tokens in the initial copy
+ * @param bytes the size of those entries
+ * @param replicatedKeys the number of dirty keys copied during catch-up
+ * @param dirtyKeys the number of dirty keys remaining at the last count
+ * @param pauses the number of write pauses
+ * @param pauseMillis the duration of the latest write pause
+ * @param problem the reason why the swap is waiting or was aborted, or empty
  */
 public record SwapSummary(
     String id,
     String account,
     String table,
-    String from,
-    String to,
+    String servingInstance,
+    String otherInstance,
     String state,
-    String doing,
-    Pace pace,
-    long switches,
+    String phase,
+    Progress progress,
+    long cutovers,
     long entries,
     long bytes,
-    long carried,
-    long dirty,
+    long replicatedKeys,
+    long dirtyKeys,
     long pauses,
     long pauseMillis,
-    Instant began,
-    Instant changed,
+    Instant startedAt,
+    Instant updatedAt,
     String problem) {
   public SwapSummary {
     Objects.requireNonNull(id, "id");
     Objects.requireNonNull(account, "account");
     Objects.requireNonNull(table, "table");
-    Objects.requireNonNull(from, "from");
-    Objects.requireNonNull(to, "to");
+    Objects.requireNonNull(servingInstance, "servingInstance");
+    Objects.requireNonNull(otherInstance, "otherInstance");
     Objects.requireNonNull(state, "state");
-    Objects.requireNonNull(doing, "doing");
-    Objects.requireNonNull(pace, "pace");
-    Objects.requireNonNull(began, "began");
-    Objects.requireNonNull(changed, "changed");
+    Objects.requireNonNull(phase, "phase");
+    Objects.requireNonNull(progress, "progress");
+    Objects.requireNonNull(startedAt, "startedAt");
+    Objects.requireNonNull(updatedAt, "updatedAt");
     Objects.requireNonNull(problem, "problem");
   }
 
-  /** Whether nothing more happens until an operator wants it. */
+  /** Returns whether the swap has ended or is waiting for an operator's decision. */
   public boolean isSettled() {
     return state.equals("CUT_OVER") || state.equals("ENDED");
   }

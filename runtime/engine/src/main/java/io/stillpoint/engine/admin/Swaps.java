@@ -5,76 +5,82 @@ import java.util.function.Predicate;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Moves tables between backend instances while they serve. Every method blocks; any thread. Where
- * several tables are named, all are looked at before anything is changed. What would part tables
- * that transactions wrote to together in the last seven days is refused.
+ * Moves tables between backend instances while they keep serving requests.
+ *
+ * <p>A call that names several tables validates all of them before it changes any. A call is
+ * rejected if it would separate tables that a transaction wrote together within the last seven
+ * days. Methods block on database access but, except for {@link #await}, do not wait for the swap
+ * itself. Implementations are thread-safe.
  */
 @ProviderType
 public interface Swaps {
-  /** The names of the groups of tables that are configured; ordered. */
+  /** Returns the sorted names of the configured table groups. */
   List<String> groups();
 
   /**
-   * The tables of a group that {@code group.<name>} of etc/stillpoint.cfg names.
+   * Returns the tables selected by {@code group.<name>} in etc/stillpoint.cfg.
    *
-   * @throws AdminException if there is no such group, or no table in it
+   * @throws AdminException if the group is not configured or has no tables
    */
   List<String> group(String account, String name);
 
   /**
-   * What a swap would do to each table, without doing anything.
+   * Checks whether each table can be moved and estimates the work, without changing anything.
    *
-   * @param toVolatile whether the target may be one that loses its tables when it stops
-   * @throws AdminException if there is no such table, or it cannot be asked
+   * @param allowVolatile whether to accept a target that loses its tables when it stops
+   * @throws AdminException if a table does not exist or is unavailable
    */
-  List<SwapPlan> plan(String account, List<String> tables, String to, boolean toVolatile);
+  List<SwapPlan> plan(String account, List<String> tables, String target, boolean allowVolatile);
 
   /**
-   * Begins a swap of each table, which goes on by itself, also on another server.
+   * Starts a background swap for each table. Any server in the cluster may run it.
    *
-   * @throws AdminException if one is refused: nothing was begun
+   * @throws AdminException if any swap is rejected, in which case none is started
    */
-  List<SwapSummary> begin(String account, List<String> tables, String to, boolean toVolatile);
+  List<SwapSummary> begin(
+      String account, List<String> tables, String target, boolean allowVolatile);
 
-  /** The swaps that have not ended, and those that ended within a day; by account and table. */
+  /** Returns the open swaps and those that ended in the last day, ordered by account and table. */
   List<SwapSummary> list();
 
   /**
-   * Waits until the swap of a table is settled: it has changed sides, or has ended.
+   * Waits until a table's swap has cut over or ended.
    *
-   * @param progress told once a second; false ends the wait, and nothing else
-   * @return as it was at the last look
-   * @throws AdminException if there is no swap of the table
+   * @param progress called once a second; returns false to stop waiting, which does not affect the
+   *     swap
+   * @return the last observed status
+   * @throws AdminException if the table has no swap
    */
   SwapSummary await(String account, String table, Predicate<SwapSummary> progress);
 
   /**
-   * Ends swaps before their switch: each table stays where it is, as if nothing had been. Once the
-   * table has changed sides and is on its way back, only the way back ends. Returns at once.
+   * Aborts swaps before cutover, leaving each table where it is. For a table that is moving back,
+   * aborts only that move.
    *
    * @throws AdminException if there is nothing to abort
    */
   List<SwapSummary> abort(String account, List<String> tables);
 
   /**
-   * Moves tables back that a swap has moved. Returns at once.
+   * Starts moving tables back to the instances that served them before cutover.
    *
-   * @throws AdminException if there is no swap of a table, or it has not switched
+   * @throws AdminException if a table has no swap or has not been cut over
    */
   List<SwapSummary> back(String account, List<String> tables);
 
   /**
-   * Ends swaps that have switched: the side that the table left is deleted. Returns at once.
+   * Starts deleting the old copies of tables, which ends their swaps.
    *
-   * @throws AdminException if there is no swap of a table, or it has not switched
+   * @throws AdminException if a table has no swap or has not been cut over
    */
   List<SwapSummary> finish(String account, List<String> tables);
 
   /**
-   * Has tables that the side they went to has lost served by the other one, as they were when they
-   * changed sides, and ends their swaps. What was written since is lost.
+   * Serves tables from their old copies after the target has lost them, and ends their swaps.
+   * Writes made since cutover are lost.
    *
-   * @throws AdminException if a table is not lost, or was not kept; those before it are recovered
+   * @throws AdminException if a table is not lost or has no old copy; tables earlier in the list
+   *     remain recovered
    */
   List<SwapSummary> recover(String account, List<String> tables);
 }

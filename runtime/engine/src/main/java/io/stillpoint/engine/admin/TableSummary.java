@@ -4,18 +4,15 @@ import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * One row of the list of tables.
+ * Summarizes a table's location, status and size.
  *
- * @param account the 12-digit account that owns the table
- * @param name the table's name
- * @param instance the backend instance that holds it
- * @param status DynamoDB's TableStatus ({@code CREATING}, {@code UPDATING}, {@code DELETING},
- *     {@code ACTIVE}), or {@code UNAVAILABLE} while its backend cannot be asked
- * @param indexes how many secondary indexes it has; empty while its backend cannot be asked
- * @param items how many items it holds, as DescribeTable's ItemCount; empty if not known
- * @param bytes the DynamoDB size of its items, as DescribeTable's TableSizeBytes; empty if not
- *     known
- * @param problem empty, or one sentence that says why the table does not serve
+ * @param account the 12-digit ID of the owning account
+ * @param instance the backend instance that holds the table
+ * @param status DynamoDB's TableStatus, or {@code UNAVAILABLE} if the table cannot be read
+ * @param indexes the number of secondary indexes; empty if the table is unavailable
+ * @param items DescribeTable's ItemCount, if known
+ * @param bytes DescribeTable's TableSizeBytes, if known
+ * @param problem the reason why the table is unavailable, or empty
  */
 public record TableSummary(
     String account,

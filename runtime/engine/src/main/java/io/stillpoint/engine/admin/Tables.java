@@ -4,51 +4,47 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The tables of every account, for operators (OPS-1). Any thread; blocks for a few seconds at most,
- * {@link #reclaim} for half a minute.
+ * Reports on the tables of all accounts and removes orphans (OPS-1). Methods may block for a few
+ * seconds, and {@link #reclaim} for up to 30. Implementations are thread-safe.
  */
 @ProviderType
 public interface Tables {
   /**
-   * Every table that the name registry knows, ordered by account, then name. A table whose backend
-   * is away or broken is a summary that says so in {@link TableSummary#problem()}, never an
-   * exception.
+   * Returns all registered tables, ordered by account and name. An unavailable table is included,
+   * with the cause in {@link TableSummary#problem()}.
    *
-   * @throws AdminException if the registry itself cannot be read; the message says what is missing
+   * @throws AdminException if the name registry cannot be read
    */
   List<TableSummary> list();
 
   /**
-   * The tables' names alone, of every account and each once, from the registry; no instance is
-   * asked. Ordered.
+   * Returns the sorted, distinct table names of all accounts. Reads only the name registry.
    *
-   * @throws AdminException as {@link #list}
+   * @throws AdminException if the name registry cannot be read
    */
   List<String> names();
 
   /**
-   * One table as DynamoDB's DescribeTable answers it: the JSON object {@code {"Table":{…}}}.
+   * Returns a table's DescribeTable response, the JSON object {@code {"Table":{...}}}.
    *
-   * @param account a 12-digit account; {@link io.stillpoint.engine.request.Caller#DEFAULT_ACCOUNT}
-   *     until access keys exist
-   * @throws AdminException if there is no such table, or its backend is away
+   * @param account a 12-digit account ID
+   * @throws AdminException if the table does not exist or is unavailable
    */
   String describeJson(String account, String name);
 
   /**
-   * Data in the instances' databases that belongs to no table (DROP-11), and whole tables that no
-   * name leads to or that have left for another instance, by instance. An instance that cannot be
-   * asked is a row that says why.
+   * Returns the orphans of all instances, ordered by instance (DROP-11). An instance that cannot be
+   * searched contributes one element that gives the reason.
    */
   List<OrphanSummary> orphans();
 
   /**
-   * Removes for good what {@link #orphans} lists, whole tables with all their items, unless it
-   * belongs to a table by now, is in use or is protected.
+   * Permanently deletes orphans. Skips any that now belong to a table, are in use or have deletion
+   * protection.
    *
-   * @param data as {@link #orphans} names it
-   * @return what was removed
-   * @throws AdminException if the instance cannot do that now
+   * @param names orphan names as returned by {@link #orphans}
+   * @return the names of the deleted orphans
+   * @throws AdminException if the instance is unavailable
    */
-  List<String> reclaim(String instance, List<String> data);
+  List<String> reclaim(String instance, List<String> names);
 }

@@ -1,9 +1,7 @@
 /**
- * What operators see of the engine: its tables, its backend instances, their snapshots, and its
- * control plane. The engine registers one {@link io.stillpoint.engine.admin.Tables}, {@link
- * io.stillpoint.engine.admin.Backends}, {@link io.stillpoint.engine.admin.Snapshots} and {@link
- * io.stillpoint.engine.admin.Poller} as OSGi services; shell commands and the web page read them
- * and know nothing else of the engine.
+ * The engine's administration API. The engine registers each interface as an OSGi service, which
+ * the shell commands call. Record components are never null unless documented otherwise, and their
+ * names are the keys of the shell's {@code --json} output.
  */
 @Export
 @Version("0.1.0")

@@ -5,10 +5,10 @@ import static io.stillpoint.api.backend.BackendProperties.CAPABILITY;
 
 import io.stillpoint.deploy.RefusedJarException;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.DetachedTask;
 import io.stillpoint.engine.admin.PluginChange;
 import io.stillpoint.engine.admin.Plugins;
 import io.stillpoint.engine.admin.RefusedFile;
-import io.stillpoint.engine.admin.Unattended;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.settings.SettingsSource;
 import java.io.IOException;
@@ -193,7 +193,7 @@ public final class PluginRuntime implements Plugins {
   private PluginChange alone(String what, Work work) {
     takeTurn(what);
     try {
-      return Unattended.run("stillpoint-bundles", () -> done(work));
+      return DetachedTask.run("stillpoint-bundles", () -> done(work));
     } finally {
       one.unlock();
     }

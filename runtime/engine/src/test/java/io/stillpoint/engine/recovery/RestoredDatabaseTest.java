@@ -115,7 +115,7 @@ class RestoredDatabaseTest {
           new TableAdminService(
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
       List<String> orphans = List.of("FarAway/" + table);
-      assertEquals(orphans, List.of(awaitOrphan(engine, tables).data()));
+      assertEquals(orphans, List.of(awaitOrphan(engine, tables).name()));
       TestEngine.await(
           "the orphan is reclaimed",
           () -> {
@@ -159,20 +159,20 @@ class RestoredDatabaseTest {
       ServiceException taken = assertThrows(ServiceException.class, () -> engine.create(CREATE));
       assertEquals(ErrorType.RESOURCE_IN_USE, taken.type());
       assertEquals("far", orphan.instance());
-      assertEquals("FarAway/" + table, orphan.data());
+      assertEquals("FarAway/" + table, orphan.name());
 
       List<String> removed = new ArrayList<>();
       TestEngine.await(
           "the orphan is reclaimed",
           () -> {
             engine.tables.invalidate(TestEngine.ACCOUNT, "FarAway");
-            List<String> named = List.of(orphan.data(), "FarAway/" + TableId.random());
+            List<String> named = List.of(orphan.name(), "FarAway/" + TableId.random());
             return removed.addAll(tables.get().reclaim("far", named));
           });
-      assertEquals(List.of(orphan.data()), removed, "only the orphan is deleted");
+      assertEquals(List.of(orphan.name()), removed, "only the orphan is deleted");
       TestEngine.await("its name is free", () -> tryCreate(engine));
       engine.awaitStatus("FarAway", "ACTIVE");
-      assertEquals(List.of(), tables.get().reclaim("far", List.of(orphan.data())));
+      assertEquals(List.of(), tables.get().reclaim("far", List.of(orphan.name())));
       assertEquals(
           List.of(),
           tables.get().reclaim("far", List.of("FarAway/" + engine.open("FarAway").id())),
@@ -195,7 +195,7 @@ class RestoredDatabaseTest {
           new TableAdminService(
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
       OrphanSummary orphan = awaitOrphan(engine, tables);
-      assertEquals("", orphan.data(), "no command is offered that would delete it");
+      assertEquals("", orphan.name(), "no command is offered that would delete it");
       assertTrue(orphan.problem().startsWith("FarAway/" + table), orphan.problem());
       assertEquals(List.of(), tables.reclaim("far", List.of("FarAway/" + table)));
       assertTrue(far.storage().describe(table, TestEngine.deadline()).isPresent());

@@ -96,7 +96,7 @@ class GroupSwapTest {
                 .allMatch(
                     table ->
                         server.status(table).isSettled()
-                            && server.status(table).from().equals(instance)));
+                            && server.status(table).servingInstance().equals(instance)));
     tables.forEach(table -> assertEquals(instance, server.servedBy(table)));
   }
 

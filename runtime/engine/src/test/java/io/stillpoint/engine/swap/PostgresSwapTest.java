@@ -110,7 +110,7 @@ class PostgresSwapTest {
         assertEquals("CUT_OVER", server.status("Music").state(), server.status("Music")::toString);
         assertEquals(to, server.servedBy("Music"));
         server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
-        SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
+        SwapServer.await("the table is back", () -> server.status("Music").cutovers() == 2);
         server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
         server.awaitState("Music", "ENDED");
         assertNull(server.stored(to, "Music"));
@@ -151,7 +151,7 @@ class PostgresSwapTest {
         one.createWithItems("Music");
         try (TestBackend other = TestBackend.onPostgres(home, null)) {
           List<String> violations =
-              one.swaps.plan(SwapServer.ACCOUNT, List.of("Music"), "own", false).get(0).refusals();
+              one.swaps.plan(SwapServer.ACCOUNT, List.of("Music"), "own", false).get(0).blockers();
           assertEquals(
               List.of(
                   "Other servers share the metadata store and would not find a table on 'own', "
@@ -205,7 +205,7 @@ class PostgresSwapTest {
     server.awaitState("Music", "CUT_OVER");
     server.writeAll("Music", 300);
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
-    SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
+    SwapServer.await("the table is back", () -> server.status("Music").cutovers() == 2);
     assertEquals("left", server.servedBy("Music"));
     server.assertCopiesEqual("Music", "left", "shared");
     server.assertWritten("Music", 300);

@@ -162,7 +162,7 @@ class StalledServerTest {
         "the table is on 'left' again",
         () -> {
           var swap = server.status("Music");
-          return swap.state().equals("CUT_OVER") && swap.from().equals("left");
+          return swap.state().equals("CUT_OVER") && swap.servingInstance().equals("left");
         });
   }
 

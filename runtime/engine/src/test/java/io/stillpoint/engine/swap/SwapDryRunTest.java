@@ -31,9 +31,9 @@ class SwapDryRunTest {
       server.create("Large");
       SwapPlan plan =
           server.swaps.plan(SwapServer.ACCOUNT, List.of("Large"), "right", false).get(0);
-      assertEquals(List.of(), plan.refusals());
+      assertEquals(List.of(), plan.blockers());
       assertEquals(OptionalLong.empty(), plan.items(), "the size is unknown");
-      assertEquals(OptionalLong.empty(), plan.seconds(), "the duration is unknown");
+      assertEquals(OptionalLong.empty(), plan.estimatedSeconds(), "the duration is unknown");
     }
   }
 }

@@ -133,8 +133,8 @@ class SwapTest {
         server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false).get(0);
     assertEquals("MOVING", started.state());
     SwapSummary summary = server.awaitState("Music", "CUT_OVER");
-    assertEquals("right", summary.from());
-    assertEquals("left", summary.to());
+    assertEquals("right", summary.servingInstance());
+    assertEquals("left", summary.otherInstance());
     assertTrue(summary.pauseMillis() <= 250 * loadFactor(), "[RT-5/pause] " + summary);
     assertEquals("right", server.servedBy("Music"));
     server.assertCopiesEqual("Music", "right", "left");
@@ -151,7 +151,7 @@ class SwapTest {
     server.writeAll("Music", 50);
     runOnceAt(SwapStep.VERIFIED, "Music", () -> server.writeAll("Music", 100));
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
-    SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
+    SwapServer.await("the table is back", () -> server.status("Music").cutovers() == 2);
     assertEquals("left", server.servedBy("Music"));
     server.assertCopiesEqual("Music", "left", "right");
     server.assertWritten("Music", 10);
@@ -544,7 +544,7 @@ class SwapTest {
           }
         };
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
-    SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
+    SwapServer.await("the table is back", () -> server.status("Music").cutovers() == 2);
     assertEquals(1, created.get(), "[RT-5/one-job] number of jobs that ran swap:back");
   }
 
@@ -609,7 +609,7 @@ class SwapTest {
     server.writeAll("Music", 10);
     TableSwap old = LocatedTable.of("left", server.stored("left", "Music")).swap();
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
-    SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
+    SwapServer.await("the table is back", () -> server.status("Music").cutovers() == 2);
     LocatedTable unused =
         server.locator.alter(
             LocatedTable.of("left", server.stored("left", "Music")),
@@ -668,7 +668,7 @@ class SwapTest {
     server.awaitState("Music", "CUT_OVER");
     server.writeAll("Music", 10);
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
-    SwapServer.await("the table is back", () -> server.status("Music").switches() == 2);
+    SwapServer.await("the table is back", () -> server.status("Music").cutovers() == 2);
     restoreIncompleteCopy("left", 1);
     assertRecovered("left", "right");
     server.assertWritten("Music", 10);
@@ -753,7 +753,8 @@ class SwapTest {
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "volatile", true);
     SwapSummary summary = awaitSettled();
     assertEquals("CUT_OVER", summary.state(), "[RT-5/uninstalled] " + summary);
-    assertEquals("volatile", server.status("Music").from(), "[RT-5/uninstalled] " + summary);
+    assertEquals(
+        "volatile", server.status("Music").servingInstance(), "[RT-5/uninstalled] " + summary);
   }
 
   @Test
@@ -772,10 +773,10 @@ class SwapTest {
     for (String instance : List.of("right", "volatile")) {
       assertEquals(
           List.of(),
-          server.tables.reclaim(instance, List.of(left.data())),
+          server.tables.reclaim(instance, List.of(left.name())),
           "[RT-5/left-over] both copies of the active swap are kept");
     }
-    assertEquals(List.of(left.data()), server.tables.reclaim("left", List.of(left.data())));
+    assertEquals(List.of(left.name()), server.tables.reclaim("left", List.of(left.name())));
     SwapServer.await("the orphan is deleted", () -> server.stored("left", "Music") == null);
     assertEquals("volatile", server.servedBy("Music"));
     server.assertCopiesEqual("Music", "volatile", "right");
@@ -810,10 +811,10 @@ class SwapTest {
             .swaps
             .plan(SwapServer.ACCOUNT, List.of("Music"), "volatile", true)
             .get(0)
-            .refusals());
+            .blockers());
     SwapPlan plan = server.swaps.plan(SwapServer.ACCOUNT, List.of("Music"), "right", false).get(0);
-    assertEquals(List.of(), plan.refusals());
-    assertEquals("left", plan.from());
+    assertEquals(List.of(), plan.blockers());
+    assertEquals("left", plan.source());
     assertThrows(
         AdminException.class,
         () -> server.swaps.begin(SwapServer.ACCOUNT, List.of("None"), "right", false));
@@ -854,7 +855,7 @@ class SwapTest {
             scenario);
     assertTrue(error.getMessage().contains(expectedText), error::getMessage);
     SwapPlan plan = server.swaps.plan(SwapServer.ACCOUNT, List.of("Music"), to, false).get(0);
-    assertTrue(String.join(" ", plan.refusals()).contains(expectedText), plan::toString);
+    assertTrue(String.join(" ", plan.blockers()).contains(expectedText), plan::toString);
   }
 
   /** The server crashes immediately after the commit point. */
@@ -870,7 +871,7 @@ class SwapTest {
     server.put("Music", 5, "after");
     assertEquals("right", server.servedBy("Music"), "[RT-5/follow]");
     SwapSummary summary = server.awaitState("Music", "CUT_OVER");
-    assertEquals("right", summary.from());
+    assertEquals("right", summary.servingInstance());
     assertNotNull(server.stored("left", "Music"));
     assertTrue(server.get("Music", 5).contains("'after'"));
   }
@@ -954,7 +955,7 @@ class SwapTest {
     server = open();
     SwapSummary summary = awaitSettled();
     assertEquals("CUT_OVER", summary.state(), "[RT-5/lost-source] " + summary);
-    assertEquals("right", summary.from(), "[RT-5/lost-source] " + summary);
+    assertEquals("right", summary.servingInstance(), "[RT-5/lost-source] " + summary);
     assertEquals("right", server.servedBy("Music"));
     assertTrue(server.get("Music", 5).contains("'first5'"), "[RT-5/lost-source] a read");
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));

@@ -46,11 +46,11 @@ public final class PollerAdminService implements Poller {
       problem = "Cannot list table creations and deletions in progress: " + e.getMessage();
     }
     ReconcilerStats.Summary stats = control.stats();
-    List<PollerStatus.Build> builds =
+    List<PollerStatus.Backfill> builds =
         control.backfills().running().stream()
             .map(
                 job ->
-                    new PollerStatus.Build(
+                    new PollerStatus.Backfill(
                         job.instance(),
                         job.table(),
                         job.index(),

@@ -144,7 +144,7 @@ public final class SnapshotAdmin implements Snapshots {
     TableRegistration row =
         registry
             .find(account, table, Deadline.after(TIMEOUT))
-            .orElseThrow(() -> AdminException.noTable(account, table));
+            .orElseThrow(() -> AdminException.tableNotFound(account, table));
     while (true) {
       String instance = servingInstance(row);
       SnapshotEngine engine = directory.snapshots(instance);

@@ -6,7 +6,7 @@ import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.Pace;
+import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
@@ -193,7 +193,7 @@ public final class SwapAdminService implements Swaps {
             () ->
                 context.registry().find(account, table, defaultDeadline()).isPresent()
                     ? noSwap(table)
-                    : AdminException.noTable(account, table));
+                    : AdminException.tableNotFound(account, table));
   }
 
   private static AdminException noSwap(String table) {
@@ -310,11 +310,11 @@ public final class SwapAdminService implements Swaps {
         row.state().name(),
         working ? progress.phase().name() : "",
         working
-            ? new Pace(
+            ? new Progress(
                 progress.phaseDone(),
                 progress.phaseTotal(),
                 Duration.ofMillis(progress.phaseMillis()))
-            : Pace.NONE,
+            : Progress.NONE,
         row.cutovers(),
         progress.entries(),
         progress.bytes(),

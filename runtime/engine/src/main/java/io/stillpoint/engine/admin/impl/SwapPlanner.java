@@ -116,7 +116,7 @@ final class SwapPlanner {
         context
             .registry()
             .find(account, table, defaultDeadline())
-            .orElseThrow(() -> AdminException.noTable(account, table));
+            .orElseThrow(() -> AdminException.tableNotFound(account, table));
     Instant now = Instant.now();
     return new SwapRecord(
         UUID.randomUUID().toString(),

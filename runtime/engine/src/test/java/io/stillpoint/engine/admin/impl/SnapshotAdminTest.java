@@ -216,9 +216,9 @@ class SnapshotAdminTest {
     SnapshotSummary shown = awaitListed();
     assertEquals("Numbers", shown.table());
     assertEquals("local", shown.instance());
-    assertTrue(shown.holder().startsWith("export to "), shown.holder());
+    assertTrue(shown.purpose().startsWith("export to "), shown.purpose());
     assertEquals(0, snapshots.capacities().get(0).freePermits());
-    assertTrue(snapshots.capacities().get(0).numbers().containsKey("log_bytes"));
+    assertTrue(snapshots.capacities().get(0).gauges().containsKey("log_bytes"));
     AdminException full =
         assertThrows(
             AdminException.class,
@@ -252,7 +252,7 @@ class SnapshotAdminTest {
     return threads.submit(
         () ->
             snapshots.export(
-                ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("a")).paced(100),
+                ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("a")).withRateLimit(100),
                 sofar -> true));
   }
 
@@ -301,14 +301,14 @@ class SnapshotAdminTest {
             AdminException.class,
             () ->
                 snapshots.export(
-                    ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("a")).paced(500),
+                    ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("a")).withRateLimit(500),
                     sofar -> {
                       seen.add(sofar);
                       return false;
                     }));
     assertTrue(cancelled.getMessage().contains("cancelled"), cancelled.getMessage());
     assertEquals(1, seen.size());
-    double rate = seen.get(0).rate();
+    double rate = seen.get(0).itemsPerSecond();
     assertTrue(rate > 200 && rate < 520, "500 items a second were asked for, seen: " + rate);
     assertEquals(List.of(), files());
     assertEquals(1, backend.storage().limits().freePermits());
@@ -355,7 +355,7 @@ class SnapshotAdminTest {
             AdminException.class,
             () ->
                 snapshots.export(
-                    ExportRequest.of(ACCOUNT, "Numbers", file).paced(2000),
+                    ExportRequest.of(ACCOUNT, "Numbers", file).withRateLimit(2000),
                     sofar -> write(file, "another's")));
     assertTrue(refused.getMessage().contains("exists; choose another"), refused.getMessage());
     assertEquals("another's", Files.readString(file));

@@ -24,12 +24,13 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 
 /**
- * The distribution's contract kit (lib/kit), run as a process of its own with the API and the
- * backends as they are installed in this server. Any thread.
+ * Runs the TCK's coordination matrix in a child JVM. The class path combines the distribution's
+ * lib/kit directory with the bundles installed in this server, so the run tests the code that is
+ * actually deployed. Thread-safe.
  */
-@Component(service = ContractKit.class)
-public final class ContractKit {
-  private static final String PROGRAM = "io.stillpoint.tck.matrix.ContractRun";
+@Component(service = TckRunner.class)
+public final class TckRunner {
+  private static final String MAIN_CLASS = "io.stillpoint.tck.matrix.ContractRun";
   private static final List<String> BUNDLES =
       List.of(
           "io.stillpoint.api",
@@ -42,54 +43,58 @@ public final class ContractKit {
   private volatile boolean stopped;
 
   @Activate
-  public ContractKit(BundleContext context) {
+  public TckRunner(BundleContext context) {
     this.context = context;
   }
 
-  /** Ends the runs: nothing else would, once the server is gone. Each removes what it made. */
+  /**
+   * Terminates the child processes, which would otherwise outlive the server. Each cleans up in a
+   * shutdown hook.
+   */
   @Deactivate
   void stop() {
     stopped = true;
-    // Not by destroy(), which would close what is read here.
+    // Process.destroy() would also close the output stream that another thread is reading.
     running.forEach(process -> process.toHandle().destroy());
   }
 
   /**
-   * How a run ended.
+   * The result of a run.
    *
-   * @param answer its last line
+   * @param summary the last line of output, or the reason why the run was canceled
    */
-  public record Result(boolean matches, String answer) {}
+  public record Result(boolean passed, String summary) {}
 
   private static final Result STOPPED =
-      new Result(false, "The run was ended, because the server stops.");
+      new Result(false, "The run was canceled because the server is stopping.");
 
   /**
-   * Runs rows of the matrix to their end.
+   * Runs the selected scenarios and waits for the result.
    *
-   * @param folder an absolute path, where there is nothing yet
-   * @param rows a regular expression that finds their titles
-   * @param settings goes to the process by its environment alone
-   * @param progress is told each line but the last; false ends the run
-   * @throws IOException if the kit is not there, or the folder cannot be made
+   * @param folder the absolute path of the report directory, which must not exist
+   * @param rows a regular expression that selects scenarios by title
+   * @param settings environment variables for the child; unlike arguments, they can safely hold
+   *     secrets
+   * @param progress receives each line of output except the last; returns false to cancel the run
+   * @throws IOException if the TCK is missing or the directory cannot be created
    */
   public Result run(
       Path folder, String rows, Map<String, String> settings, Predicate<String> progress)
       throws IOException {
-    Path kit = Path.of(String.valueOf(context.getProperty("stillpoint.kit")));
-    List<String> classPath = new ArrayList<>(jars(kit));
+    Path tckDirectory = Path.of(String.valueOf(context.getProperty("stillpoint.kit")));
+    List<String> classPath = new ArrayList<>(listJars(tckDirectory));
     if (classPath.isEmpty()) {
-      throw new IOException("the distribution has no contract kit in " + kit);
+      throw new IOException("no TCK jars found in " + tckDirectory);
     }
     Files.createDirectory(folder);
-    // The kit removes it at its end.
+    // The child process deletes this directory when it exits.
     Path work = Files.createDirectory(folder.resolve("work"));
     for (Bundle bundle : context.getBundles()) {
       if (BUNDLES.contains(bundle.getSymbolicName())) {
         Path unpacked = work.resolve(bundle.getSymbolicName());
         unpack(bundle, unpacked);
         classPath.add(unpacked.toString());
-        classPath.addAll(jars(unpacked.resolve("lib")));
+        classPath.addAll(listJars(unpacked.resolve("lib")));
       }
     }
     ProcessBuilder builder =
@@ -99,7 +104,7 @@ public final class ContractKit {
             "-Dstillpoint.tck.release=" + context.getBundle().getVersion(),
             "-cp",
             String.join(File.pathSeparator, classPath),
-            PROGRAM,
+            MAIN_CLASS,
             folder.toString(),
             rows);
     builder.environment().putAll(settings);
@@ -107,26 +112,26 @@ public final class ContractKit {
     running.add(process);
     try {
       if (stopped) {
-        // It was not among those that stop() has ended.
+        // stop() may have missed this process; the finally block terminates it.
         return STOPPED;
       }
-      Result result = result(process, progress);
+      Result result = awaitResult(process, progress);
       return stopped ? STOPPED : result;
     } finally {
-      // Ends it if it has not ended; it removes what it made.
       process.destroy();
       running.remove(process);
     }
   }
 
-  private static Result result(Process process, Predicate<String> progress) throws IOException {
+  private static Result awaitResult(Process process, Predicate<String> progress)
+      throws IOException {
     String last = "";
     try (BufferedReader lines =
         new BufferedReader(
             new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (!last.isEmpty() && !progress.test(last)) {
-          return new Result(false, "The run was ended, because nobody listens any more.");
+          return new Result(false, "The run was canceled because the shell disconnected.");
         }
         last = line;
       }
@@ -137,7 +142,7 @@ public final class ContractKit {
     }
   }
 
-  private static List<String> jars(Path folder) throws IOException {
+  private static List<String> listJars(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }

@@ -13,72 +13,74 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Work is done whether or not its shell waits for it, and fails as it would without one. */
+/** Tests that a task completes regardless of what happens to the shell that started it. */
 @Tag("OPS-3")
-class LongWorkTest {
-  private final LongWork work =
-      new LongWork(new PrintStream(OutputStream.nullOutputStream()), "hint");
+class ProgressReporterTest {
+  private final ProgressReporter reporter =
+      new ProgressReporter(new PrintStream(OutputStream.nullOutputStream()), "hint");
 
   @Test
-  void an_interrupted_caller_has_its_work_done() throws Exception {
-    CountDownLatch begun = new CountDownLatch(1);
-    CountDownLatch goOn = new CountDownLatch(1);
+  void completesTaskWhenCallerIsInterrupted() throws Exception {
+    CountDownLatch started = new CountDownLatch(1);
+    CountDownLatch proceed = new CountDownLatch(1);
     FutureTask<Boolean> command =
         new FutureTask<>(
             () ->
-                work.run(
+                reporter.run(
                     "work",
                     () -> {
-                      begun.countDown();
+                      started.countDown();
                       try {
-                        return goOn.await(20, TimeUnit.SECONDS);
+                        return proceed.await(20, TimeUnit.SECONDS);
                       } catch (InterruptedException e) {
                         return false;
                       }
                     }));
     Thread caller = new Thread(command, "caller");
     caller.start();
-    assertTrue(begun.await(20, TimeUnit.SECONDS));
+    assertTrue(started.await(20, TimeUnit.SECONDS));
     caller.interrupt();
-    goOn.countDown();
+    proceed.countDown();
     assertTrue(command.get(20, TimeUnit.SECONDS));
   }
 
-  /** As where somebody reads a long page of it: the server's writes then wait. */
+  /** A client that pipes its output to a pager stops reading, which blocks the server's writes. */
   @Test
-  void a_shell_that_is_paused_holds_up_no_work() throws Exception {
+  void completesTaskWhileShellIsBlocked() throws Exception {
     CountDownLatch paused = new CountDownLatch(1);
     CountDownLatch resumed = new CountDownLatch(1);
     CountDownLatch done = new CountDownLatch(1);
-    LongWork shown = new LongWork(new PrintStream(new Paused(paused, resumed), true), "hint");
+    ProgressReporter blockedReporter =
+        new ProgressReporter(
+            new PrintStream(new BlockingOutputStream(paused, resumed), true), "hint");
     FutureTask<String> command =
         new FutureTask<>(
             () ->
-                shown.run(
+                blockedReporter.run(
                     "work",
                     () -> {
                       while (paused.getCount() > 0) {
-                        shown.show(() -> "so far");
+                        blockedReporter.update(() -> "so far");
                         Thread.onSpinWait();
                       }
-                      shown.show(() -> "and further");
+                      blockedReporter.update(() -> "and further");
                       done.countDown();
                       return "result";
                     }));
     new Thread(command, "command").start();
     try {
-      assertTrue(done.await(20, TimeUnit.SECONDS), "the work goes on while the shell is paused");
+      assertTrue(done.await(20, TimeUnit.SECONDS), "the task completes while the shell is blocked");
     } finally {
       resumed.countDown();
     }
     assertEquals("result", command.get(20, TimeUnit.SECONDS));
   }
 
-  private static final class Paused extends OutputStream {
+  private static final class BlockingOutputStream extends OutputStream {
     private final CountDownLatch paused;
     private final CountDownLatch resumed;
 
-    Paused(CountDownLatch paused, CountDownLatch resumed) {
+    BlockingOutputStream(CountDownLatch paused, CountDownLatch resumed) {
       this.paused = paused;
       this.resumed = resumed;
     }
@@ -95,25 +97,25 @@ class LongWorkTest {
   }
 
   @Test
-  void what_the_engine_refuses_is_refused() {
-    AdminException refused = new AdminException("no");
+  void propagatesTaskFailure() {
+    AdminException failure = new AdminException("no");
     assertEquals(
-        refused,
+        failure,
         assertThrows(
             AdminException.class,
             () ->
-                work.run(
+                reporter.run(
                     "work",
                     () -> {
-                      throw refused;
+                      throw failure;
                     })));
   }
 
   @Test
-  void the_time_left_is_told_if_the_total_is_known() {
-    assertEquals("", work.timeLeft(0, 10));
-    assertEquals("", work.timeLeft(5, 0));
-    assertEquals("", work.timeLeft(10, 10));
-    assertTrue(work.timeLeft(5, 10).matches(", about \\d+ s left"), work.timeLeft(5, 10));
+  void estimatesRemainingTimeOnlyWhenTotalIsKnown() {
+    assertEquals("", reporter.timeLeft(0, 10));
+    assertEquals("", reporter.timeLeft(5, 0));
+    assertEquals("", reporter.timeLeft(10, 10));
+    assertTrue(reporter.timeLeft(5, 10).matches(", about \\d+ s left"), reporter.timeLeft(5, 10));
   }
 }

@@ -12,36 +12,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("OPS-2")
-class SocketPlaceTest {
+class SocketLocationTest {
   @TempDir Path folder;
 
-  private Path run(int bytes) throws Exception {
+  private Path runDirectoryForPathLength(int bytes) throws Exception {
     int rest = bytes - folder.toString().length() - "//shell.sock".length();
     return Files.createDirectory(folder.resolve("x".repeat(rest)));
   }
 
   @Test
-  void the_longest_path_that_fits_stays_and_one_byte_more_goes_elsewhere() throws Exception {
-    Path fits = run(SocketPlace.MAX_PATH_BYTES);
-    assertEquals(fits.resolve("shell.sock"), SocketPlace.prepare(fits).socket());
+  void relocatesSocketOnlyWhenPathIsTooLong() throws Exception {
+    Path fits = runDirectoryForPathLength(SocketLocation.MAX_PATH_BYTES);
+    assertEquals(fits.resolve("shell.sock"), SocketLocation.prepare(fits).socket());
 
-    Path tooLong = run(SocketPlace.MAX_PATH_BYTES + 1);
-    SocketPlace place = SocketPlace.prepare(tooLong);
-    assertNotEquals(tooLong, place.socket().getParent());
-    assertEquals(place.socket().toString(), Files.readString(tooLong.resolve("shell.path")));
+    Path tooLong = runDirectoryForPathLength(SocketLocation.MAX_PATH_BYTES + 1);
+    SocketLocation location = SocketLocation.prepare(tooLong);
+    assertNotEquals(tooLong, location.socket().getParent());
+    assertEquals(location.socket().toString(), Files.readString(tooLong.resolve("shell.path")));
 
-    place.remove();
-    assertFalse(Files.exists(place.socket().getParent()));
+    location.remove();
+    assertFalse(Files.exists(location.socket().getParent()));
     assertFalse(Files.exists(tooLong.resolve("shell.path")));
   }
 
   @Test
-  void what_a_killed_server_left_is_cleared() throws Exception {
-    Path tooLong = run(SocketPlace.MAX_PATH_BYTES + 1);
-    SocketPlace killed = SocketPlace.prepare(tooLong);
+  void deletesSocketOfKilledServer() throws Exception {
+    Path tooLong = runDirectoryForPathLength(SocketLocation.MAX_PATH_BYTES + 1);
+    SocketLocation killed = SocketLocation.prepare(tooLong);
     Files.createFile(killed.socket());
 
-    SocketPlace next = SocketPlace.prepare(tooLong);
+    SocketLocation next = SocketLocation.prepare(tooLong);
 
     assertNotEquals(killed.socket(), next.socket());
     assertFalse(Files.exists(killed.socket().getParent()));
@@ -49,12 +49,12 @@ class SocketPlaceTest {
   }
 
   @Test
-  void a_forged_note_deletes_nothing() throws Exception {
+  void ignoresForgedPointerFile() throws Exception {
     Path precious = Files.createFile(folder.resolve("precious"));
     Path run = Files.createDirectory(folder.resolve("run"));
     Files.writeString(run.resolve("shell.path"), precious.toString());
 
-    SocketPlace.prepare(run);
+    SocketLocation.prepare(run);
 
     assertTrue(Files.exists(precious));
   }

@@ -3,12 +3,12 @@ package io.stillpoint.console.socket;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** One of a command's output streams: what is written becomes frames of one type. */
-final class FrameOutput extends OutputStream {
-  private final Frames frames;
+/** An output stream that sends each write to the client as a frame of a fixed type. */
+final class FrameOutputStream extends OutputStream {
+  private final FrameChannel frames;
   private final byte type;
 
-  FrameOutput(Frames frames, byte type) {
+  FrameOutputStream(FrameChannel frames, byte type) {
     this.frames = frames;
     this.type = type;
   }

@@ -6,12 +6,13 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
 /**
- * Frames on one connection (see the package). One thread reads; writers may be many.
+ * Reads and writes the frames described in the package documentation. Supports one reader and
+ * concurrent writers.
  *
- * <p>Works on the channel and not on streams made of it: in Java 17 such streams take one lock for
- * both directions, so a reader that waits would keep every writer waiting.
+ * <p>Uses the channel directly because Java 17's channel streams share one lock for both
+ * directions, so a blocked reader would block all writers.
  */
-final class Frames {
+final class FrameChannel {
   static final byte COMMAND = 'C';
   static final byte OUTPUT = 'O';
   static final byte ERROR = 'E';
@@ -22,15 +23,15 @@ final class Frames {
 
   private final SocketChannel channel;
 
-  Frames(SocketChannel channel) {
+  FrameChannel(SocketChannel channel) {
     this.channel = channel;
   }
 
   /**
-   * Waits for the next command line's bytes.
+   * Blocks until the next command line arrives.
    *
-   * @return null at the end of the connection
-   * @throws IOException also if the client does not keep to the protocol
+   * @return the line in UTF-8, or null if the client closed the connection
+   * @throws IOException if reading fails or the frame is malformed
    */
   byte[] readCommand() throws IOException {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
@@ -41,11 +42,11 @@ final class Frames {
     byte type = header.get();
     int length = header.getInt();
     if (type != COMMAND || length < 0 || length > MAX_COMMAND_BYTES) {
-      throw new IOException("not a command frame: type " + type + ", length " + length);
+      throw new IOException("Invalid command frame: type " + type + ", length " + length);
     }
     ByteBuffer payload = ByteBuffer.allocate(length);
     if (!readFully(payload)) {
-      throw new EOFException("the connection ended inside a frame");
+      throw new EOFException("Connection closed in the middle of a frame");
     }
     return payload.array();
   }
@@ -54,7 +55,7 @@ final class Frames {
     while (buffer.hasRemaining()) {
       if (channel.read(buffer) < 0) {
         if (buffer.position() > 0) {
-          throw new EOFException("the connection ended inside a frame");
+          throw new EOFException("Connection closed in the middle of a frame");
         }
         return false;
       }

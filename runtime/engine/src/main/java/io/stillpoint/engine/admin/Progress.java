@@ -1,0 +1,36 @@
+package io.stillpoint.engine.admin;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.OptionalLong;
+
+/**
+ * Reports the progress of one phase of a long-running operation.
+ *
+ * @param done the number of entries processed
+ * @param total the estimated total number of entries, or 0 if unknown
+ * @param elapsed the time since the phase started
+ */
+public record Progress(long done, long total, Duration elapsed) {
+  private static final double NANOS_PER_SECOND = 1e9;
+
+  /** The progress of an operation that is not running. */
+  public static final Progress NONE = new Progress(0, 0, Duration.ZERO);
+
+  public Progress {
+    Objects.requireNonNull(elapsed, "elapsed");
+  }
+
+  /** Returns the average number of entries processed per second. */
+  public long perSecond() {
+    return elapsed.isZero() ? 0 : Math.round(done * NANOS_PER_SECOND / elapsed.toNanos());
+  }
+
+  /** Estimates the remaining time from the average rate; empty if the total or rate is unknown. */
+  public OptionalLong secondsLeft() {
+    long rate = perSecond();
+    return total == 0 || rate == 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(Math.max(0, (total - done + rate - 1) / rate));
+  }
+}
