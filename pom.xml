@@ -71,7 +71,7 @@
     <embedded.postgres.version>2.2.2</embedded.postgres.version>
     <postgres.binaries.version>17.11.0</postgres.binaries.version>
     <!-- What runs on other versions of PostgreSQL too. -->
-    <postgres.tests>io/stillpoint/postgres/**/*Test,io/stillpoint/tck/postgres/*Test,io/stillpoint/tck/process/*Test,TreesTest,PostgresSwapTest,TwoServersTest</postgres.tests>
+    <postgres.tests>io/stillpoint/postgres/**/*Test,io/stillpoint/tck/postgres/*Test,io/stillpoint/tck/process/*Test,SchemaParityTest,PostgresSwapTest,TwoServersTest</postgres.tests>
     <postgres.its>Postgres*IT,OutageIT,KillPostgresIT,ServersIT</postgres.its>
     <awssdk.version>2.57.8</awssdk.version>
     <pax.exam.version>4.14.0</pax.exam.version>
@@ -583,7 +583,7 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
         <stillpoint.workerKills>50</stillpoint.workerKills>
         <stillpoint.rounds>40</stillpoint.rounds>
         <!-- A JUnit tag expression. -->
-        <soak.part>kills | properties | histories | matrix | layouts | bulkheads | guide</soak.part>
+        <soak.part>kills | properties | histories | mutants | matrix | layouts | bulkheads | guide</soak.part>
         <soak.only>none</soak.only>
       </properties>
       <build>
@@ -597,7 +597,8 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
                 <systemPropertyVariables>
                   <stillpoint.rounds>${stillpoint.rounds}</stillpoint.rounds>
                   <stillpoint.workerKills>${stillpoint.workerKills}</stillpoint.workerKills>
-                  <stillpoint.matrix>all</stillpoint.matrix>
+                  <stillpoint.matrix>.*</stillpoint.matrix>
+                  <stillpoint.mutants>.*</stillpoint.mutants>
                   <!-- Time-outs of whole tests are made for the usual counts. -->
                   <junit.jupiter.execution.timeout.mode>disabled</junit.jupiter.execution.timeout.mode>
                 </systemPropertyVariables>

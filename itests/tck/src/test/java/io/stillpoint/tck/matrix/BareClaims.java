@@ -13,8 +13,8 @@ import java.sql.Statement;
 import org.sqlite.SQLiteConfig;
 
 /**
- * A process that claims jobs in a bare loop: one prepared statement on one connection, a commit
- * each. Arguments as a worker's. {@code QUEUE COUNT} a line; answers the microseconds.
+ * Claims jobs in a plain JDBC loop, as a baseline for the claim rate. Takes the same arguments as a
+ * worker. Reads {@code QUEUE COUNT} lines and prints the elapsed microseconds for each.
  */
 final class BareClaims {
   private static final String SQLITE =
@@ -28,8 +28,9 @@ final class BareClaims {
 
   public static void main(String[] arguments) throws Exception {
     boolean sqlite = arguments[0].equals("sqlite");
-    try (Connection connection = sqlite ? file(arguments[1]) : server(arguments);
-        PreparedStatement claim = connection.prepareStatement(sqlite ? SQLITE : ofPostgres())) {
+    try (Connection connection = sqlite ? openSqlite(arguments[1]) : openPostgres(arguments);
+        PreparedStatement claim =
+            connection.prepareStatement(sqlite ? SQLITE : postgresClaimSql())) {
       System.out.println("ready");
       BufferedReader lines =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -40,19 +41,19 @@ final class BareClaims {
     }
   }
 
-  /** As the backend has it: a write-ahead log, and a sync for each commit. */
-  private static Connection file(String path) throws SQLException {
+  /** Opens the file with the backend's settings: WAL mode and a sync on each commit. */
+  private static Connection openSqlite(String path) throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
     config.setJournalMode(SQLiteConfig.JournalMode.WAL);
     config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
     return config.createConnection("jdbc:sqlite:" + path);
   }
 
-  private static Connection server(String[] arguments) throws SQLException {
+  private static Connection openPostgres(String[] arguments) throws SQLException {
     Connection connection = ScratchServer.connect(WorkerProcess.address(arguments));
     try (Statement statement = connection.createStatement()) {
       statement.execute("SET search_path = stillpoint");
-      // As the backend's sessions plan.
+      // Use the backend's planner settings.
       statement.execute("SET enable_seqscan = off");
       statement.execute("SET enable_sort = off");
       statement.execute("SET enable_bitmapscan = off");
@@ -61,8 +62,8 @@ final class BareClaims {
     return connection;
   }
 
-  /** The backend's very statement. */
-  private static String ofPostgres() throws ReflectiveOperationException {
+  /** Returns the claim statement that the PostgreSQL backend uses. */
+  private static String postgresClaimSql() throws ReflectiveOperationException {
     Field claim =
         Class.forName("io.stillpoint.postgres.coordination.PostgresJobs").getDeclaredField("CLAIM");
     claim.setAccessible(true);

@@ -2,7 +2,7 @@ package io.stillpoint.tck.matrix;
 
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.support.config.SecretReference;
-import io.stillpoint.tck.matrix.Judge.Verdict;
+import io.stillpoint.tck.matrix.RowEvaluator.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +15,12 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
- * The matrix as a program, for the shell's {@code contract:run}: {@code FOLDER ROWS}. The folder
- * gets {@code matrix.tsv} and {@code matrix.md}, and is where everything else is done. The settings
- * of a PostgreSQL instance come by the environment, each {@code STILLPOINT_CONTRACT_} and its key;
- * without a host, only the rows on SQLite are run. Prints a line a row, and last the result; ends
- * with 0 if every row was what it was expected to be, else with 1.
+ * Runs the matrix as a separate program for {@code contract:run}.
+ *
+ * <p>The arguments are an output folder, which receives {@code matrix.tsv} and {@code matrix.md},
+ * and a regular expression that selects rows. PostgreSQL settings come from the environment as
+ * {@code STILLPOINT_CONTRACT_<key>}; without a host, only SQLite rows run. Prints one line per row
+ * and a summary. Exits with 0 if all rows that ran passed, and 1 otherwise.
  */
 public final class ContractRun {
   static final String SETTING = "STILLPOINT_CONTRACT_";
@@ -39,7 +40,7 @@ public final class ContractRun {
     System.exit(problem.isEmpty() ? 0 : 1);
   }
 
-  /** What was wrong; empty if nothing was, and then the result is printed. */
+  /** Returns a failure message, or prints the summary and returns an empty string. */
   private static String run(Path folder, Pattern wanted, Map<String, String> settings)
       throws Exception {
     if (ToolProvider.getSystemJavaCompiler() == null) {
@@ -55,11 +56,11 @@ public final class ContractRun {
     LeakScan scan = new LeakScan(folder, address == null ? null : address.resolvePassword());
     List<Matrix.Outcome> outcomes;
     try (ScratchServer server = address == null ? null : new ScratchServer(address, false)) {
-      // Whoever asked may go away in the middle.
+      // Clean up even if the operator cancels the run.
       Thread cleaner = new Thread(() -> clean(server, work), "contract-cleaner");
       Runtime.getRuntime().addShutdownHook(cleaner);
       outcomes = new Matrix(server, false).run(rows, work, System.out::println);
-      Report.write(outcomes, Versions.now(server), folder);
+      Report.write(outcomes, Versions.detect(server), folder);
     }
     String leaked = scan.problem();
     if (!leaked.isEmpty()) {
@@ -86,7 +87,7 @@ public final class ContractRun {
     return outcomes.stream().filter(outcome -> outcome.verdict() == verdict).count();
   }
 
-  /** Null if there is no instance. */
+  /** Returns the PostgreSQL address, or null if none is configured. */
   private static Address address(Map<String, String> settings) {
     if (!settings.containsKey(SETTING + "host")) {
       return null;
@@ -102,7 +103,7 @@ public final class ContractRun {
         settings.getOrDefault(SETTING + "sslRootCertificate", ""));
   }
 
-  /** Leaves nothing but the result: no client, no database, no file. */
+  /** Removes the client processes, scratch databases and working files. */
   private static void clean(ScratchServer server, Path work) {
     ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
     try {

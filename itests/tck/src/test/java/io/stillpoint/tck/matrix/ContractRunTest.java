@@ -16,21 +16,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The matrix as an operator runs it: by a role that may make databases, and no more. */
+/** Runs the matrix as an operator would, with a role whose only privilege is CREATEDB. */
 @Tag("COORD-10")
 class ContractRunTest {
   private static final String PASSWORD = "secret-of-the-contract";
 
   @TempDir Path folder;
 
-  /** How it ended, and what it said. */
-  private record Ended(int status, List<String> said) {
+  /** The exit status and output lines of a run. */
+  private record Result(int status, List<String> output) {
     String last() {
-      return said.get(said.size() - 1);
+      return output.get(output.size() - 1);
     }
   }
 
-  private Ended run(String role, String rows) throws Exception {
+  private Result run(String role, String rows) throws Exception {
     Path password = Files.writeString(folder.resolve("password"), PASSWORD);
     ProcessBuilder builder =
         new ProcessBuilder(
@@ -46,26 +46,26 @@ class ContractRunTest {
     builder.environment().put(ContractRun.SETTING + "user", role);
     builder.environment().put(ContractRun.SETTING + "password", "file:" + password);
     Process process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    List<String> said =
+    List<String> output =
         new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
             .lines()
             .toList();
-    return new Ended(process.waitFor(), said);
+    return new Result(process.waitFor(), output);
   }
 
-  private static void role(String name, String rights) {
+  private static void createRole(String name, String rights) {
     TestServer.createRole(name, PASSWORD);
     TestServer.execute("postgres", "ALTER ROLE " + name + " NOSUPERUSER " + rights);
   }
 
   @Test
-  void runsOnScratchDatabasesOfAnOperatorsServer() throws Exception {
-    role("operator", "CREATEDB");
-    Ended ended = run("operator", "COORD-2/(race-locked|server-kill/)|COORD-7/restored/P");
-    assertEquals(0, ended.status(), ended::toString);
+  void runsOnScratchDatabasesAndRemovesThem() throws Exception {
+    createRole("operator", "CREATEDB");
+    Result execution = run("operator", "COORD-2/(race-locked|server-kill/)|COORD-7/restored/P");
+    assertEquals(0, execution.status(), execution::toString);
     assertTrue(
-        ended.last().startsWith("2 of 3 rows are what they were expected to be, 1 need"),
-        ended::last);
+        execution.last().startsWith("2 of 3 rows are what they were expected to be, 1 need"),
+        execution::last);
     Path result = folder.resolve("operator");
     List<String> table = Files.readAllLines(result.resolve("matrix.tsv"));
     assertEquals(4, table.size());
@@ -84,25 +84,25 @@ class ContractRunTest {
                     + " 'stillpoint_contract%') + (SELECT count(*) FROM pg_namespace WHERE nspname"
                     + " = 'stillpoint')")) {
       left.next();
-      assertEquals(0, left.getInt(1), "databases that are left, or a schema in the instance's own");
+      assertEquals(0, left.getInt(1), "leftover scratch databases or schemas");
     }
   }
 
   @Test
-  void saysWhyItCannotRun() throws Exception {
-    role("guest", "NOCREATEDB");
-    Ended refused = run("guest", "COORD-3/race/PostgreSQL");
+  void reportsMissingPrivilegeAndUnknownRow() throws Exception {
+    createRole("guest", "NOCREATEDB");
+    Result refused = run("guest", "COORD-3/race/PostgreSQL");
     assertEquals(1, refused.status());
     assertTrue(
         refused.last().startsWith("The database server refuses scratch databases: "),
         refused::last);
-    Ended none = run("guest", "no such row");
+    Result none = run("guest", "no such row");
     assertEquals(1, none.status());
     assertTrue(none.last().startsWith("No row has a title"), none::last);
   }
 
   @Test
-  void theScanForSecretsFindsOne() throws IOException {
+  void leakScanDetectsPassword() throws IOException {
     LeakScan clean = new LeakScan(folder, PASSWORD);
     assertEquals("", clean.problem());
     LeakScan leak = new LeakScan(folder, PASSWORD);

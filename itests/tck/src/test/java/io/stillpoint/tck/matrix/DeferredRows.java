@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the source leaves open about SQLite: two processes that write one file by plain SQL and are
- * made to interleave. In a deferred transaction, which has read before it writes, the later one is
- * refused; without a transaction around look and write, it does harm.
+ * Rows in which two processes interleave plain SQL on one SQLite file: one reads, the other writes,
+ * and the first then writes based on its stale read. A deferred transaction rejects that write.
+ * Without a transaction it violates the invariant.
  */
 final class DeferredRows {
-  private static final String REFUSED = "SQLITE_BUSY_SNAPSHOT";
+  private static final String REJECTED = "SQLITE_BUSY_SNAPSHOT";
 
-  /** Look, the other's change, and the write that rests on the look. */
-  private record Interleaving(String look, String other, String write, String harm) {}
+  /** The three interleaved statements, and a query that counts the resulting violations. */
+  private record Interleaving(
+      String read, String concurrentWrite, String write, String violations) {}
 
   private static final Interleaving CLAIM =
       new Interleaving(
@@ -54,66 +55,64 @@ final class DeferredRows {
       rows.addAll(pair("COORD-5", "claim", CLAIM));
       rows.addAll(pair("COORD-2", "publication", PUBLISH));
       rows.addAll(pair("COORD-4", "action", ACT));
-      // The same number cannot be recorded twice, so the naive one would fail as well.
+      // No control for migrations: the primary key rejects a duplicate version in either case.
       rows.add(pair("COORD-6", "migration", MIGRATE).get(0));
     }
     return rows;
   }
 
-  private static List<Row> pair(String semantic, String what, Interleaving interleaving) {
+  private static List<Row> pair(String requirement, String what, Interleaving interleaving) {
     return List.of(
         new Row(
-            semantic,
+            requirement,
             "deferred-" + what,
             Store.SQLITE,
             null,
-            false,
-            expected(REFUSED, "0"),
+            expected(REJECTED, "0"),
             run -> interleave(run, interleaving, true)),
         new Row(
-            semantic,
+            requirement,
             "naive-" + what,
             Store.SQLITE,
-            MatrixMutants.bypassed("the transaction around look and write"),
-            false,
+            MatrixMutants.bypassed("the transaction around read and write"),
             expected("1", "1"),
             run -> interleave(run, interleaving, false)));
   }
 
-  private static Map<String, String> expected(String write, String harm) {
+  private static Map<String, String> expected(String write, String violations) {
     Map<String, String> expected = new LinkedHashMap<>();
-    expected.put("the later write", write);
-    expected.put("harm done", harm);
+    expected.put("stale write", write);
+    expected.put("violations", violations);
     return expected;
   }
 
   private static void interleave(Run run, Interleaving steps, boolean transaction)
       throws Exception {
-    WorkerProcess maker = run.client();
-    maker.ask("add job");
-    maker.ask("counter s");
-    maker.ask("begin r");
-    // The file has one owner, as long as that lives.
-    maker.kill();
-    WorkerProcess first = run.begin(SqliteSession.class, List.of(run.file().toString()));
-    WorkerProcess second = run.begin(SqliteSession.class, List.of(run.file().toString()));
+    WorkerProcess setup = run.client();
+    setup.call("add job");
+    setup.call("counter s");
+    setup.call("begin r");
+    // The backend owns the file exclusively while its process runs.
+    setup.kill();
+    WorkerProcess first = run.launch(SqliteSession.class, List.of(run.file().toString()));
+    WorkerProcess second = run.launch(SqliteSession.class, List.of(run.file().toString()));
     first.awaitReady();
     second.awaitReady();
     if (transaction) {
-      first.ask("BEGIN DEFERRED");
+      first.call("BEGIN DEFERRED");
     }
-    first.ask(steps.look());
-    require("1", second.ask(steps.other()));
-    run.said("the later write", first.ask(steps.write()));
+    first.call(steps.read());
+    require("1", second.call(steps.concurrentWrite()));
+    run.observe("stale write", first.call(steps.write()));
     if (transaction) {
-      first.ask("COMMIT");
+      first.call("COMMIT");
     }
-    run.read("harm done", steps.harm());
+    run.observeQuery("violations", steps.violations());
   }
 
-  private static void require(String wanted, String said) {
-    if (!said.equals(wanted)) {
-      throw new AssertionError("the other's change answers " + said);
+  private static void require(String expected, String actual) {
+    if (!actual.equals(expected)) {
+      throw new AssertionError("the concurrent write returned " + actual);
     }
   }
 }

@@ -15,23 +15,24 @@ import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * A process that claims jobs of a SQLite file which other processes write as well: what the runtime
- * never does. {@code FILE WAIT}: how long SQLite's own busy handler waits, in milliseconds; with 0
- * the worker tries again by itself, after a time of chance. On a line it begins, and it answers
- * {@code jobs busy}, or {@code failed busy} if a busy answer ended it.
+ * Claims jobs from a SQLite file shared with other processes, which the server itself never does.
+ *
+ * <p>The arguments are the file and SQLite's busy timeout in milliseconds. With a timeout of 0 the
+ * worker retries after a random delay. It starts after one input line and prints its job count (or
+ * {@code failed}) and the number of SQLITE_BUSY errors.
  */
 final class FileWorker {
   private FileWorker() {}
 
   public static void main(String[] arguments) throws Exception {
-    int wait = Integer.parseInt(arguments[1]);
+    int busyTimeout = Integer.parseInt(arguments[1]);
     SQLiteConfig config = new SQLiteConfig();
     config.setJournalMode(SQLiteConfig.JournalMode.WAL);
-    config.setBusyTimeout(wait);
+    config.setBusyTimeout(busyTimeout);
     try (Connection connection = config.createConnection("jdbc:sqlite:" + arguments[0])) {
       System.out.println("ready");
       new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-      System.out.println(drain(connection, wait == 0));
+      System.out.println(drain(connection, busyTimeout == 0));
     }
     System.exit(0);
   }
@@ -41,7 +42,7 @@ final class FileWorker {
     int busy = 0;
     while (true) {
       try {
-        if (!one(connection)) {
+        if (!claimOne(connection)) {
           return jobs + " " + busy;
         }
         jobs++;
@@ -59,8 +60,8 @@ final class FileWorker {
     }
   }
 
-  /** Claims and completes a job; false if there is none. */
-  private static boolean one(Connection connection) throws SQLException {
+  /** Claims and completes one job. Returns false if none is left. */
+  private static boolean claimOne(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute("BEGIN IMMEDIATE");
       try {

@@ -6,8 +6,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * Makes sessions of PostgreSQL stand still in the middle of a statement or of a commit, until it is
- * opened: a trigger that waits for an advisory lock.
+ * Blocks PostgreSQL sessions inside a statement or commit until opened, using a trigger that waits
+ * for an advisory lock.
  */
 final class Gate implements AutoCloseable {
   private static final String WAITING =
@@ -18,8 +18,10 @@ final class Gate implements AutoCloseable {
   private final Connection holder;
 
   /**
-   * @param when of a trigger: {@code BEFORE INSERT ON t FOR EACH ROW WHEN (…)}; with {@code
-   *     CONSTRAINT} and {@code DEFERRED} in it, where it says so
+   * Installs a closed gate.
+   *
+   * @param when the trigger clause, such as {@code BEFORE INSERT ON t FOR EACH ROW}; with {@code
+   *     DEFERRED}, the gate blocks at commit
    */
   Gate(Run run, String when) throws IOException, SQLException {
     this.run = run;
@@ -39,24 +41,24 @@ final class Gate implements AutoCloseable {
     }
   }
 
-  /** Who comes from now on passes; who stands there stays until it is opened. */
+  /** Lets later sessions pass. Sessions that are already blocked stay blocked. */
   void passOthers() throws IOException {
     run.inject(
         "CREATE OR REPLACE FUNCTION public.gate() RETURNS trigger LANGUAGE plpgsql AS"
             + " 'BEGIN RETURN NEW; END'");
   }
 
-  /** Waits until a session stands at the gate. */
-  void awaitOne() throws IOException {
+  /** Waits until one session is blocked. */
+  void awaitBlocked() throws IOException {
     run.await(WAITING, "1");
   }
 
-  /** The process of the session that stands at the gate. */
+  /** Returns the process ID of the blocked session. */
   long pid() throws IOException {
-    return Long.parseLong(run.value(WAITING.replace("count(*)", "max(l.pid)")));
+    return Long.parseLong(run.query(WAITING.replace("count(*)", "max(l.pid)")));
   }
 
-  /** Lets everybody through from now on. */
+  /** Releases all current and future sessions. */
   void open() throws SQLException {
     holder.close();
   }

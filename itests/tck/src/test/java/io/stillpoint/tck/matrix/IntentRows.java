@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** COORD-3: an operation is begun once, and a scope has one active operation. */
+/** COORD-3 rows: each operation starts once, and a scope has at most one active operation. */
 final class IntentRows {
   private static final String ACTIVE = "active in the scope";
 
@@ -16,19 +16,12 @@ final class IntentRows {
   static List<Row> of(Store store) {
     return List.of(
         new Row(
-            "COORD-3",
-            "race",
-            store,
-            null,
-            true,
-            expected("created/busy", "1/7", "1"),
-            IntentRows::race),
+            "COORD-3", "race", store, null, expected("created/busy", "1/7", "1"), IntentRows::race),
         new Row(
             "COORD-3",
             "race-control",
             store,
-            MatrixMutants.oneActive(store),
-            true,
+            MatrixMutants.noActiveIntentCheck(store),
             expected("created/busy", "8/0", "8"),
             IntentRows::race),
         new Row(
@@ -36,12 +29,11 @@ final class IntentRows {
             "retry-same-key",
             store,
             null,
-            false,
-            expected("answers", "Created Existing", "1"),
+            expected("responses", "Created Existing", "1"),
             run -> {
               WorkerProcess client = run.client();
-              run.said(
-                  "answers", client.ask("intent a scope") + " " + client.ask("intent a scope"));
+              run.observe(
+                  "responses", client.call("intent a scope") + " " + client.call("intent a scope"));
               read(run);
             }),
         new Row(
@@ -49,46 +41,47 @@ final class IntentRows {
             "after-completion",
             store,
             null,
-            false,
-            expected("answers", "Created Busy true Created Created", "1"),
+            expected("responses", "Created Busy true Created Created", "1"),
             run -> {
               WorkerProcess client = run.client();
-              run.said(
-                  "answers",
+              run.observe(
+                  "responses",
                   String.join(
                       " ",
-                      client.ask("intent a scope"),
-                      client.ask("intent b scope"),
-                      client.ask("end a"),
-                      client.ask("intent c scope"),
-                      client.ask("intent d other")));
+                      client.call("intent a scope"),
+                      client.call("intent b scope"),
+                      client.call("end a"),
+                      client.call("intent c scope"),
+                      client.call("intent d other")));
               read(run);
             }));
   }
 
-  private static Map<String, String> expected(String said, String value, String active) {
+  private static Map<String, String> expected(String label, String value, String active) {
     Map<String, String> expected = new LinkedHashMap<>();
-    expected.put(said, value);
+    expected.put(label, value);
     expected.put(ACTIVE, active);
     return expected;
   }
 
-  /** By eight processes; on SQLite by eight threads of the one that may have the file. */
+  /** Races eight processes, or eight threads on SQLite, whose file belongs to one process. */
   private static void race(Run run) throws Exception {
-    List<String> answers;
+    List<String> responses;
     if (run.row().store() == Store.SQLITE) {
-      answers = Arrays.asList(run.client().ask("race 8 intent key% scope").split(",", -1));
+      responses = Arrays.asList(run.client().call("race 8 intent key% scope").split(",", -1));
     } else {
-      answers = Run.atOnce(run.clients(8), "intent key% scope");
+      responses = Run.broadcast(run.clients(8), "intent key% scope");
     }
-    run.said(
+    run.observe(
         "created/busy",
-        Collections.frequency(answers, "Created") + "/" + Collections.frequency(answers, "Busy"));
+        Collections.frequency(responses, "Created")
+            + "/"
+            + Collections.frequency(responses, "Busy"));
     read(run);
   }
 
   private static void read(Run run) throws Exception {
     String active = run.row().store() == Store.SQLITE ? "active = 1" : "active";
-    run.read(ACTIVE, "SELECT count(*) FROM intents WHERE scope = 'scope' AND " + active);
+    run.observeQuery(ACTIVE, "SELECT count(*) FROM intents WHERE scope = 'scope' AND " + active);
   }
 }

@@ -10,8 +10,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Looks for a secret in every file of a folder (COORD-10). A value that it plants itself must be
- * found, which proves that it looks.
+ * Searches every file in a folder for a secret (COORD-10). A planted canary value proves that the
+ * search works.
  */
 final class LeakScan {
   private final Path folder;
@@ -20,10 +20,10 @@ final class LeakScan {
   private final Path planted;
 
   /**
-   * Plants the value.
+   * Plants the canary.
    *
-   * @param folder is there
-   * @param secret null or empty for none
+   * @param folder an existing folder
+   * @param secret the value to search for; null or empty for none
    */
   LeakScan(Path folder, String secret) throws IOException {
     this.folder = folder;
@@ -31,7 +31,10 @@ final class LeakScan {
     planted = Files.writeString(folder.resolve("planted"), "in the middle " + canary + " of it");
   }
 
-  /** What is wrong; empty if the planted value is found once, and the secret nowhere. */
+  /**
+   * Returns an error message, or an empty string if the canary is found once and the secret is not
+   * found.
+   */
   String problem() throws IOException {
     List<Path> canaries = find(canary);
     List<Path> leaks = secret == null || secret.isEmpty() ? List.of() : find(secret);
@@ -43,7 +46,7 @@ final class LeakScan {
   }
 
   private List<Path> find(String value) throws IOException {
-    // Bytes as they are.
+    // ISO 8859-1 maps each byte to one character, which allows searching binary files.
     String bytes = new String(value.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     List<Path> found = new ArrayList<>();
     try (Stream<Path> files = Files.walk(folder)) {

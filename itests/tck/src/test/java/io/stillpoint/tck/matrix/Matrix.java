@@ -1,6 +1,6 @@
 package io.stillpoint.tck.matrix;
 
-import io.stillpoint.tck.matrix.Judge.Verdict;
+import io.stillpoint.tck.matrix.RowEvaluator.Verdict;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -8,24 +8,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Runs rows, one after the other, and judges each; a row is never tried again. */
+/** Runs and evaluates rows sequentially, without retries. */
 final class Matrix {
   private final ScratchServer server;
-  private final boolean plain;
+  private final boolean forceJdbc;
 
   /**
-   * @param server for the rows on PostgreSQL; null to leave them out
-   * @param plain whether it is read without psql and sqlite3, though they are there
+   * Creates a runner.
+   *
+   * @param server the server for PostgreSQL rows, or null to skip them
+   * @param forceJdbc whether to read through JDBC even if psql and sqlite3 are installed
    */
-  Matrix(ScratchServer server, boolean plain) {
+  Matrix(ScratchServer server, boolean forceJdbc) {
     this.server = server;
-    this.plain = plain;
+    this.forceJdbc = forceJdbc;
   }
 
   /**
-   * What came of a row.
+   * The result of one row.
    *
-   * @param problem why it could not be run to its end; empty if it was
+   * @param problem why the row did not run to completion, or an empty string
    */
   record Outcome(Row row, Map<String, String> reading, Verdict verdict, String problem) {
     /** In a line, for people. */
@@ -48,8 +50,8 @@ final class Matrix {
       rows.addAll(OwnershipRows.of(store));
       rows.addAll(QueueRows.of(store));
       rows.addAll(MigrationRows.of(store));
-      rows.addAll(OtherRows.of(store));
-      rows.addAll(FileRows.of(store));
+      rows.addAll(RestoreAndLatencyRows.of(store));
+      rows.addAll(FairnessRows.of(store));
       rows.addAll(DeferredRows.of(store));
       rows.addAll(SerializableRows.of(store));
     }
@@ -57,10 +59,10 @@ final class Matrix {
   }
 
   /**
-   * Runs rows, those on PostgreSQL if there is a server.
+   * Runs the rows.
    *
-   * @param folder where rows may leave files
-   * @param progress is told a line for each
+   * @param folder a folder for working files
+   * @param progress receives one line per row
    */
   List<Outcome> run(List<Row> rows, Path folder, Consumer<String> progress) throws Exception {
     List<Outcome> outcomes = new ArrayList<>();
@@ -75,25 +77,23 @@ final class Matrix {
     return outcomes;
   }
 
-  /**
-   * @param folder where the row may leave files
-   */
+  /** Runs one row with its working files in the given folder. */
   Outcome run(Row row, Path folder) throws Exception {
-    if (row.needsOwnServer() && !server.isOwn()) {
+    if (row.needsOwnServer() && !server.isDedicated()) {
       return new Outcome(row, Map.of(), Verdict.NOT_RUN, "needs a database server of its own");
     }
     Files.createDirectories(folder);
     String problem = "";
     Map<String, String> reading;
-    try (Run run = new Run(row, folder, server, plain)) {
+    try (Run run = new Run(row, folder, server, forceJdbc)) {
       try {
-        row.body().run(run);
+        row.scenario().run(run);
       } catch (AssertionError | RuntimeException | java.util.concurrent.TimeoutException e) {
         problem = e.toString();
       }
-      reading = run.reading();
+      reading = run.observations();
     }
-    Verdict verdict = Judge.judge(row, problem.isEmpty() ? reading : Map.of());
+    Verdict verdict = RowEvaluator.evaluate(row, problem.isEmpty() ? reading : Map.of());
     return new Outcome(row, reading, verdict, problem);
   }
 }

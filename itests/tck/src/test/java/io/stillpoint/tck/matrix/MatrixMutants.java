@@ -4,13 +4,16 @@ import io.stillpoint.tck.mutant.Mutant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds of the backends without one mechanism, or that stand still at a place. */
+/**
+ * Backend mutants for the matrix. Each removes one safety mechanism, or pauses or fails at a chosen
+ * point.
+ */
 // Edits are fragments of lines, which text blocks would not make clearer.
 @SuppressWarnings("StringConcatToTextBlock")
 public final class MatrixMutants {
 
-  private static final String STAND =
-      "      System.out.println(\"stands\");\n"
+  private static final String PAUSE =
+      "      System.out.println(\"paused\");\n"
           + "      while (connection != null) {\n"
           + "        java.util.concurrent.locks.LockSupport.park();\n"
           + "      }\n";
@@ -22,28 +25,28 @@ public final class MatrixMutants {
     List<Mutant> all =
         new ArrayList<>(
             List.of(
-                heldSources(),
-                heldOwner(),
-                eligibility(),
-                skipLocked(),
-                databasesClock(),
-                migrationsLock(),
-                standsAtPart5(),
-                standsBeforeCommit(),
-                standsInMigration2(),
-                isolation(null)));
+                noSourceLock(),
+                noOwnerLock(),
+                noEligibilityCheck(),
+                noSkipLocked(),
+                clientClock(),
+                noMigrationLock(),
+                pauseAtPart5(),
+                pauseBeforeCommit(),
+                pauseInMigration2(),
+                defaultIsolation(null)));
     for (Store store : Store.values()) {
       all.addAll(
           List.of(
-              revision(store),
-              tableRevision(store),
-              comparedSources(store),
-              oneActive(store),
-              comparedToken(store),
-              replacedToken(store),
-              completionsFence(store),
-              epoch(store),
-              failsInMigration(store)));
+              noRevisionCheck(store),
+              noTableRevisionCheck(store),
+              noSourceCheck(store),
+              noActiveIntentCheck(store),
+              noTokenCheck(store),
+              noReplacedTokenCheck(store),
+              noCompletionFence(store),
+              noEpochCheck(store),
+              failInMigration(store)));
     }
     return all;
   }
@@ -56,13 +59,13 @@ public final class MatrixMutants {
     return Mutant.ofPostgres(name, null, null);
   }
 
-  /** What the plain SQL of a row does without; nothing of the backend is changed. */
+  /** Names a mechanism that a row bypasses with plain SQL. The mutant has no edits. */
   static Mutant bypassed(String name) {
     return sqlite(name);
   }
 
-  static Mutant revision(Store store) {
-    String name = "the comparison of the revision";
+  static Mutant noRevisionCheck(Store store) {
+    String name = "the revision check";
     return store == Store.SQLITE
         ? sqlite(name)
             .edit(
@@ -78,9 +81,9 @@ public final class MatrixMutants {
                     + "  private static final String DELETE");
   }
 
-  /** For the copy that a swap fills. */
-  static Mutant tableRevision(Store store) {
-    String name = "the comparison of the table's revision";
+  /** Removes the revision check that fences a swap's target table. */
+  static Mutant noTableRevisionCheck(Store store) {
+    String name = "the table revision check";
     return store == Store.SQLITE
         ? sqlite(name)
             .edit(
@@ -102,8 +105,8 @@ public final class MatrixMutants {
                 "table.altered(table.revision(),");
   }
 
-  static Mutant comparedSources(Store store) {
-    String name = "the comparison of the sources";
+  static Mutant noSourceCheck(Store store) {
+    String name = "the source revision check";
     return store == Store.SQLITE
         ? sqlite(name)
             .edit(
@@ -117,13 +120,13 @@ public final class MatrixMutants {
                 "if (revision < 0) {");
   }
 
-  static Mutant heldSources() {
+  static Mutant noSourceLock() {
     return postgres("FOR SHARE of the sources")
         .edit("coordination/HeldSources.java", " FOR SHARE OF r", "");
   }
 
-  static Mutant oneActive(Store store) {
-    String name = "the unique index of active intents, and the look for one";
+  static Mutant noActiveIntentCheck(Store store) {
+    String name = "the active intent check and its unique index";
     return store == Store.SQLITE
         ? sqlite(name)
             .edit(
@@ -141,13 +144,13 @@ public final class MatrixMutants {
                 "CREATE INDEX one_active_intent");
   }
 
-  static Mutant heldOwner() {
-    return postgres("the lock of the owner's row while an action is recorded")
+  static Mutant noOwnerLock() {
+    return postgres("the owner row lock")
         .edit("coordination/Tokens.java", "\" FOR NO KEY UPDATE\"", "\"\"");
   }
 
-  static Mutant comparedToken(Store store) {
-    String name = "the comparison of the token";
+  static Mutant noTokenCheck(Store store) {
+    String name = "the token check";
     return store == Store.SQLITE
         ? sqlite(name)
             .edit(
@@ -161,8 +164,8 @@ public final class MatrixMutants {
                 "\" FROM owners WHERE resource = ? AND ? <> '' AND epoch = \" + EPOCH");
   }
 
-  static Mutant replacedToken(Store store) {
-    String name = "the comparison of the token that is replaced";
+  static Mutant noReplacedTokenCheck(Store store) {
+    String name = "the token check on takeover";
     return store == Store.SQLITE
         ? sqlite(name)
             .edit(
@@ -176,16 +179,16 @@ public final class MatrixMutants {
                 "WHERE resource = ? AND (? <> '' OR owner = ? OR epoch = ? OR generation = ?)");
   }
 
-  static Mutant eligibility() {
-    return postgres("SKIP LOCKED and the look at eligibility in the claim's write")
+  static Mutant noEligibilityCheck() {
+    return postgres("SKIP LOCKED and the eligibility recheck")
         .edit(
             "coordination/PostgresJobs.java",
             " FOR UPDATE SKIP LOCKED) AND \"\n          + ELIGIBLE",
             ")\"");
   }
 
-  static Mutant completionsFence(Store store) {
-    String name = "the fence of the completion";
+  static Mutant noCompletionFence(Store store) {
+    String name = "the token check on completion";
     return store == Store.SQLITE
         ? sqlite(name)
             .edit(
@@ -199,8 +202,8 @@ public final class MatrixMutants {
                 "\", result = ? WHERE id = ? AND ? <> ''\",");
   }
 
-  static Mutant epoch(Store store) {
-    String name = "the comparison of the epoch";
+  static Mutant noEpochCheck(Store store) {
+    String name = "the epoch check";
     return store == Store.SQLITE
         ? sqlite(name)
             .edit(
@@ -214,14 +217,14 @@ public final class MatrixMutants {
                 "\" FROM owners WHERE resource = ? AND token = ?\"");
   }
 
-  /** The claim that waits for others' and looks at eligibility again: it may lose the race. */
-  static Mutant skipLocked() {
+  /** Makes a claim wait for other claims and then recheck eligibility, so it may lose the race. */
+  static Mutant noSkipLocked() {
     return postgres("SKIP LOCKED")
         .edit("coordination/PostgresJobs.java", " FOR UPDATE SKIP LOCKED) AND \"", ") AND \"");
   }
 
-  /** Leases by the clients' clocks, each of which is wrong as its process is told. */
-  static Mutant databasesClock() {
+  /** Simulates leases based on client clocks, offset by {@code -Dstillpoint.tck.shift} seconds. */
+  static Mutant clientClock() {
     return postgres("the database's clock for leases")
         .edit(
             "coordination/PostgresJobs.java",
@@ -233,11 +236,11 @@ public final class MatrixMutants {
   }
 
   /**
-   * Sessions with the isolation that is the database's default.
+   * Makes sessions use the database's default isolation level.
    *
-   * @param removed what they are without as well; null for nothing
+   * @param removed another mutant to combine with, or null
    */
-  static Mutant isolation(Mutant removed) {
+  static Mutant defaultIsolation(Mutant removed) {
     return (removed == null ? postgres("READ COMMITTED in every session") : removed)
         .edit(
             "database/Sessions.java",
@@ -245,43 +248,43 @@ public final class MatrixMutants {
             "current_setting('default_transaction_isolation')");
   }
 
-  static Mutant migrationsLock() {
-    return postgres("the advisory lock of migrations")
+  static Mutant noMigrationLock() {
+    return postgres("the migration lock")
         .edit("database/Migrations.java", ") { lock(connection, address);", ") {");
   }
 
-  /** Says so, and stands still, in the publication's transaction after four parts. */
-  static Mutant standsAtPart5() {
-    return sqlite("stands still at part 5")
+  /** Prints {@code paused} and blocks after inserting four parts of a publication. */
+  static Mutant pauseAtPart5() {
+    return sqlite("pause at part 5")
         .edit(
             "coordination/SqlitePublications.java",
             "      insert.setInt(2, i);\n",
-            "      insert.setInt(2, i);\n" + "      if (i == 4) {\n" + STAND + "      }\n");
+            "      insert.setInt(2, i);\n" + "      if (i == 4) {\n" + PAUSE + "      }\n");
   }
 
-  /** Says so, and stands still, where the publication is whole and not committed. */
-  static Mutant standsBeforeCommit() {
-    return sqlite("stands still before the commit")
+  /** Prints {@code paused} and blocks before committing a complete publication. */
+  static Mutant pauseBeforeCommit() {
+    return sqlite("pause before the commit")
         .edit(
             "coordination/SqlitePublications.java",
             "    return new PublishResult.Created(publication);\n",
-            STAND + "    return new PublishResult.Created(publication);\n");
+            PAUSE + "    return new PublishResult.Created(publication);\n");
   }
 
-  /** Says so, and stands still, in the second migration before it is recorded. */
-  static Mutant standsInMigration2() {
-    return sqlite("stands still in migration 2")
+  /** Prints {@code paused} and blocks before recording the second migration. */
+  static Mutant pauseInMigration2() {
+    return sqlite("pause in migration 2")
         .edit(
             "database/Migrations.java",
             "          record(connection, migration.version());\n",
             "          if (migration.version() == 2) {\n"
-                + STAND
+                + PAUSE
                 + "          }\n"
                 + "          record(connection, migration.version());\n");
   }
 
-  /** Says so, and fails, at the end of a migration before it is recorded. */
-  static Mutant failsInMigration(Store store) {
+  /** Prints {@code fails} and throws before recording a migration. */
+  static Mutant failInMigration(Store store) {
     String fails =
         "          if (migration.version() == %d) {\n"
             + "            System.out.println(\"fails\");\n"

@@ -1,10 +1,11 @@
 package io.stillpoint.tck.matrix;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.postgres.TestServer;
-import io.stillpoint.tck.matrix.Judge.Verdict;
+import io.stillpoint.tck.matrix.RowEvaluator.Verdict;
 import io.stillpoint.tck.process.WorkerProcess;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,17 +18,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The evidence matrix: at each build the rows that are quick, with {@code -Dstillpoint.matrix=all}
- * every row. {@code target/matrix} gets what was read.
+ * Runs a sample of the coordination matrix, or the rows whose title matches {@code
+ * -Dstillpoint.matrix=REGEX}. Writes the results to {@code target/matrix}.
  */
 class MatrixTest {
-  private static final boolean ALL = "all".equals(System.getProperty("stillpoint.matrix"));
-  private static final Set<String> SEMANTICS =
+  /** One scenario with its control on each backend, and one interrupted commit. */
+  private static final String SAMPLE =
+      "COORD-1/(cas|blind-control)/SQLite|COORD-4/stale-owner-.*/PostgreSQL|COORD-2/commit-unknown/";
+
+  private static final Set<String> REQUIREMENTS =
       Set.of("COORD-1", "COORD-2", "COORD-3", "COORD-4", "COORD-5", "COORD-7");
 
-  /** Those rows alone whose title it finds. */
   private static final Pattern ROWS =
-      Pattern.compile(System.getProperty("stillpoint.matrix.rows", ""));
+      Pattern.compile(System.getProperty("stillpoint.matrix", SAMPLE));
 
   @TempDir Path folder;
 
@@ -45,83 +48,80 @@ class MatrixTest {
   @Test
   @Tag("matrix")
   @Tag("COORD-10")
-  void everyRowIsWhatItWasExpectedToBe() throws Exception {
+  void rowsMatchExpectations() throws Exception {
     List<Row> rows =
-        Matrix.rows().stream()
-            .filter(row -> ALL || row.quick())
-            .filter(row -> ROWS.matcher(row.title()).find())
-            .toList();
+        Matrix.rows().stream().filter(row -> ROWS.matcher(row.title()).find()).toList();
+
     ScratchServer server = server();
     List<Matrix.Outcome> outcomes =
         new Matrix(server, false).run(rows, folder, System.out::println);
-    Report.write(outcomes, Versions.now(server), Path.of("target", "matrix"));
+    Report.write(outcomes, Versions.detect(server), Path.of("target", "matrix"));
     List<String> wrong =
         outcomes.stream()
             .filter(outcome -> outcome.verdict() != Verdict.MATCH)
             .map(Matrix.Outcome::said)
             .toList();
     assertEquals(List.of(), wrong);
-    if (!ROWS.pattern().isEmpty()) {
-      return;
-    }
-    assertTrue(outcomes.size() >= 16, "too few rows: " + outcomes.size());
+    assertFalse(outcomes.isEmpty(), "no row matches " + ROWS);
+  }
+
+  @Test
+  @Tag("COORD-10")
+  void requirementsHaveControlRows() {
+    List<Row> rows = Matrix.rows();
+    assertTrue(rows.size() >= 16, "too few rows: " + rows.size());
     Set<String> controlled = new TreeSet<>();
-    outcomes.stream()
-        .map(Matrix.Outcome::row)
-        .filter(Row::isControl)
-        .forEach(row -> controlled.add(row.semantic()));
-    assertTrue(controlled.containsAll(SEMANTICS), "semantics with a control: " + controlled);
+    rows.stream().filter(Row::isControl).forEach(row -> controlled.add(row.requirement()));
+    assertTrue(controlled.containsAll(REQUIREMENTS), "requirements with a control: " + controlled);
   }
 
-  /** A part is taken away behind the store's back: the reader must miss it. */
+  /** Deletes a publication part with plain SQL. The independent reader must notice. */
   @Test
   @Tag("COORD-10")
-  void aPlantedFailureIsFound() throws Exception {
-    planted("COORD-2/normal/SQLite", false);
+  void detectsInjectedCorruption() throws Exception {
+    assertDetectsCorruption("COORD-2/normal/SQLite", false);
   }
 
-  /** As on a machine that has neither psql nor sqlite3. */
+  /** Covers machines that have neither psql nor sqlite3. */
   @Test
   @Tag("COORD-10")
-  void aPlainConnectionFindsItToo() throws Exception {
-    planted("COORD-2/normal/SQLite", true);
-    planted("COORD-2/normal/PostgreSQL", true);
+  void detectsInjectedCorruptionThroughJdbc() throws Exception {
+    assertDetectsCorruption("COORD-2/normal/SQLite", true);
+    assertDetectsCorruption("COORD-2/normal/PostgreSQL", true);
   }
 
-  private void planted(String title, boolean plain) throws Exception {
-    Matrix matrix = new Matrix(server(), plain);
-    Row honest = row(title);
-    Path own = folder.resolve(honest.store() + " " + plain);
-    assertEquals(Verdict.MATCH, matrix.run(honest, own.resolve("honest")).verdict());
+  private void assertDetectsCorruption(String title, boolean forceJdbc) throws Exception {
+    Matrix matrix = new Matrix(server(), forceJdbc);
+    Row intact = row(title);
+    Path rowFolder = folder.resolve(intact.store() + " " + forceJdbc);
+    assertEquals(Verdict.MATCH, matrix.run(intact, rowFolder.resolve("honest")).verdict());
     Row planted =
         new Row(
-            honest.semantic(),
-            honest.name(),
-            honest.store(),
+            intact.requirement(),
+            intact.name(),
+            intact.store(),
             null,
-            true,
-            honest.expected(),
+            intact.expected(),
             run -> {
               WorkerProcess client = run.client();
-              String revision = client.ask("counter s");
-              client.ask("publish p d 8 s " + revision);
+              String revision = client.call("counter s");
+              client.call("publish p d 8 s " + revision);
               run.inject("DELETE FROM publication_parts WHERE number = 3");
-              run.said("answer", "Created");
+              run.observe("response", "Created");
               PublicationRows.read(run);
             });
-    Matrix.Outcome outcome = matrix.run(planted, own.resolve("planted"));
+    Matrix.Outcome outcome = matrix.run(planted, rowFolder.resolve("planted"));
     assertEquals(Verdict.MISMATCH, outcome.verdict());
     assertEquals("1", outcome.reading().get("incomplete"));
   }
 
-  /** A control whose clients have the mechanism after all does not fire. */
   @Test
   @Tag("COORD-10")
-  void aControlThatDoesNotFireIsInconclusive() {
+  void controlThatDoesNotFailIsInconclusive() {
     Row control = row("COORD-1/blind-control/SQLite");
-    Row held = row("COORD-1/cas/SQLite");
-    assertEquals(Verdict.INCONCLUSIVE, Judge.judge(control, held.expected()));
-    assertEquals(Verdict.MATCH, Judge.judge(held, held.expected()));
-    assertEquals(Verdict.MISMATCH, Judge.judge(held, Map.of()));
+    Row protectedRow = row("COORD-1/cas/SQLite");
+    assertEquals(Verdict.INCONCLUSIVE, RowEvaluator.evaluate(control, protectedRow.expected()));
+    assertEquals(Verdict.MATCH, RowEvaluator.evaluate(protectedRow, protectedRow.expected()));
+    assertEquals(Verdict.MISMATCH, RowEvaluator.evaluate(protectedRow, Map.of()));
   }
 }

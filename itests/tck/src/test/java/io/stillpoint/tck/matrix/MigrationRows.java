@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** COORD-6: a migration is applied whole and once, whoever runs it and whatever becomes of them. */
+/**
+ * COORD-6 rows: a migration is applied atomically and once, even if its runners race, fail or are
+ * killed.
+ */
 final class MigrationRows {
   private static final String SQLITE_VERSIONS =
       "SELECT group_concat(version) FROM (SELECT version FROM migrations ORDER BY version)";
@@ -23,11 +26,10 @@ final class MigrationRows {
             "fresh",
             store,
             null,
-            false,
             Map.of("versions", store == Store.SQLITE ? "1,2" : "1,2,3,4"),
             run -> {
               run.client();
-              run.read("versions", store == Store.SQLITE ? SQLITE_VERSIONS : VERSIONS);
+              run.observeQuery("versions", store == Store.SQLITE ? SQLITE_VERSIONS : VERSIONS);
             }));
     rows.add(
         new Row(
@@ -35,10 +37,10 @@ final class MigrationRows {
             "fail-then-rerun",
             store,
             null,
-            false,
             store == Store.SQLITE
-                ? Map.of("versions", "1", "tables of it", "0", "after", "1,2")
-                : Map.of("versions", "1,2", "tables of it", "0", "after", "1,2,3,4"),
+                ? Map.of("versions", "1", "tables of the failed migration", "0", "after", "1,2")
+                : Map.of(
+                    "versions", "1,2", "tables of the failed migration", "0", "after", "1,2,3,4"),
             MigrationRows::failedRunner));
     if (store == Store.SQLITE) {
       rows.add(
@@ -47,8 +49,8 @@ final class MigrationRows {
               "sigkill-then-rerun",
               store,
               null,
-              false,
-              Map.of("client", "137", "versions", "1", "tables of 2", "0", "after", "1,2"),
+              Map.of(
+                  "client", "137", "versions", "1", "tables of migration 2", "0", "after", "1,2"),
               MigrationRows::killedSqliteRunner));
     } else {
       rows.add(
@@ -57,9 +59,7 @@ final class MigrationRows {
                   "concurrent",
                   store,
                   null,
-                  false,
-                  Map.of(
-                      "runners that serve", "4", "versions", "1,2,3,4", "failed transactions", "0"),
+                  Map.of("runners started", "4", "versions", "1,2,3,4", "failed transactions", "0"),
                   MigrationRows::runners)
               .onOwnServer());
       rows.add(
@@ -67,15 +67,9 @@ final class MigrationRows {
                   "COORD-6",
                   "concurrent-control",
                   store,
-                  MatrixMutants.migrationsLock(),
-                  false,
+                  MatrixMutants.noMigrationLock(),
                   Map.of(
-                      "runners that serve",
-                      "4",
-                      "versions",
-                      "1,2,3,4",
-                      "failed transactions",
-                      ">0"),
+                      "runners started", "4", "versions", "1,2,3,4", "failed transactions", ">0"),
                   MigrationRows::runners)
               .onOwnServer());
       rows.add(
@@ -84,9 +78,15 @@ final class MigrationRows {
                   "sigkill-then-rerun",
                   store,
                   null,
-                  true,
                   Map.of(
-                      "client", "137", "versions", "1,2", "tables of 3", "0", "after", "1,2,3,4"),
+                      "client",
+                      "137",
+                      "versions",
+                      "1,2",
+                      "tables of migration 3",
+                      "0",
+                      "after",
+                      "1,2,3,4"),
                   MigrationRows::killedRunner)
               .onOwnServer());
     }
@@ -94,8 +94,8 @@ final class MigrationRows {
   }
 
   /**
-   * Four runners on an empty database, held together at the first table that one makes. One that
-   * fails tries again and serves in the end, so failures are counted by the server.
+   * Races four runners on an empty database, with a delay in CREATE SCHEMA to make them overlap. A
+   * failed runner retries, so failures are read from PostgreSQL's statistics.
    */
   private static void runners(Run run) throws Exception {
     run.inject(
@@ -105,56 +105,59 @@ final class MigrationRows {
         "CREATE EVENT TRIGGER slow ON ddl_command_end WHEN TAG IN ('CREATE SCHEMA')"
             + " EXECUTE FUNCTION public.slow()");
     List<WorkerProcess> clients = run.clients(4);
-    run.said("runners that serve", clients.size());
-    run.read("versions", VERSIONS);
+    run.observe("runners started", clients.size());
+    run.observeQuery("versions", VERSIONS);
     for (WorkerProcess client : clients) {
       client.kill();
     }
-    // What a session did is counted when it has ended.
+    // A session flushes its statistics when it exits.
     run.await(
         "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database()"
             + " AND pid <> pg_backend_pid() AND backend_type = 'client backend'",
         "0");
-    run.read(
+    run.observeQuery(
         "failed transactions",
         "SELECT xact_rollback FROM pg_stat_database WHERE datname = current_database()");
   }
 
-  /** The runner fails as often as it tries; on PostgreSQL it goes on doing so beside the next. */
+  /**
+   * Runs a migration that always fails. On PostgreSQL that runner keeps retrying while the next one
+   * starts.
+   */
   private static void failedRunner(Run run) throws Exception {
     Store store = run.row().store();
     String versions = store == Store.SQLITE ? SQLITE_VERSIONS : VERSIONS;
-    WorkerProcess client = run.begin(MatrixMutants.failsInMigration(store));
-    if (!"fails".equals(client.answer())) {
-      throw new AssertionError("the migration does not fail");
+    WorkerProcess client = run.launch(MatrixMutants.failInMigration(store));
+    if (!"fails".equals(client.receive())) {
+      throw new AssertionError("the migration did not fail");
     }
-    run.read("versions", versions);
-    run.read(
-        "tables of it",
+    run.observeQuery("versions", versions);
+    run.observeQuery(
+        "tables of the failed migration",
         "SELECT count(*) FROM "
             + (store == Store.SQLITE ? "sqlite_schema WHERE name" : "pg_tables WHERE tablename")
             + " IN ('recovery_epoch', 'owners', 'jobs')");
     if (store == Store.SQLITE) {
-      // The file has one owner.
+      // Release the file for the next process.
       client.kill();
     }
     run.client();
-    run.read("after", versions);
+    run.observeQuery("after", versions);
   }
 
   private static void killedSqliteRunner(Run run) throws Exception {
-    WorkerProcess client = run.begin(MatrixMutants.standsInMigration2());
-    if (!"stands".equals(client.answer())) {
-      throw new AssertionError("the client does not stand still");
+    WorkerProcess client = run.launch(MatrixMutants.pauseInMigration2());
+    if (!"paused".equals(client.receive())) {
+      throw new AssertionError("the client did not pause");
     }
     client.kill();
-    run.said("client", client.exit());
-    run.read("versions", SQLITE_VERSIONS);
-    run.read(
-        "tables of 2",
+    run.observe("client", client.exitStatus());
+    run.observeQuery("versions", SQLITE_VERSIONS);
+    run.observeQuery(
+        "tables of migration 2",
         "SELECT count(*) FROM sqlite_schema WHERE name IN ('recovery_epoch', 'owners', 'jobs')");
     run.client();
-    run.read("after", SQLITE_VERSIONS);
+    run.observeQuery("after", SQLITE_VERSIONS);
   }
 
   private static void killedRunner(Run run) throws Exception {
@@ -168,25 +171,25 @@ final class MigrationRows {
     try (var holder = run.connect();
         var lock = holder.createStatement()) {
       lock.execute("SELECT pg_advisory_lock(7)");
-      WorkerProcess client = run.begin();
+      WorkerProcess client = run.launch();
       run.await(
           "SELECT count(*) FROM pg_locks l JOIN pg_stat_activity a USING (pid)"
               + " WHERE l.locktype = 'advisory' AND l.objid = 7 AND NOT l.granted"
               + " AND a.datname = current_database()",
           "1");
       client.kill();
-      run.said("client", client.exit());
+      run.observe("client", client.exitStatus());
     }
     run.await(
         "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database()"
             + " AND pid <> pg_backend_pid() AND backend_type = 'client backend'",
         "0");
-    run.read("versions", VERSIONS);
-    run.read(
-        "tables of 3",
+    run.observeQuery("versions", VERSIONS);
+    run.observeQuery(
+        "tables of migration 3",
         "SELECT count(*) FROM pg_tables WHERE schemaname = 'stillpoint'"
             + " AND tablename IN ('recovery_epoch', 'owners', 'jobs')");
     run.client();
-    run.read("after", VERSIONS);
+    run.observeQuery("after", VERSIONS);
   }
 }

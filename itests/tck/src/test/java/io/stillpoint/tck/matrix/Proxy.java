@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Carries connections to a port of this machine, until it cuts them or falls silent. */
+/** A loopback TCP proxy that can reset, refuse or silently stall connections. */
 final class Proxy implements AutoCloseable {
   private final int target;
   private final ServerSocket server;
@@ -27,17 +27,17 @@ final class Proxy implements AutoCloseable {
     return server.getLocalPort();
   }
 
-  /** Carries nothing any more, in either direction; connections stay open. */
+  /** Discards all further traffic in both directions, leaving connections open. */
   void silence() {
     silent = true;
   }
 
-  /** Refuses connections that come; those that are there go on. */
+  /** Refuses new connections. Existing ones continue to work. */
   void refuse() {
     refuses = true;
   }
 
-  /** Resets every connection, and refuses those that come. */
+  /** Resets all connections and refuses new ones. */
   void cut() throws IOException {
     refuses = true;
     for (Socket socket : sockets) {
@@ -51,32 +51,32 @@ final class Proxy implements AutoCloseable {
   private void accept() {
     while (!server.isClosed()) {
       try {
-        carry(server.accept());
+        forward(server.accept());
       } catch (IOException e) {
-        // Closed, or the server is away: nobody is carried.
+        // The proxy was closed or the target is unavailable.
       }
     }
   }
 
-  private void carry(Socket client) throws IOException {
+  private void forward(Socket client) throws IOException {
     if (refuses) {
       client.close();
       return;
     }
-    Socket there;
+    Socket upstream;
     try {
-      there = new Socket(InetAddress.getLoopbackAddress(), target);
+      upstream = new Socket(InetAddress.getLoopbackAddress(), target);
     } catch (IOException e) {
       client.close();
       throw e;
     }
     sockets.add(client);
-    sockets.add(there);
-    start(() -> carry(client, there));
-    start(() -> carry(there, client));
+    sockets.add(upstream);
+    start(() -> forward(client, upstream));
+    start(() -> forward(upstream, client));
   }
 
-  private void carry(Socket from, Socket to) {
+  private void forward(Socket from, Socket to) {
     byte[] buffer = new byte[8192];
     try {
       InputStream in = from.getInputStream();
@@ -89,7 +89,7 @@ final class Proxy implements AutoCloseable {
       }
       to.shutdownOutput();
     } catch (IOException e) {
-      // Cut.
+      // The connection was reset.
     }
   }
 

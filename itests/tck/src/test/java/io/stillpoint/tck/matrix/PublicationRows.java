@@ -7,12 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** COORD-2: a publication appears whole, on sources that are current, or not at all. */
+/** COORD-2 rows: a publication is atomic and commits only if its sources are current. */
 final class PublicationRows {
   private static final String PUBLICATIONS = "publications";
   private static final String PARTS = "parts";
   private static final String INCOMPLETE = "incomplete";
-  private static final String SUPERSEDED = "of an older source";
+  private static final String SUPERSEDED = "with a stale source";
   private static final String FIFTH =
       "BEFORE INSERT ON publication_parts FOR EACH ROW WHEN (NEW.number = 4)";
   private static final String AT_COMMIT =
@@ -22,25 +22,21 @@ final class PublicationRows {
 
   static List<Row> of(Store store) {
     List<Row> rows = new ArrayList<>();
-    rows.add(
-        row("normal", store, true, Map.of("answer", "Created"), 1, 0, PublicationRows::normal));
-    rows.add(
-        row("stale-source", store, true, Map.of("answer", "Stale"), 0, 0, PublicationRows::stale));
+    rows.add(row("normal", store, Map.of("response", "Created"), 1, 0, PublicationRows::normal));
+    rows.add(row("stale-source", store, Map.of("response", "Stale"), 0, 0, PublicationRows::stale));
     rows.add(
         new Row(
             "COORD-2",
             "stale-source-control",
             store,
-            MatrixMutants.comparedSources(store),
-            true,
-            expected(Map.of("answer", "Created"), 1, 1),
+            MatrixMutants.noSourceCheck(store),
+            expected(Map.of("response", "Created"), 1, 1),
             PublicationRows::stale));
     rows.add(
         row(
             "fail-at-5",
             store,
-            true,
-            Map.of("answer", "InternalException"),
+            Map.of("response", "InternalException"),
             0,
             0,
             PublicationRows::failsHalfWay));
@@ -48,8 +44,7 @@ final class PublicationRows {
         row(
             "retry",
             store,
-            false,
-            Map.of("answer", "Created Existing Conflict", "same id", "true"),
+            Map.of("response", "Created Existing Conflict", "same id", "true"),
             1,
             0,
             PublicationRows::retry));
@@ -62,75 +57,70 @@ final class PublicationRows {
         row(
             "client-sigkill",
             store,
-            false,
             Map.of("client", "137"),
             0,
             0,
             run -> {
-              killedStanding(run, MatrixMutants.standsAtPart5());
+              killWhilePaused(run, MatrixMutants.pauseAtPart5());
               read(run);
             }),
         row(
             "kill-before-commit",
             store,
-            true,
-            Map.of("client", "137", "before the retry", "0", "answer", "Created"),
+            Map.of("client", "137", "before the retry", "0", "response", "Created"),
             1,
             0,
             run -> {
-              killedStanding(run, MatrixMutants.standsBeforeCommit());
-              run.read("before the retry", "SELECT count(*) FROM publications");
-              answer(run, run.client().ask("publish p d 8"));
+              killWhilePaused(run, MatrixMutants.pauseBeforeCommit());
+              run.observeQuery("before the retry", "SELECT count(*) FROM publications");
+              observeResponse(run, run.client().call("publish p d 8"));
               read(run);
             }));
   }
 
-  private static void killedStanding(Run run, Mutant build) throws Exception {
-    WorkerProcess client = run.client(build);
-    if (!"stands".equals(client.ask("publish p d 8"))) {
-      throw new AssertionError("the client does not stand still");
+  private static void killWhilePaused(Run run, Mutant mutant) throws Exception {
+    WorkerProcess client = run.client(mutant);
+    if (!"paused".equals(client.call("publish p d 8"))) {
+      throw new AssertionError("the client did not pause");
     }
     client.kill();
-    run.said("client", client.exit());
+    run.observe("client", client.exitStatus());
   }
 
   private static List<Row> interrupted(Store store) {
     return List.of(
-        row("client-sigkill", store, true, Map.of("client", "137"), 0, 0, run -> killed(run)),
+        row("client-sigkill", store, Map.of("client", "137"), 0, 0, run -> killed(run)),
         row(
             "kill-before-commit",
             store,
-            false,
-            Map.of("client", "137", "before the retry", "0", "answer", "Created"),
+            Map.of("client", "137", "before the retry", "0", "response", "Created"),
             1,
             0,
             run -> {
               killed(run);
-              run.read("before the retry", "SELECT count(*) FROM publications");
-              answer(run, run.client().ask("publish p d 8"));
+              run.observeQuery("before the retry", "SELECT count(*) FROM publications");
+              observeResponse(run, run.client().call("publish p d 8"));
               read(run);
             }),
         row(
             "commit-unknown",
             store,
-            true,
             Map.of(
                 "client",
                 "137",
                 "before the retry",
                 "1/8",
-                "answer",
+                "response",
                 "Existing",
                 "same id",
                 "true"),
             1,
             0,
-            PublicationRows::unknown),
+            PublicationRows::killedInCommit),
         row(
             "race-locked",
             store,
-            true,
-            Map.of("answer", "Created", "source moved on before the commit", "0"),
+            Map.of("response", "Created", "source changed before the commit", "0"),
             1,
             1,
             PublicationRows::race),
@@ -138,15 +128,13 @@ final class PublicationRows {
             "COORD-2",
             "race-unlocked-control",
             store,
-            MatrixMutants.heldSources(),
-            true,
-            expected(Map.of("answer", "Created", "source moved on before the commit", "1"), 1, 1),
+            MatrixMutants.noSourceLock(),
+            expected(Map.of("response", "Created", "source changed before the commit", "1"), 1, 1),
             PublicationRows::race),
         row(
                 "server-pause",
                 store,
-                false,
-                Map.of("answer", "Created", "stall", ">=1500"),
+                Map.of("response", "Created", "stall", ">=1500"),
                 1,
                 0,
                 PublicationRows::paused)
@@ -154,8 +142,7 @@ final class PublicationRows {
         row(
                 "server-kill",
                 store,
-                false,
-                Map.of("answer", "TransientException"),
+                Map.of("response", "TransientException"),
                 0,
                 0,
                 run -> serverKilled(run, false))
@@ -163,8 +150,7 @@ final class PublicationRows {
         row(
                 "server-kill-and-back",
                 store,
-                false,
-                Map.of("answer", "Created"),
+                Map.of("response", "Created"),
                 1,
                 0,
                 run -> serverKilled(run, true))
@@ -172,8 +158,7 @@ final class PublicationRows {
         row(
                 "connection-cut",
                 store,
-                false,
-                Map.of("answer", "TransientException"),
+                Map.of("response", "TransientException"),
                 0,
                 0,
                 run -> proxied(run, false))
@@ -181,8 +166,7 @@ final class PublicationRows {
         row(
                 "connection-silent",
                 store,
-                false,
-                Map.of("answer", "TransientException", "client waited", "<8000"),
+                Map.of("response", "TransientException", "client waited", "<8000"),
                 0,
                 0,
                 run -> proxied(run, true))
@@ -192,52 +176,53 @@ final class PublicationRows {
   private static Row row(
       String name,
       Store store,
-      boolean quick,
-      Map<String, String> said,
-      int whole,
+      Map<String, String> observations,
+      int complete,
       int superseded,
-      Row.Body body) {
-    return new Row("COORD-2", name, store, null, quick, expected(said, whole, superseded), body);
+      Row.Scenario body) {
+    return new Row(
+        "COORD-2", name, store, null, expected(observations, complete, superseded), body);
   }
 
-  static Map<String, String> expected(Map<String, String> said, int whole, int superseded) {
-    Map<String, String> expected = new LinkedHashMap<>(said);
-    expected.put(PUBLICATIONS, Integer.toString(whole));
-    expected.put(PARTS, Integer.toString(8 * whole));
+  static Map<String, String> expected(
+      Map<String, String> observations, int complete, int superseded) {
+    Map<String, String> expected = new LinkedHashMap<>(observations);
+    expected.put(PUBLICATIONS, Integer.toString(complete));
+    expected.put(PARTS, Integer.toString(8 * complete));
     expected.put(INCOMPLETE, "0");
     expected.put(SUPERSEDED, Integer.toString(superseded));
     return expected;
   }
 
   static void read(Run run) throws Exception {
-    run.read(PUBLICATIONS, "SELECT count(*) FROM publications");
-    run.read(PARTS, "SELECT count(*) FROM publication_parts");
-    run.read(
+    run.observeQuery(PUBLICATIONS, "SELECT count(*) FROM publications");
+    run.observeQuery(PARTS, "SELECT count(*) FROM publication_parts");
+    run.observeQuery(
         INCOMPLETE,
         "SELECT count(*) FROM publications p WHERE parts <>"
             + " (SELECT count(*) FROM publication_parts q WHERE q.publication = p.id)");
-    run.read(
+    run.observeQuery(
         SUPERSEDED,
         "SELECT count(*) FROM publication_sources s JOIN revisions r"
             + " ON r.collection = s.collection AND r.key = s.key WHERE r.revision <> s.revision");
   }
 
-  private static void answer(Run run, String answer) {
-    run.said("answer", answer.split(" ", -1)[0]);
+  private static void observeResponse(Run run, String response) {
+    run.observe("response", response.split(" ", -1)[0]);
   }
 
   private static void normal(Run run) throws Exception {
     WorkerProcess client = run.client();
-    String revision = client.ask("counter s");
-    answer(run, client.ask("publish p d 8 s " + revision));
+    String revision = client.call("counter s");
+    observeResponse(run, client.call("publish p d 8 s " + revision));
     read(run);
   }
 
   private static void stale(Run run) throws Exception {
     WorkerProcess client = run.client();
-    String revision = client.ask("counter s");
-    client.ask("set s " + revision + " 1");
-    answer(run, client.ask("publish p d 8 s " + revision));
+    String revision = client.call("counter s");
+    client.call("set s " + revision + " 1");
+    observeResponse(run, client.call("publish p d 8 s " + revision));
     read(run);
   }
 
@@ -253,28 +238,28 @@ final class PublicationRows {
               + " 'BEGIN RAISE EXCEPTION ''injected''; END'");
       run.inject("CREATE TRIGGER fail " + FIFTH + " EXECUTE FUNCTION public.fail()");
     }
-    answer(run, client.ask("publish p d 8"));
+    observeResponse(run, client.call("publish p d 8"));
     read(run);
   }
 
   private static void retry(Run run) throws Exception {
     WorkerProcess client = run.client();
-    String[] first = client.ask("publish p d 8").split(" ", -1);
-    String[] second = client.ask("publish p d 8").split(" ", -1);
-    String third = client.ask("publish p other 8");
-    run.said("answer", first[0] + " " + second[0] + " " + third);
-    run.said("same id", String.valueOf(first[1].equals(second[1])));
+    String[] first = client.call("publish p d 8").split(" ", -1);
+    String[] second = client.call("publish p d 8").split(" ", -1);
+    String third = client.call("publish p other 8");
+    run.observe("response", first[0] + " " + second[0] + " " + third);
+    run.observe("same id", String.valueOf(first[1].equals(second[1])));
     read(run);
   }
 
-  /** Killed in its transaction, after four parts. */
+  /** Kills the client after it has inserted four parts. */
   private static void killed(Run run) throws Exception {
     WorkerProcess client = run.client();
     try (Gate gate = new Gate(run, FIFTH)) {
       client.send("publish p d 8");
-      gate.awaitOne();
+      gate.awaitBlocked();
       client.kill();
-      run.said("client", client.exit());
+      run.observe("client", client.exitStatus());
     }
     run.await(
         "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database()"
@@ -283,122 +268,119 @@ final class PublicationRows {
     read(run);
   }
 
-  /** Killed while the server is in its COMMIT. */
-  private static void unknown(Run run) throws Exception {
+  /** Kills the client while PostgreSQL is executing its COMMIT. */
+  private static void killedInCommit(Run run) throws Exception {
     WorkerProcess client = run.client();
     try (Gate gate = new Gate(run, AT_COMMIT)) {
       client.send("publish p d 8");
-      gate.awaitOne();
+      gate.awaitBlocked();
       client.kill();
-      run.said("client", client.exit());
+      run.observe("client", client.exitStatus());
     }
     run.await("SELECT count(*) FROM publications", "1");
-    run.read(
+    run.observeQuery(
         "before the retry",
         "SELECT (SELECT count(*) FROM publications) || '/' ||"
             + " (SELECT count(*) FROM publication_parts)");
-    String id = run.value("SELECT id FROM publications");
-    String[] answer = run.client().ask("publish p d 8").split(" ", -1);
-    run.said("answer", answer[0]);
-    run.said("same id", String.valueOf(id.equals(answer[1])));
+    String id = run.query("SELECT id FROM publications");
+    String[] response = run.client().call("publish p d 8").split(" ", -1);
+    run.observe("response", response[0]);
+    run.observe("same id", String.valueOf(id.equals(response[1])));
     read(run);
   }
 
-  /** A writer of the source comes while the publication stands half way. */
+  /** Updates a source while the publication is blocked halfway. */
   static void race(Run run) throws Exception {
     List<WorkerProcess> clients = run.clients(2);
-    String revision = clients.get(0).ask("counter s");
+    String revision = clients.get(0).call("counter s");
     try (Gate gate = new Gate(run, FIFTH)) {
       clients.get(0).send("publish p d 8 s " + revision);
-      gate.awaitOne();
+      gate.awaitBlocked();
       clients.get(1).send("set s " + revision + " 1");
-      // The writer waits for the publication, or it has written.
+      // Wait until the writer has either blocked or committed.
       run.await(
           "SELECT (SELECT count(*) FROM pg_locks WHERE NOT granted AND locktype <> 'advisory') + "
               + "(SELECT count(*) FROM revisions WHERE key = 's' AND revision <> "
               + revision
               + ")",
           "1");
-      run.read(
-          "source moved on before the commit",
+      run.observeQuery(
+          "source changed before the commit",
           "SELECT count(*) FROM revisions WHERE key = 's' AND revision <> " + revision);
     }
-    answer(run, clients.get(0).answer());
-    clients.get(1).answer();
+    observeResponse(run, clients.get(0).receive());
+    clients.get(1).receive();
     read(run);
   }
 
-  /** The server's process of the publication is stopped for a while. */
+  /** Pauses the PostgreSQL process that runs the publication. */
   private static void paused(Run run) throws Exception {
     WorkerProcess client = run.client();
     long began;
     try (Gate gate = new Gate(run, FIFTH)) {
       client.send("publish p d 8");
-      gate.awaitOne();
+      gate.awaitBlocked();
       long pid = gate.pid();
       WorkerProcess.signal(pid, "STOP");
       began = System.nanoTime();
       gate.open();
       try {
-        // A pause is a time; nothing ends it but the clock.
+        // The elapsed time is the fault being injected, not a means of synchronization.
         Thread.sleep(1_500);
         if (!client.isSilent()) {
-          throw new AssertionError("the client answered while its server was stopped");
+          throw new AssertionError("the client responded while PostgreSQL was paused");
         }
       } finally {
         WorkerProcess.signal(pid, "CONT");
       }
     }
-    answer(run, client.answer());
-    run.said("stall", (System.nanoTime() - began) / 1_000_000);
+    observeResponse(run, client.receive());
+    run.observe("stall", (System.nanoTime() - began) / 1_000_000);
     read(run);
   }
 
   /**
-   * kill -9 of the server's process of the publication: the whole server crashes and recovers. A
-   * publication whose COMMIT was not sent is surely undone, so the client makes it again as soon as
-   * it can connect.
-   *
-   * @param back whether it can
+   * Kills the PostgreSQL process that runs the publication, which triggers crash recovery. COMMIT
+   * was never sent, so the client can safely retry if it is able to reconnect.
    */
-  private static void serverKilled(Run run, boolean back) throws Exception {
+  private static void serverKilled(Run run, boolean canReconnect) throws Exception {
     try (Proxy proxy = new Proxy(run.server().address(run.database()).port())) {
-      WorkerProcess client = back ? run.begin() : run.begin(proxy);
+      WorkerProcess client = canReconnect ? run.launch() : run.launch(proxy);
       client.awaitReady();
       try (Gate gate = new Gate(run, FIFTH)) {
         client.send("publish p d 8");
-        gate.awaitOne();
-        if (!back) {
+        gate.awaitBlocked();
+        if (!canReconnect) {
           proxy.refuse();
         }
         WorkerProcess.signal(gate.pid(), "KILL");
-        answer(run, client.answer());
+        observeResponse(run, client.receive());
       }
     }
     run.awaitServer();
     read(run);
   }
 
-  /** The connection is cut, or carries nothing any more, in the middle of the transaction. */
+  /** Resets or stalls the connection in the middle of the transaction. */
   private static void proxied(Run run, boolean silent) throws Exception {
     try (Proxy proxy = new Proxy(run.server().address(run.database()).port())) {
-      WorkerProcess client = run.begin(proxy);
+      WorkerProcess client = run.launch(proxy);
       client.awaitReady();
       try (Gate gate = new Gate(run, FIFTH)) {
         if (silent) {
-          client.ask("patience 3000");
+          client.call("timeout 3000");
         }
         long began = System.nanoTime();
         client.send("publish p d 8");
-        gate.awaitOne();
+        gate.awaitBlocked();
         if (silent) {
           proxy.silence();
         } else {
           proxy.cut();
         }
-        answer(run, client.answer());
+        observeResponse(run, client.receive());
         if (silent) {
-          run.said("client waited", (System.nanoTime() - began) / 1_000_000);
+          run.observe("client waited", (System.nanoTime() - began) / 1_000_000);
         }
         proxy.cut();
       }

@@ -9,35 +9,26 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** COORD-5: a job is claimed by one worker at a time, and completed once. */
+/** COORD-5 rows: a job has one owner at a time and completes once. */
 final class QueueRows {
   private static final int JOBS = 400;
   private static final int ROUNDS = 6;
-  private static final String RATE = "claims a second / a bare loop's, median of 5";
+  private static final String RATE = "claim rate relative to plain JDBC, median of 5";
 
   private QueueRows() {}
 
   static List<Row> of(Store store) {
     List<Row> rows = new ArrayList<>();
+    rows.add(new Row("COORD-5", "workers", store, null, drained(), QueueRows::drain));
     rows.add(
         new Row(
-            "COORD-5", "workers", store, null, store == Store.SQLITE, drained(), QueueRows::drain));
-    rows.add(
-        new Row(
-            "COORD-5",
-            "lease-expiry",
-            store,
-            null,
-            true,
-            lease("false", "FENCED"),
-            QueueRows::lease));
+            "COORD-5", "lease-expiry", store, null, lease("false", "FENCED"), QueueRows::lease));
     rows.add(
         new Row(
             "COORD-5",
             "lease-expiry-control",
             store,
-            MatrixMutants.completionsFence(store),
-            true,
+            MatrixMutants.noCompletionFence(store),
             lease("true", "FENCED"),
             QueueRows::lease));
     rows.add(
@@ -46,26 +37,18 @@ final class QueueRows {
             "claims-against-bare-loop",
             store,
             null,
-            false,
             Map.of(RATE, ">=0.2"),
             QueueRows::rate));
     if (store == Store.POSTGRES) {
       rows.add(
           new Row(
-              "COORD-5",
-              "late-claimer",
-              store,
-              null,
-              false,
-              late("none", "1"),
-              QueueRows::lateClaimer));
+              "COORD-5", "late-claimer", store, null, late("none", "1"), QueueRows::lateClaimer));
       rows.add(
           new Row(
               "COORD-5",
               "naive-late-claimer-control",
               store,
-              MatrixMutants.eligibility(),
-              true,
+              MatrixMutants.noEligibilityCheck(),
               late("job", "2"),
               QueueRows::lateClaimer));
       rows.add(
@@ -74,21 +57,20 @@ final class QueueRows {
               "skip-locked-against-guarded",
               store,
               null,
-              false,
               Map.of(
                   "guarded / SKIP LOCKED, median of 5", ">=3", "jobs claimed more than once", "0"),
               QueueRows::skipAgainstGuarded));
       rows.add(
-          new Row("COORD-5", "shifted-clock", store, null, false, early("none"), QueueRows::early));
+          new Row(
+              "COORD-5", "shifted-clock", store, null, clockAhead("none"), QueueRows::clockAhead));
       rows.add(
           new Row(
               "COORD-5",
               "shifted-clock-control",
               store,
-              MatrixMutants.databasesClock(),
-              false,
-              early("job"),
-              QueueRows::early));
+              MatrixMutants.clientClock(),
+              clockAhead("job"),
+              QueueRows::clockAhead));
     }
     return rows;
   }
@@ -101,33 +83,35 @@ final class QueueRows {
     return expected;
   }
 
-  /** One worker's claims against the same statement in a loop, in turns, both warm. */
+  /** Compares a worker's claim rate with a plain JDBC loop, in alternating rounds. */
   private static void rate(Run run) throws Exception {
     WorkerProcess client = run.client();
     for (int round = 0; round < ROUNDS; round++) {
-      client.ask("addmany store" + round + " " + JOBS);
-      client.ask("addmany bare" + round + " " + JOBS);
+      client.call("addmany store" + round + " " + JOBS);
+      client.call("addmany bare" + round + " " + JOBS);
     }
     WorkerProcess bare =
-        run.begin(
+        run.launch(
             BareClaims.class,
-            // A file has one owner: the loop has a copy.
+            // The backend owns its file exclusively, so the loop uses a copy.
             run.row().store() == Store.SQLITE
                 ? List.of("sqlite", run.backup().toString())
                 : WorkerProcess.postgres(run.server().address(run.database()), run.file()));
     bare.awaitReady();
     List<Double> ratios = new ArrayList<>();
     for (int round = 0; round < ROUNDS; round++) {
-      long ours = Long.parseLong(client.ask("claims store" + round + " " + JOBS));
-      long theirs = Long.parseLong(bare.ask("bare" + round + " " + JOBS));
+      long backendMicros = Long.parseLong(client.call("claims store" + round + " " + JOBS));
+      long bareMicros = Long.parseLong(bare.call("bare" + round + " " + JOBS));
       System.out.println(
-          JOBS * 1_000_000L / ours + " claims/s, bare loop " + JOBS * 1_000_000L / theirs);
-      // The first warms both up.
+          JOBS * 1_000_000L / backendMicros
+              + " claims/s, bare loop "
+              + JOBS * 1_000_000L / bareMicros);
+      // The first round is a warm-up.
       if (round > 0) {
-        ratios.add((double) theirs / ours);
+        ratios.add((double) bareMicros / backendMicros);
       }
     }
-    run.said(RATE, median(ratios));
+    run.observe(RATE, median(ratios));
   }
 
   private static String median(List<Double> ratios) {
@@ -144,54 +128,54 @@ final class QueueRows {
   }
 
   /**
-   * A claim begins, and before it chooses a job another client claims the only one and completes
-   * it: what the first sees is still the job as it was.
+   * Blocks one claim while another client claims and completes the only job. The blocked
+   * statement's snapshot still shows the job as ready.
    */
   static void lateClaimer(Run run) throws Exception {
     List<WorkerProcess> clients = run.clients(2);
-    clients.get(0).ask("add job");
+    clients.get(0).call("add job");
     int done = 0;
     try (Gate gate = new Gate(run, "BEFORE UPDATE ON jobs FOR EACH STATEMENT")) {
       clients.get(1).send("tryclaim");
-      gate.awaitOne();
+      gate.awaitBlocked();
       gate.passOthers();
-      clients.get(0).ask("claim");
-      done += clients.get(0).ask("complete").equals("true") ? 1 : 0;
+      clients.get(0).call("claim");
+      done += clients.get(0).call("complete").equals("true") ? 1 : 0;
     }
-    String late = clients.get(1).answer();
+    String late = clients.get(1).receive();
     if (!late.equals("none")) {
-      done += clients.get(1).ask("complete").equals("true") ? 1 : 0;
+      done += clients.get(1).call("complete").equals("true") ? 1 : 0;
     }
-    run.said("claimed after it was done", late);
-    run.said("times done", done);
-    run.read("times claimed", "SELECT generation FROM jobs");
+    run.observe("claimed after it was done", late);
+    run.observe("times done", done);
+    run.observeQuery("times claimed", "SELECT generation FROM jobs");
   }
 
   private static void drain(Run run) throws Exception {
     List<WorkerProcess> clients = run.clients(run.row().store() == Store.SQLITE ? 1 : 8);
     for (int i = 0; i < JOBS; i++) {
-      clients.get(0).ask("add job" + i);
+      clients.get(0).call("add job" + i);
     }
     int completions = 0;
-    for (String answer : Run.atOnce(clients, "race " + 8 / clients.size() + " drain")) {
-      completions += Arrays.stream(answer.split(",", -1)).mapToInt(Integer::parseInt).sum();
+    for (String response : Run.broadcast(clients, "race " + 8 / clients.size() + " drain")) {
+      completions += Arrays.stream(response.split(",", -1)).mapToInt(Integer::parseInt).sum();
     }
-    run.said("completions", completions);
-    run.read("jobs done", "SELECT count(*) FROM jobs WHERE state = 'DONE'");
-    // Each claim that is worked on leaves an action of its own.
-    run.read(
+    run.observe("completions", completions);
+    run.observeQuery("jobs done", "SELECT count(*) FROM jobs WHERE state = 'DONE'");
+    // Each processed claim records a distinct action.
+    run.observeQuery(
         "jobs claimed more than once",
         "SELECT count(*) FROM (SELECT subject FROM owned_actions GROUP BY subject"
             + " HAVING count(*) > 1) twice");
   }
 
-  /** How long eight warm processes take from the barrier, in milliseconds. */
+  /** Returns the milliseconds that the clients take to drain a full queue. */
   private static long drainTime(List<WorkerProcess> clients, String queue) throws Exception {
-    clients.get(0).ask("addmany " + queue + " " + JOBS);
+    clients.get(0).call("addmany " + queue + " " + JOBS);
     long began = System.nanoTime();
     int done = 0;
-    for (String answer : Run.atOnce(clients, "drainall " + queue)) {
-      done += Integer.parseInt(answer);
+    for (String response : Run.broadcast(clients, "drainall " + queue)) {
+      done += Integer.parseInt(response);
     }
     if (done != JOBS) {
       throw new AssertionError(done + " completions of " + JOBS + " jobs");
@@ -200,13 +184,12 @@ final class QueueRows {
   }
 
   /**
-   * Processes that skip locked jobs against processes that wait for them, in turns. What is waited
-   * for is another's commit; the tests' server syncs none, so a claim takes 8 ms, as on a hard
-   * disk, by a trigger.
+   * Compares claims that skip locked jobs with claims that wait for them. The test server does not
+   * sync, so a trigger adds 8 ms to each commit to simulate a hard disk.
    */
   private static void skipAgainstGuarded(Run run) throws Exception {
     List<WorkerProcess> skipping = run.clients(8);
-    List<WorkerProcess> guarded = run.clients(8, MatrixMutants.skipLocked());
+    List<WorkerProcess> guarded = run.clients(8, MatrixMutants.noSkipLocked());
     run.inject(
         "CREATE FUNCTION public.sync() RETURNS trigger LANGUAGE plpgsql AS"
             + " 'BEGIN PERFORM pg_sleep(0.008); RETURN NULL; END'");
@@ -218,30 +201,31 @@ final class QueueRows {
       long skip = drainTime(skipping, "skip" + round);
       long guard = drainTime(guarded, "guard" + round);
       System.out.println("SKIP LOCKED " + skip + " ms, guarded " + guard + " ms");
-      // The first warms both up.
+      // The first round is a warm-up.
       if (round > 0) {
         ratios.add((double) guard / skip);
       }
     }
-    run.said("guarded / SKIP LOCKED, median of 5", median(ratios));
-    run.read("jobs claimed more than once", "SELECT count(*) FROM jobs WHERE generation > 1");
+    run.observe("guarded / SKIP LOCKED, median of 5", median(ratios));
+    run.observeQuery(
+        "jobs claimed more than once", "SELECT count(*) FROM jobs WHERE generation > 1");
   }
 
-  private static Map<String, String> early(String claimed) {
+  private static Map<String, String> clockAhead(String claimed) {
     return Map.of(
-        "claimed by one whose clock is an hour ahead",
+        "claimed with a clock one hour ahead",
         claimed,
         "generation",
         claimed.equals("none") ? "1" : "2");
   }
 
-  private static void early(Run run) throws Exception {
+  private static void clockAhead(Run run) throws Exception {
     WorkerProcess holder = run.client();
-    WorkerProcess ahead = run.shifted(3_600);
-    holder.ask("add job");
-    holder.ask("claim");
-    run.said("claimed by one whose clock is an hour ahead", ahead.ask("tryclaim"));
-    run.read("generation", "SELECT generation FROM jobs");
+    WorkerProcess ahead = run.clientWithClockOffset(3_600);
+    holder.call("add job");
+    holder.call("claim");
+    run.observe("claimed with a clock one hour ahead", ahead.call("tryclaim"));
+    run.observeQuery("generation", "SELECT generation FROM jobs");
   }
 
   private static Map<String, String> lease(String late, String progress) {
@@ -253,20 +237,20 @@ final class QueueRows {
     return expected;
   }
 
-  /** A worker's lease ends, another claims, and the first comes late. */
+  /** Lets a lease expire, reclaims the job, and then uses the expired token. */
   private static void lease(Run run) throws Exception {
     WorkerProcess client = run.client();
-    client.ask("add job");
-    client.ask("claim");
-    String first = client.ask("token");
-    client.ask("claim");
-    String second = client.ask("token");
-    client.ask("use " + first);
-    run.said("late progress", client.ask("progress"));
-    run.said("late completion", client.ask("complete"));
-    client.ask("use " + second);
-    client.ask("complete");
-    run.read("generation", "SELECT generation FROM jobs");
-    run.read("jobs done", "SELECT count(*) FROM jobs WHERE state = 'DONE'");
+    client.call("add job");
+    client.call("claim");
+    String first = client.call("token");
+    client.call("claim");
+    String second = client.call("token");
+    client.call("use " + first);
+    run.observe("late progress", client.call("progress"));
+    run.observe("late completion", client.call("complete"));
+    client.call("use " + second);
+    client.call("complete");
+    run.observeQuery("generation", "SELECT generation FROM jobs");
+    run.observeQuery("jobs done", "SELECT count(*) FROM jobs WHERE state = 'DONE'");
   }
 }

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Writes outcomes as a table of tab separated values, and as a page. */
+/** Writes matrix results as tab-separated values and as a Markdown table. */
 final class Report {
-  private static final List<String> HEAD =
+  private static final List<String> COLUMNS =
       List.of(
           "n",
           "semantic",
@@ -25,13 +25,11 @@ final class Report {
 
   private Report() {}
 
-  /**
-   * @param folder gets {@code matrix.tsv} and {@code matrix.md}
-   */
+  /** Writes {@code matrix.tsv} and {@code matrix.md} to the folder. */
   static void write(List<Matrix.Outcome> outcomes, Versions versions, Path folder)
       throws Exception {
     Files.createDirectories(folder);
-    StringBuilder table = new StringBuilder(String.join("\t", HEAD)).append('\n');
+    StringBuilder table = new StringBuilder(String.join("\t", COLUMNS)).append('\n');
     StringBuilder page =
         new StringBuilder(
             """
@@ -49,7 +47,7 @@ final class Report {
               String.join(
                   "\t",
                   Integer.toString(i + 1),
-                  row.semantic(),
+                  row.requirement(),
                   row.name(),
                   row.store().title(),
                   removed,
@@ -66,7 +64,7 @@ final class Report {
               String.join(
                   " | ",
                   Integer.toString(i + 1),
-                  row.semantic() + " " + row.name(),
+                  row.requirement() + " " + row.name(),
                   row.store().title(),
                   removed,
                   expected,

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** COORD-1: a stale revision is refused. */
+/** COORD-1 rows: an update with a stale revision is rejected. */
 final class RevisionRows {
   private static final int ROUNDS = 20;
   private static final int WRITERS = 8;
@@ -23,16 +23,15 @@ final class RevisionRows {
     List<Row> rows = new ArrayList<>(races(store));
     if (store == Store.SQLITE) {
       Map<String, String> expected = ledger(4000, "0");
-      expected.put("the copy's integrity", "ok");
-      expected.put("the copy's writes, more than 20 and fewer than all", "true");
-      expected.put("the copy's lost updates", "0");
+      expected.put("backup integrity", "ok");
+      expected.put("backup taken during the writes", "true");
+      expected.put("lost updates in the backup", "0");
       rows.add(
           new Row(
               "COORD-7",
               "online-backup-under-writers",
               store,
               null,
-              false,
               expected,
               RevisionRows::backup));
     }
@@ -46,15 +45,13 @@ final class RevisionRows {
             "cas",
             store,
             null,
-            true,
             expected(ROUNDS + "/" + ROUNDS * (WRITERS - 1) + "/0", ROUNDS, "0"),
             RevisionRows::race),
         new Row(
             "COORD-1",
             "blind-control",
             store,
-            MatrixMutants.revision(store),
-            true,
+            MatrixMutants.noRevisionCheck(store),
             expected(ROUNDS * WRITERS + "/0/0", ROUNDS * WRITERS, Integer.toString(140)),
             RevisionRows::race),
         new Row(
@@ -62,7 +59,6 @@ final class RevisionRows {
             "cas-processes",
             store,
             null,
-            false,
             ledger(4 * 4 * ROUNDS, "0"),
             RevisionRows::manyWriters));
   }
@@ -78,45 +74,45 @@ final class RevisionRows {
     Map<String, String> expected = new LinkedHashMap<>();
     expected.put("accepted writes in the ledger", Integer.toString(accepted));
     expected.put("lost updates", lost);
-    expected.put("revisions twice", "0");
+    expected.put("duplicate revisions", "0");
     return expected;
   }
 
   private static void race(Run run) throws Exception {
     WorkerProcess client = run.client();
-    client.ask("counter k");
-    run.said("wins/conflicts/busy", client.ask("cas k " + WRITERS + " " + ROUNDS));
+    client.call("counter k");
+    run.observe("wins/conflicts/busy", client.call("cas k " + WRITERS + " " + ROUNDS));
     read(run);
   }
 
-  /** On SQLite all writers are of the one process that may have the file. */
+  /** Runs 16 writers in four processes, or in one process on SQLite. */
   private static void manyWriters(Run run) throws Exception {
     List<WorkerProcess> clients = run.clients(run.row().store() == Store.SQLITE ? 1 : 4);
-    clients.get(0).ask("counter k");
-    Run.atOnce(clients, "race " + 16 / clients.size() + " count k " + ROUNDS);
+    clients.get(0).call("counter k");
+    Run.broadcast(clients, "race " + 16 / clients.size() + " count k " + ROUNDS);
     read(run);
   }
 
-  /** A copy by SQLite's own online backup while four writers count. */
+  /** Takes a SQLite online backup while four writers increment a counter. */
   private static void backup(Run run) throws Exception {
     WorkerProcess client = run.client();
-    client.ask("counter k");
+    client.call("counter k");
     client.send("race 4 count k 1000");
     run.await("SELECT CASE WHEN (" + ACCEPTED + ") > 20 THEN 1 ELSE 0 END", "1");
     Path copy = run.backup();
-    try (Reader reader = Reader.sqlite(copy, false)) {
-      run.said("the copy's integrity", reader.value("PRAGMA integrity_check"));
-      int writes = Integer.parseInt(reader.value(ACCEPTED));
-      run.said(
-          "the copy's writes, more than 20 and fewer than all",
+    try (IndependentReader reader = IndependentReader.sqlite(copy, false)) {
+      run.observe("backup integrity", reader.query("PRAGMA integrity_check"));
+      int writes = Integer.parseInt(reader.query(ACCEPTED));
+      run.observe(
+          "backup taken during the writes",
           writes > 20 && writes < 4000 ? "true" : "false: " + writes);
-      run.said("the copy's lost updates", reader.value(lost(Store.SQLITE)));
+      run.observe("lost updates in the backup", reader.query(lostUpdatesSql(Store.SQLITE)));
     }
-    client.answer();
+    client.receive();
     read(run);
   }
 
-  static String lost(Store store) {
+  static String lostUpdatesSql(Store store) {
     String value =
         store == Store.SQLITE
             ? "CAST(CAST(value AS TEXT) AS INTEGER)"
@@ -125,8 +121,8 @@ final class RevisionRows {
   }
 
   private static void read(Run run) throws Exception {
-    run.read("accepted writes in the ledger", ACCEPTED);
-    run.read("lost updates", lost(run.row().store()));
-    run.read("revisions twice", DUPLICATES);
+    run.observeQuery("accepted writes in the ledger", ACCEPTED);
+    run.observeQuery("lost updates", lostUpdatesSql(run.row().store()));
+    run.observeQuery("duplicate revisions", DUPLICATES);
   }
 }

@@ -4,45 +4,41 @@ import io.stillpoint.tck.mutant.Mutant;
 import java.util.Map;
 
 /**
- * A scenario on one backend, and what must be read after it.
+ * One scenario on one backend, with its expected observations.
  *
- * @param semantic the requirement, such as COORD-1
- * @param removed the mechanism that the clients run without; null for none. A row with one is a
- *     control: what it expects is the failure
- * @param quick whether it is run at every build
- * @param expected by what is read, in the order of the reading: a number, one of {@code < > >=} and
- *     a number, or a word
- * @param needsOwnServer whether it cuts off, stops or kills the database server, or needs its
- *     superuser
+ * @param requirement the requirement ID, such as COORD-1
+ * @param removed the mechanism that the clients run without, or null. A row with one is a control
+ *     and expects the resulting failure
+ * @param expected the expected value of each observation: exact text, or a number prefixed by
+ *     {@code <}, {@code >} or {@code >=}
+ * @param needsOwnServer whether the row disrupts the database server or needs a superuser
  */
 record Row(
-    String semantic,
+    String requirement,
     String name,
     Store store,
     Mutant removed,
-    boolean quick,
     Map<String, String> expected,
-    Body body,
+    Scenario scenario,
     boolean needsOwnServer) {
   Row(
-      String semantic,
+      String requirement,
       String name,
       Store store,
       Mutant removed,
-      boolean quick,
       Map<String, String> expected,
-      Body body) {
-    this(semantic, name, store, removed, quick, expected, body, false);
+      Scenario scenario) {
+    this(requirement, name, store, removed, expected, scenario, false);
   }
 
-  /** The same, on a server alone that may be cut off, stopped and killed. */
+  /** Returns a copy that runs only on a dedicated database server. */
   Row onOwnServer() {
-    return new Row(semantic, name, store, removed, quick, expected, body, true);
+    return new Row(requirement, name, store, removed, expected, scenario, true);
   }
 
-  /** What is done, and then read. */
+  /** Performs the scenario and records its observations. */
   @FunctionalInterface
-  interface Body {
+  interface Scenario {
     void run(Run run) throws Exception;
   }
 
@@ -51,6 +47,6 @@ record Row(
   }
 
   String title() {
-    return semantic + "/" + name + "/" + store.title();
+    return requirement + "/" + name + "/" + store.title();
   }
 }

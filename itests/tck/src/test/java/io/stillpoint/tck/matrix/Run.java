@@ -17,40 +17,46 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** One run of a row: an empty database, its clients, and what was read. */
+/**
+ * One execution of a row. Owns a fresh database and the client processes, and collects
+ * observations.
+ */
 final class Run implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Row row;
   private final Path folder;
-  private final String changed;
+  private final String mutatedClasses;
   private final ScratchServer server;
   private final String database;
-  private final Reader reader;
+  private final IndependentReader reader;
   private final List<WorkerProcess> clients = new ArrayList<>();
-  private final Map<String, String> reading = new LinkedHashMap<>();
+  private final Map<String, String> observations = new LinkedHashMap<>();
 
   /**
-   * @param folder an empty one for this run alone
-   * @param server null if the row needs none
-   * @param plain whether it is read without psql and sqlite3, though they are there
+   * Creates the database and compiles the row's mutant, if any.
+   *
+   * @param folder an empty folder for this run
+   * @param server the PostgreSQL server; may be null for a SQLite row
+   * @param forceJdbc whether to read through JDBC even if psql and sqlite3 are installed
    */
-  Run(Row row, Path folder, ScratchServer server, boolean plain) throws IOException, SQLException {
+  Run(Row row, Path folder, ScratchServer server, boolean forceJdbc)
+      throws IOException, SQLException {
     this.row = row;
     this.server = server;
     this.folder = folder;
     if (row.removed() == null || row.removed().edits().isEmpty()) {
-      changed = null;
+      mutatedClasses = null;
     } else {
       MutantCompiler.compile(row.removed(), folder);
-      changed = folder.resolve("classes").toString();
+      mutatedClasses = folder.resolve("classes").toString();
     }
     if (row.store() == Store.POSTGRES) {
       database = server.create();
-      reader = Reader.postgres(server.address(database), plain);
+      reader = IndependentReader.postgres(server.address(database), forceJdbc);
     } else {
       database = null;
-      reader = Reader.sqlite(file(), plain);
+      reader = IndependentReader.sqlite(file(), forceJdbc);
     }
   }
 
@@ -58,11 +64,11 @@ final class Run implements AutoCloseable {
     return row;
   }
 
-  Map<String, String> reading() {
-    return Collections.unmodifiableMap(new LinkedHashMap<>(reading));
+  Map<String, String> observations() {
+    return Collections.unmodifiableMap(new LinkedHashMap<>(observations));
   }
 
-  /** The database's file. */
+  /** Returns the SQLite database file. */
   Path file() {
     return folder.resolve("t.db");
   }
@@ -75,149 +81,154 @@ final class Run implements AutoCloseable {
     return server;
   }
 
-  /** A plain connection to the database. */
+  /** Opens a plain JDBC connection to the PostgreSQL database. */
   Connection connect() throws SQLException {
     return server.connect(database);
   }
 
-  /** Starts a client, with the row's mechanism removed, and waits until it serves. */
+  /** Starts a client with the row's mutant, if any, and waits until it is ready. */
   WorkerProcess client() throws Exception {
     return clients(1).get(0);
   }
 
-  /** Starts clients together; all of them serve when this returns. */
+  /** Starts clients concurrently and waits until all are ready. */
   List<WorkerProcess> clients(int count) throws Exception {
-    List<WorkerProcess> begun = new ArrayList<>();
+    List<WorkerProcess> started = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      begun.add(begin());
+      started.add(launch());
     }
-    for (WorkerProcess client : begun) {
+    for (WorkerProcess client : started) {
       client.awaitReady();
     }
-    return begun;
+    return started;
   }
 
-  /** Starts a client of a build of its own, and waits until it serves. */
-  WorkerProcess client(Mutant build) throws Exception {
-    WorkerProcess client = begin(build);
+  /** Starts a client with the given mutant and waits until it is ready. */
+  WorkerProcess client(Mutant mutant) throws Exception {
+    WorkerProcess client = launch(mutant);
     client.awaitReady();
     return client;
   }
 
-  /** Starts clients of a build of their own together; all of them serve when this returns. */
-  List<WorkerProcess> clients(int count, Mutant build) throws Exception {
-    Path own = folder.resolve("build" + clients.size());
-    MutantCompiler.compile(build, own);
-    List<WorkerProcess> begun = new ArrayList<>();
+  /** Starts clients with the given mutant and waits until all are ready. */
+  List<WorkerProcess> clients(int count, Mutant mutant) throws Exception {
+    Path mutantFolder = folder.resolve("build" + clients.size());
+    MutantCompiler.compile(mutant, mutantFolder);
+    List<WorkerProcess> started = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      begun.add(begin(address(), own.resolve("classes").toString(), List.of()));
+      started.add(launch(address(), mutantFolder.resolve("classes").toString(), List.of()));
     }
-    for (WorkerProcess client : begun) {
+    for (WorkerProcess client : started) {
       client.awaitReady();
     }
-    return begun;
+    return started;
   }
 
-  /** Starts a client of a build of its own, which need not serve yet. */
-  WorkerProcess begin(Mutant build) throws Exception {
-    Path own = folder.resolve("build" + clients.size());
-    MutantCompiler.compile(build, own);
-    return begin(address(), own.resolve("classes").toString(), List.of());
+  /** Starts a client with the given mutant, without waiting. */
+  WorkerProcess launch(Mutant mutant) throws Exception {
+    Path mutantFolder = folder.resolve("build" + clients.size());
+    MutantCompiler.compile(mutant, mutantFolder);
+    return launch(address(), mutantFolder.resolve("classes").toString(), List.of());
   }
 
-  /** Starts a client, which need not serve yet. */
-  WorkerProcess begin() throws IOException {
-    return begin(address(), changed, List.of());
+  /** Starts a client without waiting. */
+  WorkerProcess launch() throws IOException {
+    return launch(address(), mutatedClasses, List.of());
   }
 
-  /** Starts a client, which need not serve yet, that reaches the server through a proxy. */
-  WorkerProcess begin(Proxy proxy) throws IOException {
-    return begin(server.through(proxy.port(), database), changed, List.of());
+  /** Starts a client that connects through a proxy, without waiting. */
+  WorkerProcess launch(Proxy proxy) throws IOException {
+    return launch(server.through(proxy.port(), database), mutatedClasses, List.of());
   }
 
   private Address address() {
     return database == null ? null : server.address(database);
   }
 
-  /** Starts a client whose own clock is wrong by so many seconds, and waits until it serves. */
-  WorkerProcess shifted(int seconds) throws Exception {
-    WorkerProcess client = begin(address(), changed, List.of("-Dstillpoint.tck.shift=" + seconds));
+  /** Starts a client with a simulated clock offset and waits until it is ready. */
+  WorkerProcess clientWithClockOffset(int seconds) throws Exception {
+    WorkerProcess client =
+        launch(address(), mutatedClasses, List.of("-Dstillpoint.tck.shift=" + seconds));
     client.awaitReady();
     return client;
   }
 
-  private WorkerProcess begin(Address address, String classes, List<String> options)
+  private WorkerProcess launch(Address address, String classes, List<String> options)
       throws IOException {
     List<String> arguments =
         row.store() == Store.SQLITE
             ? List.of("sqlite", file().toString())
             : WorkerProcess.postgres(address, folder.resolve("mark" + clients.size()));
-    WorkerProcess client = WorkerProcess.begin(arguments, classes, options);
+    WorkerProcess client = WorkerProcess.launch(arguments, classes, options);
     clients.add(client);
     return client;
   }
 
-  /** Starts another program of the kit, which need not be ready yet. */
-  WorkerProcess begin(Class<?> program, List<String> arguments) throws IOException {
-    WorkerProcess worker = WorkerProcess.begin(program, arguments, null, List.of());
+  /** Starts a helper program without waiting. */
+  WorkerProcess launch(Class<?> program, List<String> arguments) throws IOException {
+    WorkerProcess worker = WorkerProcess.launch(program, arguments, null, List.of());
     clients.add(worker);
     return worker;
   }
 
-  /** Sends a command to clients that serve, then waits for all answers. */
-  static List<String> atOnce(List<WorkerProcess> clients, String command) throws Exception {
+  /**
+   * Sends a command to all clients, replacing {@code %} with each one's index, then collects the
+   * responses.
+   */
+  static List<String> broadcast(List<WorkerProcess> clients, String command) throws Exception {
     for (int i = 0; i < clients.size(); i++) {
       clients.get(i).send(command.replace("%", Integer.toString(i)));
     }
-    List<String> answers = new ArrayList<>();
+    List<String> responses = new ArrayList<>();
     for (WorkerProcess client : clients) {
-      answers.add(client.answer());
+      responses.add(client.receive());
     }
-    return answers;
+    return responses;
   }
 
-  /** Reads a value with the independent reader. */
-  void read(String what, String sql) throws IOException {
-    reading.put(what, reader.value(sql));
+  /** Records the result of a query, run by the independent reader, as an observation. */
+  void observeQuery(String label, String sql) throws IOException {
+    observations.put(label, reader.query(sql));
   }
 
-  /** Keeps what a client said, or how it ended. */
-  void said(String what, String value) {
-    reading.put(what, value);
+  /** Records an observation, such as a client's response or exit status. */
+  void observe(String label, String value) {
+    observations.put(label, value);
   }
 
-  void said(String what, long value) {
-    reading.put(what, Long.toString(value));
+  void observe(String label, long value) {
+    observations.put(label, Long.toString(value));
   }
 
-  /** A value for the scenario itself. */
-  String value(String sql) throws IOException {
-    return reader.value(sql);
+  /** Runs a query without recording its result. */
+  String query(String sql) throws IOException {
+    return reader.query(sql);
   }
 
-  /** Waits until the reader finds a value. */
+  /** Polls until a query returns the value. */
   void await(String sql, String value) throws IOException {
-    Deadline deadline = Deadline.after(PATIENCE);
-    while (!reader.value(sql).equals(value)) {
+    Deadline deadline = Deadline.after(TIMEOUT);
+    while (!reader.query(sql).equals(value)) {
       if (deadline.hasPassed()) {
-        throw new AssertionError("within " + PATIENCE + " not " + value + ": " + sql);
+        throw new AssertionError(
+            "timed out after " + TIMEOUT + " waiting for " + value + ": " + sql);
       }
     }
   }
 
-  /** A copy of the file by SQLite's online backup. */
+  /** Copies the SQLite database with the online backup API. */
   Path backup() throws IOException {
     Path copy = folder.resolve("copy.db");
     reader.backup(copy);
     return copy;
   }
 
-  /** Waits until the server, which was killed, has recovered. */
+  /** Waits until PostgreSQL has recovered from a crash. */
   void awaitServer() throws IOException {
-    Deadline deadline = Deadline.after(PATIENCE);
+    Deadline deadline = Deadline.after(TIMEOUT);
     while (true) {
       try {
-        reader.value("SELECT 1");
+        reader.query("SELECT 1");
         return;
       } catch (IllegalStateException e) {
         if (deadline.hasPassed()) {
@@ -227,11 +238,11 @@ final class Run implements AutoCloseable {
     }
   }
 
-  /** Changes the database from outside: a trigger, say. */
+  /** Runs a statement that bypasses the backend, for example to install a trigger. */
   void inject(String sql) throws IOException {
-    String said = reader.value(sql);
-    if (!said.isEmpty()) {
-      throw new IllegalStateException(sql + ": " + said);
+    String output = reader.query(sql);
+    if (!output.isEmpty()) {
+      throw new IllegalStateException(sql + ": " + output);
     }
   }
 

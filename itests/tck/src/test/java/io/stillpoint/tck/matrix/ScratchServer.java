@@ -13,37 +13,38 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.postgresql.Driver;
 
 /**
- * A PostgreSQL server on which rows have databases of their own, made for a row and removed after
- * it. Nothing else there is written or read. Closing it removes what an ended run left.
+ * Creates and drops scratch databases on a PostgreSQL server, leaving its other databases
+ * untouched. Closing drops any that remain.
  */
 final class ScratchServer implements AutoCloseable {
   private final Address address;
-  private final boolean own;
+  private final boolean dedicated;
   private final String prefix =
       "stillpoint_contract_" + UUID.randomUUID().toString().substring(0, 8);
   private final Set<String> databases = ConcurrentHashMap.newKeySet();
-  private int made;
+  private int created;
 
   /**
-   * @param address a database to log in to when others are made and removed, and how
-   * @param own whether the server is the caller's alone: its superuser is asked, its processes are
-   *     stopped and killed
+   * Wraps a running server.
+   *
+   * @param address an existing database from which to create and drop others
+   * @param dedicated whether rows may act as superuser and pause or kill the server's processes
    */
-  ScratchServer(Address address, boolean own) {
+  ScratchServer(Address address, boolean dedicated) {
     this.address = address;
-    this.own = own;
+    this.dedicated = dedicated;
   }
 
-  boolean isOwn() {
-    return own;
+  boolean isDedicated() {
+    return dedicated;
   }
 
-  /** How a database of this server is reached. */
+  /** Returns the address of a database on this server. */
   Address address(String database) {
     return address(database, address.host(), address.port());
   }
 
-  /** The same through another port of this machine. */
+  /** Returns the address of a database through a local proxy port. */
   Address through(int port, String database) {
     return address(database, "localhost", port);
   }
@@ -60,7 +61,7 @@ final class ScratchServer implements AutoCloseable {
         address.sslRootCertificate());
   }
 
-  /** To the database that was given. */
+  /** Connects to the database given at construction. */
   Connection connect() throws SQLException {
     return connect(address);
   }
@@ -69,7 +70,7 @@ final class ScratchServer implements AutoCloseable {
     return connect(address(database));
   }
 
-  /** A plain connection: nothing of the backend but the driver and the address. */
+  /** Opens a plain JDBC connection, without the backend's pool or session settings. */
   static Connection connect(Address to) throws SQLException {
     Properties properties = new Properties();
     properties.setProperty("user", to.user());
@@ -92,15 +93,15 @@ final class ScratchServer implements AutoCloseable {
             properties);
   }
 
-  /** An empty database. */
+  /** Creates an empty database and returns its name. */
   synchronized String create() throws SQLException {
-    String name = prefix + "_" + ++made;
+    String name = prefix + "_" + ++created;
     databases.add(name);
     execute("CREATE DATABASE " + name + " ENCODING 'UTF8' TEMPLATE template0");
     return name;
   }
 
-  /** Ends every session of a database and copies it. */
+  /** Terminates a database's sessions and copies it. */
   void copy(String from, String to) throws SQLException {
     databases.add(to);
     execute(
@@ -110,7 +111,7 @@ final class ScratchServer implements AutoCloseable {
     execute("CREATE DATABASE " + to + " TEMPLATE " + from);
   }
 
-  /** Ends every session of a database and removes it. */
+  /** Terminates a database's sessions and drops it. */
   void drop(String name) throws SQLException {
     execute("DROP DATABASE IF EXISTS " + name + " WITH (FORCE)");
     databases.remove(name);

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * PostgreSQL with SERIALIZABLE as the database's own default isolation: what of the controls it
- * makes safe, and what not. It orders transactions, but not by the time of their commits: so a
- * publication or an action may still rest on what was replaced before it was committed.
+ * Rows that repeat PostgreSQL controls under SERIALIZABLE isolation. The serial order need not
+ * match commit order, so a publication or action can still commit after its source or owner was
+ * replaced.
  */
 final class SerializableRows {
   private SerializableRows() {}
@@ -22,38 +22,42 @@ final class SerializableRows {
             "COORD-1",
             "cas-serializable",
             null,
-            Map.of("lost updates", "0", "revisions twice", "0", "accepted writes", ">0"),
+            Map.of("lost updates", "0", "duplicate revisions", "0", "accepted writes", ">0"),
             SerializableRows::count),
         row(
             "COORD-2",
             "race-unlocked-serializable",
-            MatrixMutants.heldSources(),
+            MatrixMutants.noSourceLock(),
             PublicationRows.expected(
-                Map.of("answer", "Created", "source moved on before the commit", "1"), 1, 1),
+                Map.of("response", "Created", "source changed before the commit", "1"), 1, 1),
             PublicationRows::race),
         row(
             "COORD-4",
             "action-race-serializable",
-            MatrixMutants.heldOwner(),
+            MatrixMutants.noOwnerLock(),
             OwnershipRows.expected("taken over while the action was recorded", "1", "2", "0"),
             OwnershipRows::actionRace),
-        // Refused as a concurrent update, and then chosen anew: the naive claim does no harm here.
+        // The claim fails with a serialization error and is retried, so this mutant is harmless
+        // here.
         row(
             "COORD-5",
             "naive-late-claimer-serializable",
-            MatrixMutants.eligibility(),
+            MatrixMutants.noEligibilityCheck(),
             QueueRows.late("none", "1"),
             QueueRows::lateClaimer));
   }
 
   private static Row row(
-      String semantic, String name, Mutant removed, Map<String, String> expected, Row.Body body) {
+      String requirement,
+      String name,
+      Mutant removed,
+      Map<String, String> expected,
+      Row.Scenario body) {
     return new Row(
-        semantic,
+        requirement,
         name,
         Store.POSTGRES,
-        MatrixMutants.isolation(removed),
-        false,
+        MatrixMutants.defaultIsolation(removed),
         expected,
         run -> {
           run.inject(
@@ -66,10 +70,10 @@ final class SerializableRows {
 
   private static void count(Run run) throws Exception {
     WorkerProcess client = run.client();
-    client.ask("counter k");
-    client.ask("race 4 count k 20");
-    run.read("lost updates", RevisionRows.lost(Store.POSTGRES));
-    run.read("revisions twice", RevisionRows.DUPLICATES);
-    run.read("accepted writes", RevisionRows.ACCEPTED);
+    client.call("counter k");
+    client.call("race 4 count k 20");
+    run.observeQuery("lost updates", RevisionRows.lostUpdatesSql(Store.POSTGRES));
+    run.observeQuery("duplicate revisions", RevisionRows.DUPLICATES);
+    run.observeQuery("accepted writes", RevisionRows.ACCEPTED);
   }
 }

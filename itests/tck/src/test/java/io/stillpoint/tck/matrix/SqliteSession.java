@@ -11,9 +11,8 @@ import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteException;
 
 /**
- * A process with one connection to a SQLite file that other processes write too, by plain SQL: what
- * the runtime never does. A statement a line in; out the first value, how many rows it changed, or
- * the name of SQLite's result code.
+ * Runs plain SQL on one connection to a SQLite file shared with other processes. For each input
+ * line, prints the first result value, the update count or SQLite's error code.
  */
 final class SqliteSession {
   private SqliteSession() {}
@@ -27,12 +26,12 @@ final class SqliteSession {
       BufferedReader lines =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        System.out.println(answer(statement, line));
+        System.out.println(execute(statement, line));
       }
     }
   }
 
-  private static String answer(Statement statement, String sql) throws SQLException {
+  private static String execute(Statement statement, String sql) throws SQLException {
     try {
       if (!statement.execute(sql)) {
         return Integer.toString(statement.getUpdateCount());

@@ -1,6 +1,6 @@
 package io.stillpoint.tck.matrix;
 
-/** What a row is run on. */
+/** The backend that a row runs on. */
 enum Store {
   SQLITE("SQLite"),
   POSTGRES("PostgreSQL");

@@ -8,14 +8,14 @@ import java.util.List;
 import org.sqlite.SQLiteDataSource;
 
 /**
- * With what a matrix was run.
+ * The software versions used for a matrix run.
  *
- * @param sqlite engine and driver
- * @param postgres engine and driver; empty without a server
- * @param sqlite3 the reader
- * @param psql the reader
- * @param commit of the sources; or the release, where a server runs the kit
- * @param uncommitted changed files by name; empty if there are none
+ * @param sqlite the SQLite engine and driver
+ * @param postgres the PostgreSQL server and driver, or empty if none was used
+ * @param sqlite3 the independent reader for SQLite
+ * @param psql the independent reader for PostgreSQL
+ * @param commit the Git commit, or the release of an installed server
+ * @param uncommitted the names of modified files, or empty
  */
 record Versions(
     String sqlite,
@@ -24,13 +24,11 @@ record Versions(
     String psql,
     String commit,
     String uncommitted) {
-  /** What an installed server is; null in a build. */
+  /** The release of an installed server, or null during a build. */
   private static final String RELEASE = System.getProperty("stillpoint.tck.release");
 
-  /**
-   * @param server null for none
-   */
-  static Versions now(ScratchServer server) throws Exception {
+  /** Detects the versions. The server may be null. */
+  static Versions detect(ScratchServer server) throws Exception {
     SQLiteDataSource source = new SQLiteDataSource();
     source.setUrl("jdbc:sqlite::memory:");
     String postgres = "";
@@ -43,8 +41,8 @@ record Versions(
       return new Versions(
           of(sqlite),
           postgres,
-          Reader.name("sqlite3"),
-          Reader.name("psql"),
+          IndependentReader.name("sqlite3"),
+          IndependentReader.name("psql"),
           RELEASE == null ? git("rev-parse", "--short", "HEAD") : RELEASE,
           RELEASE == null ? git("status", "--porcelain").replaceAll("\\s+", " ") : "");
     }
@@ -66,11 +64,11 @@ record Versions(
     command.addAll(List.of(arguments));
     try {
       Process process = new ProcessBuilder(command).start();
-      String said =
+      String output =
           new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-      return process.waitFor() == 0 ? said : "";
+      return process.waitFor() == 0 ? output : "";
     } catch (IOException e) {
-      // No git, so no checkout.
+      // Git is not installed.
       return "";
     }
   }

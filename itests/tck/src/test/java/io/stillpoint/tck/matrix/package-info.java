@@ -1,6 +1,6 @@
 /**
- * The evidence matrix (COORD-10): each semantic of the coordination contract on each backend, with
- * its clients as processes of their own, its interruptions, and its controls; judged from the data
- * by an independent reader.
+ * The coordination matrix (COORD-10). Each row tests one guarantee on one backend, with clients in
+ * separate processes, and verifies the stored data with an independent reader. A control row
+ * removes a safety mechanism and expects the guarantee to fail.
  */
 package io.stillpoint.tck.matrix;

@@ -12,20 +12,20 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Compiles the files that a mutant changes; the other classes stay as they are. */
+/** Compiles only the files that a mutant edits, against the test class path. */
 public final class MutantCompiler {
   private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
 
-  /** Each thread's own, kept since opening every jar of the class path takes longer than javac. */
+  /** Cached per thread, because opening the class path takes longer than compiling. */
   private static final ThreadLocal<StandardJavaFileManager> FILES =
       ThreadLocal.withInitial(() -> COMPILER.getStandardFileManager(null, null, null));
 
   private MutantCompiler() {}
 
   /**
-   * Compiles a mutant into a folder.
+   * Compiles a mutant into the {@code classes} subfolder.
    *
-   * @throws AssertionError if it no longer applies, or does not compile
+   * @throws AssertionError if the mutant does not apply or does not compile
    */
   public static void compile(Mutant mutant, Path folder) throws IOException {
     List<Path> files = new ArrayList<>();
@@ -40,12 +40,12 @@ public final class MutantCompiler {
 
   private static void compile(Mutant mutant, List<Path> files, Path classes) throws IOException {
     Files.createDirectories(classes);
-    StringWriter said = new StringWriter();
+    StringWriter diagnostics = new StringWriter();
     StandardJavaFileManager manager = FILES.get();
     boolean compiled =
         COMPILER
             .getTask(
-                said,
+                diagnostics,
                 manager,
                 null,
                 List.of("-proc:none", "-nowarn", "-d", classes.toString(), "-cp", classPath()),
@@ -53,13 +53,13 @@ public final class MutantCompiler {
                 manager.getJavaFileObjectsFromPaths(files))
             .call();
     if (!compiled) {
-      throw new AssertionError(mutant + " does not compile: " + said);
+      throw new AssertionError(mutant + " does not compile: " + diagnostics);
     }
   }
 
   private static String classPath() {
-    String given = System.getProperty("surefire.test.class.path");
-    String own = System.getProperty("java.class.path");
-    return given == null ? own : given + File.pathSeparator + own;
+    String surefirePath = System.getProperty("surefire.test.class.path");
+    String jvmPath = System.getProperty("java.class.path");
+    return surefirePath == null ? jvmPath : surefirePath + File.pathSeparator + jvmPath;
   }
 }

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Loads a backend and its tests anew for each mutant, and every changed class from the mutant's
- * folder; API, kit, JUnit and the driver, with its native library, are the test's own.
+ * Reloads a module and its tests, substituting a mutant's compiled classes. The SPI, the TCK, JUnit
+ * and the database drivers come from the parent loader.
  */
 public final class MutantLoader extends ClassLoader {
   private final MutantModule module;
@@ -20,8 +20,8 @@ public final class MutantLoader extends ClassLoader {
   }
 
   /**
-   * The folder of the changed classes that the calling thread's test is run on, for a process that
-   * it starts; null if it is no mutant's.
+   * Returns the class folder of the mutant that this thread is testing, for use by child processes,
+   * or null outside a mutant run.
    */
   public static String changedClasses() {
     return Thread.currentThread().getContextClassLoader() instanceof MutantLoader mutant

@@ -20,21 +20,21 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.opentest4j.TestAbortedException;
 
-/** Runs the targeted test against a mutant and says what came of it. */
+/** Runs a mutant's target test once. */
 final class MutantRun {
-  /** No test of the kit takes so long, the drain deadline of its own included. */
-  private static final int SECONDS = 90;
+  /** Longer than any target test takes, including its own timeouts. */
+  private static final int TIMEOUT_SECONDS = 90;
 
   /**
-   * What happened.
+   * The result of a run.
    *
-   * @param failure the test's own; null if it passed
+   * @param failure the test's failure, or null if it passed
    */
   record Verdict(boolean ran, boolean timedOut, Throwable failure) {
-    /** As the table has it. */
+    /** Describes the result for the "caught by" column. */
     String caughtBy() {
       if (timedOut) {
-        return "the runner's limit of " + SECONDS + " s";
+        return "the runner's limit of " + TIMEOUT_SECONDS + " s";
       }
       if (!ran) {
         return "nothing: the test was not found";
@@ -42,18 +42,18 @@ final class MutantRun {
       return failure == null ? "nothing" : String.valueOf(failure.getMessage());
     }
 
-    /** Whether the test passed. */
+    /** Returns whether the test passed. */
     boolean survives() {
       return ran && !timedOut && failure == null;
     }
 
-    /** Whether the test says that it cannot run on this machine. */
-    boolean notRun() {
+    /** Returns whether the test was skipped because this machine lacks a prerequisite. */
+    boolean isSkipped() {
       return failure instanceof TestAbortedException
           && String.valueOf(failure.getMessage()).contains("not run: needs");
     }
 
-    /** Whether the assertion with the ID failed, and not another, or an error. */
+    /** Returns whether the failure came from the assertion with this ID. */
     boolean isCaughtBy(String id) {
       return failure instanceof AssertionError
           && failure.getMessage() != null
@@ -70,7 +70,7 @@ final class MutantRun {
     LauncherDiscoveryRequest request =
         LauncherDiscoveryRequestBuilder.request()
             .selectors(target(mutant, loader))
-            // A broken backend's results are nobody's.
+            // Keep a mutant's results out of the compatibility table.
             .configurationParameter("stillpoint.tck.results", "")
             .build();
     Listener listener = new Listener();
@@ -85,7 +85,7 @@ final class MutantRun {
     thread.setDaemon(true);
     thread.start();
     try {
-      running.get(SECONDS, TimeUnit.SECONDS);
+      running.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       return new Verdict(true, true, null);
     } catch (ExecutionException e) {

@@ -13,30 +13,29 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
- * Judges mutants: each fails on the assertion that it targets, and on no other; what is listed as
- * equivalent survives. Some are run at once, since most of their time is waiting for what a broken
- * backend never does; each has its classes and its databases to itself.
+ * Runs mutants and reports the results as a table. Each mutant must fail its target assertion, or
+ * pass if it is marked as equivalent. Mutants mostly wait for timeouts, so several run
+ * concurrently, each with its own class loader and databases.
  */
 public final class MutantTable {
-  private static final int AT_ONCE = Integer.getInteger("stillpoint.mutantsAtOnce", 4);
+  private static final int PARALLELISM = Integer.getInteger("stillpoint.mutantThreads", 4);
 
   /**
-   * How often one is run until it is caught as listed: chance orders what some of them break, and a
-   * busy machine keeps a test from its assertion now and then. The table shows which needed more
-   * than one.
+   * Some mutants introduce races that do not show in every run. The table notes when a mutant
+   * needed more than one.
    */
-  private static final int RUNS = 3;
+  private static final int MAX_RUNS = 3;
 
   private final Path folder;
   private final List<Future<Row>> rows = new ArrayList<>();
 
   /**
-   * What came of one.
+   * The result for one mutant.
    *
-   * @param caughtBy as the table shows it
-   * @param failure null if that is as listed
+   * @param caughtBy the text of the "caught by" column
+   * @param failure null if the result was as expected
    */
-  private record Row(Mutant mutant, String caughtBy, Duration took, AssertionError failure) {
+  private record Row(Mutant mutant, String caughtBy, Duration duration, AssertionError failure) {
     @Override
     public String toString() {
       return String.format(
@@ -46,13 +45,11 @@ public final class MutantTable {
           mutant.name(),
           mutant.id(),
           caughtBy,
-          took.toMillis() / 1e3);
+          duration.toMillis() / 1e3);
     }
   }
 
-  /**
-   * @param folder an empty one, for what is compiled
-   */
+  /** Creates a table that compiles mutants into the given temporary folder. */
   public MutantTable(Path folder) {
     this.folder = folder;
   }
@@ -66,50 +63,48 @@ public final class MutantTable {
         Mutant.FILTER == null
             ? lists.stream().map(list -> list.get(0)).toList()
             : lists.stream().flatMap(List::stream).filter(Mutant::matchesFilter).toList();
-    ExecutorService runners = Executors.newFixedThreadPool(AT_ONCE);
+    ExecutorService runners = Executors.newFixedThreadPool(PARALLELISM);
     List<DynamicTest> tests = new ArrayList<>();
     for (Mutant mutant : mutants) {
-      Path own = folder.resolve(Integer.toString(rows.size()));
-      Future<Row> row = runners.submit(() -> judge(mutant, own));
+      Path mutantFolder = folder.resolve(Integer.toString(rows.size()));
+      Future<Row> row = runners.submit(() -> evaluate(mutant, mutantFolder));
       rows.add(row);
       tests.add(
-          DynamicTest.dynamicTest(
-              mutant.module() + ": " + mutant.name(), () -> requireCaught(row)));
+          DynamicTest.dynamicTest(mutant.module() + ": " + mutant.name(), () -> assertCaught(row)));
     }
     runners.shutdown();
     return tests.stream();
   }
 
-  private static void requireCaught(Future<Row> row) throws Exception {
+  private static void assertCaught(Future<Row> row) throws Exception {
     AssertionError failure = row.get().failure();
     if (failure != null) {
       throw failure;
     }
   }
 
-  /** Prints what came of them (docs/internals/testing.md). */
+  /** Waits for all mutants and prints one line for each. */
   public void print() throws InterruptedException {
-    System.out.println(
-        "Mutants: backend | what is broken | the assertion that it targets | caught by | took");
+    System.out.println("Mutants: module | defect | target assertion | caught by | duration");
     for (Future<Row> row : rows) {
       try {
         System.out.println(row.get());
       } catch (ExecutionException e) {
-        System.out.println("not judged: " + e.getCause());
+        System.out.println("failed to run: " + e.getCause());
       }
     }
   }
 
-  private static Row judge(Mutant mutant, Path own) throws Exception {
+  private static Row evaluate(Mutant mutant, Path mutantFolder) throws Exception {
     long began = System.nanoTime();
     try {
-      MutantCompiler.compile(mutant, own);
+      MutantCompiler.compile(mutant, mutantFolder);
       for (int run = 1; ; run++) {
-        MutantRun.Verdict verdict = MutantRun.run(mutant, own.resolve("classes"));
-        boolean asListed = isAsListed(mutant, verdict);
-        if (asListed || run == RUNS) {
+        MutantRun.Verdict verdict = MutantRun.run(mutant, mutantFolder.resolve("classes"));
+        boolean expected = isExpected(mutant, verdict);
+        if (expected || run == MAX_RUNS) {
           String caught = caughtBy(mutant, verdict) + (run == 1 ? "" : ", in run " + run);
-          AssertionError failure = asListed ? null : notAsListed(mutant, verdict);
+          AssertionError failure = expected ? null : unexpectedResult(mutant, verdict);
           return new Row(mutant, caught, since(began), failure);
         }
       }
@@ -118,19 +113,19 @@ public final class MutantTable {
     }
   }
 
-  private static boolean isAsListed(Mutant mutant, MutantRun.Verdict verdict) {
-    return verdict.notRun()
+  private static boolean isExpected(Mutant mutant, MutantRun.Verdict verdict) {
+    return verdict.isSkipped()
         || (mutant.equivalent() == null ? verdict.isCaughtBy(mutant.id()) : verdict.survives());
   }
 
   private static String caughtBy(Mutant mutant, MutantRun.Verdict verdict) {
     if (mutant.equivalent() != null && verdict.survives()) {
-      return "nothing, as listed: " + mutant.equivalent();
+      return "nothing (equivalent): " + mutant.equivalent();
     }
     return verdict.isCaughtBy(mutant.id()) ? mutant.id() : verdict.caughtBy();
   }
 
-  private static AssertionError notAsListed(Mutant mutant, MutantRun.Verdict verdict) {
+  private static AssertionError unexpectedResult(Mutant mutant, MutantRun.Verdict verdict) {
     return new AssertionError(
         "mutant '"
             + mutant.name()

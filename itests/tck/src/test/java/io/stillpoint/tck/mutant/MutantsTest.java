@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every broken backend of the list is noticed, by the kit or by the backend's own tests. */
+/** Checks that the TCK or the backend's own tests detect each backend mutant. */
 @Tag("CONF-5")
 @Tag("mutants")
 class MutantsTest {
@@ -35,9 +35,9 @@ class MutantsTest {
 
   private static MutantTable table;
 
-  /** A stream that never ends, and a writer that waits, are to be noticed within the budget. */
+  /** Many mutants are detected by a timeout, so shorter timeouts speed up the run. */
   @BeforeAll
-  static void lessPatience() {
+  static void shortenTimeouts() {
     table = new MutantTable(folder);
     System.setProperty("stillpoint.tck.drainSeconds", "10");
     System.setProperty("stillpoint.tck.writerSeconds", "10");

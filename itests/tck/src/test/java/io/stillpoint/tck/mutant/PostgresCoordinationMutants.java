@@ -138,7 +138,7 @@ final class PostgresCoordinationMutants {
                     + "  private static final String DELETE"),
         Mutant.ofPostgres(
                 "a job's token that is not compared",
-                PROCESSES + "aFrozenWorkerThatWakesChangesNothing",
+                PROCESSES + "fencesPausedWorkerAfterTakeover",
                 "COORD-4/woken")
             .edit(
                 TOKENS,
@@ -146,7 +146,7 @@ final class PostgresCoordinationMutants {
                 "WHERE id = ? AND state = 'CLAIMED' AND ? <> '' AND"),
         Mutant.ofPostgres(
                 "an action that is recorded as often as it is told",
-                PROCESSES + "onPostgresAKilledWorkersJobHasItsEffectOnce",
+                PROCESSES + "killedJobTakesEffectOnceOnPostgres",
                 "COORD-5/effect-once")
             .edit(OWNERSHIP, " ON CONFLICT (kind, subject, action) DO NOTHING", "")
             .edit("database/Migrations.java", ", UNIQUE (kind, subject, action))", ")"),

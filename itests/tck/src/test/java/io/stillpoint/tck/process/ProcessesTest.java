@@ -22,9 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.SQLiteDataSource;
 
 /**
- * Processes that share one database, or have one SQLite file after each other; what came of them is
- * read afterwards by a plain connection. Workers are killed at each step in turn, from one on that
- * the seed chooses; {@code -Dstillpoint.workerKills=N} kills more often.
+ * Tests coordination between processes that share a PostgreSQL database or successively own a
+ * SQLite file, and verifies the result through plain JDBC. The seed selects the step of the first
+ * kill; {@code -Dstillpoint.workerKills=N} sets the number of kills.
  */
 class ProcessesTest {
   private static final int KILLS = Integer.getInteger("stillpoint.workerKills", 3);
@@ -32,17 +32,17 @@ class ProcessesTest {
   private static final int JOBS = 400;
   private static final int WINS = 20;
 
-  /** Where a worker is killed: what it was told last, and whether it had answered. */
+  /** The point at which a worker is killed: its last command, and whether it had responded. */
   private enum Step {
-    RECORD_ANSWERED,
-    CLAIM_ANSWERED,
+    RECORD_ACKNOWLEDGED,
+    CLAIM_ACKNOWLEDGED,
     RECORD_SENT,
     COMPLETE_SENT,
-    PROGRESS_ANSWERED,
-    COMPLETE_ANSWERED
+    PROGRESS_ACKNOWLEDGED,
+    COMPLETE_ACKNOWLEDGED
   }
 
-  /** Reads one number. */
+  /** Runs a query that returns one number. */
   private interface Reader {
     long number(String sql) throws SQLException;
   }
@@ -94,19 +94,19 @@ class ProcessesTest {
   @Test
   @Tag("kills")
   @Tag("COORD-5")
-  void onSqliteAKilledWorkersJobHasItsEffectOnce() throws Exception {
-    killed(sqlite(), this::sqliteNumber);
+  void killedJobTakesEffectOnceOnSqlite() throws Exception {
+    killWorkersInTurn(sqlite(), this::sqliteNumber);
   }
 
   @Test
   @Tag("kills")
   @Tag("COORD-5")
-  void onPostgresAKilledWorkersJobHasItsEffectOnce() throws Exception {
-    killed(postgres("mark"), this::postgresNumber);
+  void killedJobTakesEffectOnceOnPostgres() throws Exception {
+    killWorkersInTurn(postgres("mark"), this::postgresNumber);
   }
 
-  /** Each worker ends the job of the killed one before it, and is killed at its own. */
-  private static void killed(List<String> instance, Reader reader) throws Exception {
+  /** Runs a chain of workers. Each finishes its predecessor's job and is killed during its own. */
+  private static void killWorkersInTurn(List<String> instance, Reader reader) throws Exception {
     long seed = Long.getLong("stillpoint.seed", System.nanoTime());
     System.out.println("ProcessesTest: -Dstillpoint.seed=" + seed);
     int first = new Random(seed).nextInt(Step.values().length);
@@ -115,7 +115,7 @@ class ProcessesTest {
       for (int i = 0; i < KILLS; i++) {
         Step step = Step.values()[(first + i) % Step.values().length];
         String job = "job" + i;
-        assertEquals("true", worker.ask("add " + job));
+        assertEquals("true", worker.call("add " + job));
         killAt(worker, job, step);
         worker = WorkerProcess.start(instance);
         finish(worker, job, step);
@@ -125,7 +125,7 @@ class ProcessesTest {
     }
     requireEqual(
         "COORD-5/all-ended",
-        "every killed worker's job is ended by another",
+        "another worker completes each killed worker's job",
         (long) KILLS,
         reader.number("SELECT count(*) FROM jobs WHERE state = 'DONE'"));
     requireEqual(
@@ -138,68 +138,68 @@ class ProcessesTest {
   }
 
   private static void killAt(WorkerProcess worker, String job, Step step) throws Exception {
-    assertEquals(job, worker.ask("claim"));
-    if (step != Step.CLAIM_ANSWERED) {
-      assertEquals("HELD", worker.ask("progress"));
+    assertEquals(job, worker.call("claim"));
+    if (step != Step.CLAIM_ACKNOWLEDGED) {
+      assertEquals("HELD", worker.call("progress"));
     }
     switch (step) {
-      case CLAIM_ANSWERED, PROGRESS_ANSWERED -> {}
+      case CLAIM_ACKNOWLEDGED, PROGRESS_ACKNOWLEDGED -> {}
       case RECORD_SENT -> worker.send("record");
-      case RECORD_ANSWERED -> assertEquals("RECORDED", worker.ask("record"));
+      case RECORD_ACKNOWLEDGED -> assertEquals("RECORDED", worker.call("record"));
       case COMPLETE_SENT -> {
-        assertEquals("RECORDED", worker.ask("record"));
+        assertEquals("RECORDED", worker.call("record"));
         worker.send("complete");
       }
-      case COMPLETE_ANSWERED -> {
-        assertEquals("RECORDED", worker.ask("record"));
-        assertEquals("true", worker.ask("complete"));
+      case COMPLETE_ACKNOWLEDGED -> {
+        assertEquals("RECORDED", worker.call("record"));
+        assertEquals("true", worker.call("complete"));
       }
     }
     worker.kill();
   }
 
   private static void finish(WorkerProcess worker, String job, Step step) throws Exception {
-    String state = worker.ask("state " + job);
+    String state = worker.call("state " + job);
     if (state.equals("DONE")) {
       require(
           "COORD-5/acknowledged",
-          "only a completion that was sent ends a job",
-          step == Step.COMPLETE_SENT || step == Step.COMPLETE_ANSWERED,
+          "a job is DONE only if its completion was sent",
+          step == Step.COMPLETE_SENT || step == Step.COMPLETE_ACKNOWLEDGED,
           () -> step + " and DONE");
       return;
     }
     require(
         "COORD-5/acknowledged",
-        "a completion that was answered is there",
-        step != Step.COMPLETE_ANSWERED,
+        "an acknowledged completion is durable",
+        step != Step.COMPLETE_ACKNOWLEDGED,
         () -> step + " and " + state);
-    assertEquals(job, worker.ask("claim"), "the killed worker's job is claimed by the next");
-    worker.ask("record");
-    assertEquals("true", worker.ask("complete"));
+    assertEquals(job, worker.call("claim"), "the killed worker's job is claimed by the next");
+    worker.call("record");
+    assertEquals("true", worker.call("complete"));
   }
 
   @Test
   @Tag("COORD-4")
   @Tag("COORD-5")
-  void aFrozenWorkerThatWakesChangesNothing() throws Exception {
-    try (WorkerProcess frozen = WorkerProcess.start(postgres("first"));
+  void fencesPausedWorkerAfterTakeover() throws Exception {
+    try (WorkerProcess paused = WorkerProcess.start(postgres("first"));
         WorkerProcess next = WorkerProcess.start(postgres("second"))) {
-      frozen.ask("add job");
-      assertEquals("job", frozen.ask("claim"));
-      frozen.signal("STOP");
-      frozen.send("record");
-      frozen.send("progress");
-      frozen.send("complete");
-      assertEquals("job", next.ask("claim"));
-      assertEquals("HELD", next.ask("progress"));
-      frozen.signal("CONT");
+      paused.call("add job");
+      assertEquals("job", paused.call("claim"));
+      paused.signal("STOP");
+      paused.send("record");
+      paused.send("progress");
+      paused.send("complete");
+      assertEquals("job", next.call("claim"));
+      assertEquals("HELD", next.call("progress"));
+      paused.signal("CONT");
       requireEqual(
           "COORD-4/woken",
-          "a worker that was frozen and taken over records, keeps and completes nothing",
+          "a worker that resumes after a takeover cannot record, checkpoint or complete",
           List.of("FENCED", "FENCED", "false"),
-          List.of(frozen.answer(), frozen.answer(), frozen.answer()));
-      assertEquals("RECORDED", next.ask("record"));
-      assertEquals("true", next.ask("complete"));
+          List.of(paused.receive(), paused.receive(), paused.receive()));
+      assertEquals("RECORDED", next.call("record"));
+      assertEquals("true", next.call("complete"));
     }
     assertEquals(1, postgresNumber("SELECT count(*) FROM owned_actions WHERE generation = 2"));
     assertEquals(1, postgresNumber("SELECT count(*) FROM owned_actions"));
@@ -210,7 +210,7 @@ class ProcessesTest {
   void eightProcessesCompleteEachJobOnce() throws Exception {
     try (WorkerProcess first = WorkerProcess.start(postgres("first"))) {
       for (int i = 0; i < JOBS; i++) {
-        first.ask("add job" + i);
+        first.call("add job" + i);
       }
     }
     int done = race(null, i -> "drain").stream().mapToInt(Integer::parseInt).sum();
@@ -226,28 +226,28 @@ class ProcessesTest {
 
   @Test
   @Tag("COORD-3")
-  void ofEightProcessesOneBeginsAnOperation() throws Exception {
-    List<String> begun = race(null, i -> "intent key" + i + " scope");
+  void oneOfEightProcessesBeginsIntent() throws Exception {
+    List<String> results = race(null, i -> "intent key" + i + " scope");
     requireEqual(
         "COORD-3/processes",
-        "of operations that begin at once in a scope one is created and seven are refused",
+        "one of eight concurrent intents in a scope is created and seven are rejected",
         List.of(1, PROCESSES - 1),
-        List.of(Collections.frequency(begun, "Created"), Collections.frequency(begun, "Busy")));
+        List.of(Collections.frequency(results, "Created"), Collections.frequency(results, "Busy")));
     assertEquals(1, postgresNumber("SELECT count(*) FROM intents"));
   }
 
   @Test
   @Tag("COORD-4")
-  void ofEightProcessesOneTakesOver() throws Exception {
+  void oneOfEightProcessesTakesOver() throws Exception {
     try (WorkerProcess first = WorkerProcess.start(postgres("first"))) {
-      assertEquals("Won", first.ask("begin r"));
+      assertEquals("Won", first.call("begin r"));
     }
-    List<String> takings = race("see r", i -> "takeover");
+    List<String> results = race("see r", i -> "takeover");
     requireEqual(
         "COORD-4/processes",
-        "of processes that replace the same owner at once one wins",
+        "exactly one concurrent takeover succeeds",
         List.of(1, PROCESSES - 1),
-        List.of(Collections.frequency(takings, "Won"), Collections.frequency(takings, "Lost")));
+        List.of(Collections.frequency(results, "Won"), Collections.frequency(results, "Lost")));
     assertEquals(2, postgresNumber("SELECT generation FROM owners WHERE resource = 'r'"));
   }
 
@@ -255,7 +255,7 @@ class ProcessesTest {
   @Tag("COORD-1")
   void eightProcessesLoseNoUpdate() throws Exception {
     try (WorkerProcess first = WorkerProcess.start(postgres("first"))) {
-      first.ask("counter k");
+      first.call("counter k");
     }
     List<String> lost = race(null, i -> "count k " + WINS);
     requireEqual(
@@ -273,30 +273,30 @@ class ProcessesTest {
   }
 
   /**
-   * Runs a command in processes that are released together.
+   * Runs a command concurrently in several processes.
    *
-   * @param before what each is told first; null for nothing
+   * @param setup a command that each process runs first, or null
    */
-  private List<String> race(String before, IntFunction<String> command) throws Exception {
+  private List<String> race(String setup, IntFunction<String> command) throws Exception {
     List<WorkerProcess> workers = new ArrayList<>();
     try {
       for (int i = 0; i < PROCESSES; i++) {
-        workers.add(WorkerProcess.begin(postgres("mark" + i)));
+        workers.add(WorkerProcess.launch(postgres("mark" + i)));
       }
       for (WorkerProcess worker : workers) {
         worker.awaitReady();
-        if (before != null) {
-          worker.ask(before);
+        if (setup != null) {
+          worker.call(setup);
         }
       }
       for (int i = 0; i < PROCESSES; i++) {
         workers.get(i).send(command.apply(i));
       }
-      List<String> answers = new ArrayList<>();
+      List<String> responses = new ArrayList<>();
       for (WorkerProcess worker : workers) {
-        answers.add(worker.answer());
+        responses.add(worker.receive());
       }
-      return answers;
+      return responses;
     } finally {
       workers.forEach(WorkerProcess::close);
     }

@@ -37,52 +37,52 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A process that opens an instance and does what it is told: a command a line in, an answer a line
- * out. {@code sqlite FILE}, or what {@link WorkerProcess#postgres} says.
+ * Opens a backend instance, executes one command per input line and prints one response per line.
+ * The arguments are {@code sqlite FILE} or those built by {@link WorkerProcess#postgres}.
  */
 final class Worker {
   private static final String QUEUE = "q";
   private static final Duration LEASE = Duration.ofSeconds(2);
   private static final String[] LARGEST = {"publish", "large", "d", "1000"};
-  private static final Duration LONG = Duration.ofHours(1);
+  private static final Duration LONG_LEASE = Duration.ofHours(1);
 
   private final CoordinationStore store;
-  private final CopyOwners copy;
+  private final SwapOwners swapOwners;
   private final String name = "worker " + ProcessHandle.current().pid();
   private FencingToken token;
-  private Duration patience = Duration.ofSeconds(30);
+  private Duration timeout = Duration.ofSeconds(30);
 
-  private Worker(Opened instance) {
+  private Worker(Services instance) {
     store = instance.coordination();
-    copy = new CopyOwners(instance.storage());
+    swapOwners = new SwapOwners(instance.storage());
   }
 
   /** The services of an instance. */
-  private record Opened(CoordinationStore coordination, StorageEngine storage) {}
+  private record Services(CoordinationStore coordination, StorageEngine storage) {}
 
   public static void main(String[] arguments) throws Exception {
     CountDownLatch serving = new CountDownLatch(1);
-    Opened instance = open(arguments, serving);
+    Services instance = open(arguments, serving);
     if (!serving.await(30, TimeUnit.SECONDS)) {
-      throw new IllegalStateException("the instance does not serve within 30 s");
+      throw new IllegalStateException("the instance did not start within 30 s");
     }
     Worker worker = new Worker(instance);
     System.out.println("ready");
     BufferedReader commands =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-      System.out.println(worker.said(line.split(" ", -1)));
+      System.out.println(worker.respond(line.split(" ", -1)));
     }
     System.exit(0);
   }
 
-  private static Opened open(String[] arguments, CountDownLatch serving) {
+  private static Services open(String[] arguments, CountDownLatch serving) {
     if (arguments[0].equals("sqlite")) {
       SqliteInstance sqlite =
           SqliteInstance.start(
               io.stillpoint.sqlite.Settings.file("worker", Path.of(arguments[1])),
               (status, reason) -> count(status, serving));
-      return new Opened(sqlite.coordination(), sqlite.storage());
+      return new Services(sqlite.coordination(), sqlite.storage());
     }
     PostgresInstance postgres =
         PostgresInstance.start(
@@ -90,14 +90,15 @@ final class Worker {
                 "worker",
                 WorkerProcess.address(arguments),
                 null,
-                // Sixteen workers and a server fit in what PostgreSQL allows by itself.
+                // Small pools, so that 16 workers and a server fit PostgreSQL's default connection
+                // limit.
                 4,
                 4,
                 Duration.ZERO,
                 64,
                 Path.of(arguments[1])),
             (status, reason) -> count(status, serving));
-    return new Opened(postgres.coordination(), postgres.storage());
+    return new Services(postgres.coordination(), postgres.storage());
   }
 
   private static void count(InstanceStatus status, CountDownLatch serving) {
@@ -106,14 +107,14 @@ final class Worker {
     }
   }
 
-  private Deadline soon() {
-    return Deadline.after(patience);
+  private Deadline newDeadline() {
+    return Deadline.after(timeout);
   }
 
-  /** An error of the store is an answer too. */
-  private String said(String[] command) throws Exception {
+  /** Returns the command's result, or the class name of the storage exception that it throws. */
+  private String respond(String[] command) throws Exception {
     try {
-      return command[0].equals("race") ? race(command) : answer(command);
+      return command[0].equals("race") ? race(command) : execute(command);
     } catch (StorageException e) {
       System.err.println(name + ": " + e);
       return e.getClass().getSimpleName();
@@ -121,30 +122,31 @@ final class Worker {
   }
 
   /**
-   * {@code race N command…} in so many threads at once, each of which has a {@code %} of its own.
+   * Handles {@code race N command...}: runs the command in N threads, replacing {@code %} with the
+   * thread index.
    */
   private String race(String[] command) throws Exception {
     int threads = Integer.parseInt(command[1]);
     ExecutorService executor = Executors.newFixedThreadPool(threads);
     try {
       CountDownLatch go = new CountDownLatch(1);
-      List<Future<String>> answers = new ArrayList<>();
+      List<Future<String>> responses = new ArrayList<>();
       for (int i = 0; i < threads; i++) {
-        String[] own = new String[command.length - 2];
-        for (int j = 0; j < own.length; j++) {
-          own[j] = command[j + 2].replace("%", Integer.toString(i));
+        String[] threadCommand = new String[command.length - 2];
+        for (int j = 0; j < threadCommand.length; j++) {
+          threadCommand[j] = command[j + 2].replace("%", Integer.toString(i));
         }
-        answers.add(
+        responses.add(
             executor.submit(
                 () -> {
                   go.await();
-                  return said(own);
+                  return respond(threadCommand);
                 }));
       }
       go.countDown();
       List<String> all = new ArrayList<>();
-      for (Future<String> answer : answers) {
-        all.add(answer.get(120, TimeUnit.SECONDS));
+      for (Future<String> response : responses) {
+        all.add(response.get(120, TimeUnit.SECONDS));
       }
       return String.join(",", all);
     } finally {
@@ -152,23 +154,30 @@ final class Worker {
     }
   }
 
-  private String answer(String[] command) {
+  private String execute(String[] command) {
     return switch (command[0]) {
       case "add" ->
-          String.valueOf(store.jobs().add(command[1], QUEUE, Bytes.EMPTY, Duration.ZERO, soon()));
+          String.valueOf(
+              store.jobs().add(command[1], QUEUE, Bytes.EMPTY, Duration.ZERO, newDeadline()));
       case "state" ->
-          store.jobs().find(command[1], soon()).map(Job::state).map(Enum::name).orElse("none");
+          store
+              .jobs()
+              .find(command[1], newDeadline())
+              .map(Job::state)
+              .map(Enum::name)
+              .orElse("none");
       case "claim" -> claim();
       case "tryclaim" -> {
-        Optional<Claim> claim = store.jobs().claim(QUEUE, name, LEASE, soon());
+        Optional<Claim> claim = store.jobs().claim(QUEUE, name, LEASE, newDeadline());
         token = claim.map(Claim::token).orElse(token);
         yield claim.map(c -> c.job().id()).orElse("none");
       }
-      case "progress" -> store.jobs().checkpoint(token, Bytes.utf8("half"), LEASE, soon()).name();
+      case "progress" ->
+          store.jobs().checkpoint(token, Bytes.utf8("half"), LEASE, newDeadline()).name();
       case "record" ->
           store
               .ownership()
-              .record(token, command.length > 1 ? command[1] : "effect", Bytes.EMPTY, soon())
+              .record(token, command.length > 1 ? command[1] : "effect", Bytes.EMPTY, newDeadline())
               .name();
       case "token" ->
           String.join(
@@ -190,36 +199,41 @@ final class Worker {
                 command[6]);
         yield "used";
       }
-      case "patience" -> {
-        patience = Duration.ofMillis(Long.parseLong(command[1]));
+      case "timeout" -> {
+        timeout = Duration.ofMillis(Long.parseLong(command[1]));
         yield "set";
       }
       case "cas" -> cas(command[1], Integer.parseInt(command[2]), Integer.parseInt(command[3]));
       case "set" -> set(command[1], Long.parseLong(command[2]), command[3]);
-      case "publish" -> published(store.publications().publish(publication(command), soon()));
+      case "publish" -> describe(store.publications().publish(publication(command), newDeadline()));
       case "longpublish" -> longPublish(command);
-      case "end" -> String.valueOf(store.intents().complete(command[1], Bytes.EMPTY, soon()));
-      case "complete" -> String.valueOf(store.jobs().complete(token, Bytes.EMPTY, soon()));
+      case "end" ->
+          String.valueOf(store.intents().complete(command[1], Bytes.EMPTY, newDeadline()));
+      case "complete" -> String.valueOf(store.jobs().complete(token, Bytes.EMPTY, newDeadline()));
       case "counter" ->
           Long.toString(
-              store.keyValues().create("counter", command[1], Bytes.utf8("0"), soon()).revision());
+              store
+                  .keyValues()
+                  .create("counter", command[1], Bytes.utf8("0"), newDeadline())
+                  .revision());
       case "drainall" -> drainAll(command[1]);
       case "claims" -> claims(command[1], Integer.parseInt(command[2]));
       case "addmany" -> addMany(command[1], Integer.parseInt(command[2]));
       case "drain" -> String.valueOf(drain());
       case "begin" ->
-          store.ownership().acquire(command[1], name, soon()).getClass().getSimpleName();
+          store.ownership().acquire(command[1], name, newDeadline()).getClass().getSimpleName();
       case "see" -> {
-        token = store.ownership().current(command[1], soon()).orElseThrow();
+        token = store.ownership().current(command[1], newDeadline()).orElseThrow();
         yield Long.toString(token.generation());
       }
-      case "takeover" -> store.ownership().takeOver(token, name, soon()).getClass().getSimpleName();
-      case "copy" -> copy.answer(command[1], command[2], soon());
+      case "takeover" ->
+          store.ownership().takeOver(token, name, newDeadline()).getClass().getSimpleName();
+      case "copy" -> swapOwners.execute(command[1], command[2], newDeadline());
       case "count" -> Integer.toString(count(command[1], Integer.parseInt(command[2])));
       case "intent" ->
           store
               .intents()
-              .begin(command[1], command[2], "kind", Bytes.EMPTY, soon())
+              .begin(command[1], command[2], "kind", Bytes.EMPTY, newDeadline())
               .getClass()
               .getSimpleName();
       default -> throw new IllegalArgumentException(command[0]);
@@ -228,17 +242,20 @@ final class Worker {
 
   private String set(String key, long revision, String value) {
     return Long.toString(
-        store.keyValues().update("counter", key, revision, Bytes.utf8(value), soon()).revision());
+        store
+            .keyValues()
+            .update("counter", key, revision, Bytes.utf8(value), newDeadline())
+            .revision());
   }
 
   /**
-   * In each round writers update a row at once, all from the same read, to the round's number;
-   * answers wins, conflicts and whatever else came.
+   * Races compare-and-set updates from the same revision in each round. Returns {@code
+   * wins/conflicts/errors}.
    */
   private String cas(String key, int writers, int rounds) {
-    int[] ends = new int[3];
+    int[] outcomes = new int[3];
     for (int round = 1; round <= rounds; round++) {
-      long read = store.keyValues().get("counter", key, soon()).orElseThrow().revision();
+      long read = store.keyValues().get("counter", key, newDeadline()).orElseThrow().revision();
       String value = Integer.toString(round);
       CyclicBarrier barrier = new CyclicBarrier(writers);
       List<CompletableFuture<Integer>> racers = new ArrayList<>();
@@ -247,9 +264,9 @@ final class Worker {
         racers.add(end);
         new Thread(() -> end.complete(update(key, read, value, barrier))).start();
       }
-      racers.forEach(racer -> ends[racer.join()]++);
+      racers.forEach(racer -> outcomes[racer.join()]++);
     }
-    return ends[0] + "/" + ends[1] + "/" + ends[2];
+    return outcomes[0] + "/" + outcomes[1] + "/" + outcomes[2];
   }
 
   private int update(String key, long read, String value, CyclicBarrier barrier) {
@@ -267,7 +284,7 @@ final class Worker {
     }
   }
 
-  /** {@code publish NAME DIGEST PARTS [SOURCE REVISION]}. */
+  /** Parses {@code publish NAME DIGEST PARTS [SOURCE REVISION]}. */
   private static NewPublication publication(String[] command) {
     List<Bytes> parts = new ArrayList<>();
     for (int i = 0; i < Integer.parseInt(command[3]); i++) {
@@ -280,23 +297,23 @@ final class Worker {
     return new NewPublication(command[1], Bytes.utf8(command[2]), sources, parts, Optional.empty());
   }
 
-  private static String published(PublishResult published) {
-    String how = published.getClass().getSimpleName();
+  private static String describe(PublishResult published) {
+    String kind = published.getClass().getSimpleName();
     if (published instanceof PublishResult.Created created) {
-      return how + " " + created.publication().id();
+      return kind + " " + created.publication().id();
     } else if (published instanceof PublishResult.Existing existing) {
-      return how + " " + existing.publication().id();
+      return kind + " " + existing.publication().id();
     }
-    return how;
+    return kind;
   }
 
   /**
-   * {@code longpublish MILLIS KEY}: prepares a publication for so long, publishes it, and answers
-   * the longest that a write of the key took meanwhile, in milliseconds.
+   * Handles {@code longpublish MILLIS KEY}: prepares a publication for that long and publishes it.
+   * Returns the result and the slowest concurrent write to the key in milliseconds.
    */
   private String longPublish(String[] command) {
     for (int i = 0; i < 200; i++) {
-      // What is measured is a write of a warm process.
+      // Warm up before measuring.
       write(command[2]);
     }
     AtomicBoolean ended = new AtomicBoolean();
@@ -304,17 +321,17 @@ final class Worker {
         CompletableFuture.supplyAsync(() -> longestWrite(command[2], ended));
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Long.parseLong(command[1]));
     while (System.nanoTime() < end) {
-      // Stands for files and network, which a publication does before it is one.
+      // Simulate the file and network I/O that precedes a publication.
       LockSupport.parkNanos(end - System.nanoTime());
     }
-    String how = published(store.publications().publish(publication(LARGEST), soon()));
+    String kind = describe(store.publications().publish(publication(LARGEST), newDeadline()));
     ended.set(true);
-    return how.split(" ", -1)[0] + " " + longest.join();
+    return kind.split(" ", -1)[0] + " " + longest.join();
   }
 
   private void write(String key) {
-    VersionedRow row = store.keyValues().get("counter", key, soon()).orElseThrow();
-    store.keyValues().update("counter", key, row.revision(), Bytes.utf8("x"), soon());
+    VersionedRow row = store.keyValues().get("counter", key, newDeadline()).orElseThrow();
+    store.keyValues().update("counter", key, row.revision(), Bytes.utf8("x"), newDeadline());
   }
 
   private long longestWrite(String key, AtomicBoolean ended) {
@@ -328,26 +345,25 @@ final class Worker {
     return TimeUnit.NANOSECONDS.toMillis(longest);
   }
 
-  /** Claims the next job as soon as it can be had. */
+  /** Polls until a job can be claimed. Returns its ID, or {@code none} on timeout. */
   private String claim() {
-    Deadline deadline = soon();
+    Deadline deadline = newDeadline();
     while (!deadline.hasPassed()) {
-      Optional<Claim> claim = store.jobs().claim(QUEUE, name, LEASE, soon());
+      Optional<Claim> claim = store.jobs().claim(QUEUE, name, LEASE, newDeadline());
       if (claim.isPresent()) {
         token = claim.get().token();
         return token.subject();
       }
-      // Leaves the database alone for a moment between two looks.
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
     return "none";
   }
 
-  /** Claims so many jobs, one after the other; answers the microseconds. */
+  /** Claims jobs sequentially and returns the elapsed microseconds. */
   private String claims(String queue, int count) {
     long began = System.nanoTime();
     for (int i = 0; i < count; i++) {
-      if (store.jobs().claim(queue, name, LONG, soon()).isEmpty()) {
+      if (store.jobs().claim(queue, name, LONG_LEASE, newDeadline()).isEmpty()) {
         throw new IllegalStateException(i + " jobs in " + queue);
       }
     }
@@ -356,19 +372,19 @@ final class Worker {
 
   private String addMany(String queue, int count) {
     for (int i = 0; i < count; i++) {
-      store.jobs().add(queue + i, queue, Bytes.EMPTY, Duration.ZERO, soon());
+      store.jobs().add(queue + i, queue, Bytes.EMPTY, Duration.ZERO, newDeadline());
     }
     return Integer.toString(count);
   }
 
-  /** Claims and completes until every job of the queue is done; answers how many were its own. */
+  /** Processes jobs until the whole queue is done, and returns how many this worker completed. */
   private String drainAll(String queue) {
     int done = 0;
     while (true) {
-      Optional<Claim> claim = store.jobs().claim(queue, name, LONG, soon());
+      Optional<Claim> claim = store.jobs().claim(queue, name, LONG_LEASE, newDeadline());
       if (claim.isPresent()) {
-        done += store.jobs().complete(claim.get().token(), Bytes.EMPTY, soon()) ? 1 : 0;
-      } else if (store.jobs().unfinished(queue, 1, soon()).isEmpty()) {
+        done += store.jobs().complete(claim.get().token(), Bytes.EMPTY, newDeadline()) ? 1 : 0;
+      } else if (store.jobs().unfinished(queue, 1, newDeadline()).isEmpty()) {
         return Integer.toString(done);
       }
     }
@@ -376,29 +392,32 @@ final class Worker {
 
   private int drain() {
     int done = 0;
-    Optional<Claim> claim = store.jobs().claim(QUEUE, name, LONG, soon());
+    Optional<Claim> claim = store.jobs().claim(QUEUE, name, LONG_LEASE, newDeadline());
     while (claim.isPresent()) {
       FencingToken held = claim.get().token();
-      store.ownership().record(held, "by " + held.id(), Bytes.EMPTY, soon());
-      done += store.jobs().complete(held, Bytes.EMPTY, soon()) ? 1 : 0;
-      claim = store.jobs().claim(QUEUE, name, LONG, soon());
+      store.ownership().record(held, "by " + held.id(), Bytes.EMPTY, newDeadline());
+      done += store.jobs().complete(held, Bytes.EMPTY, newDeadline()) ? 1 : 0;
+      claim = store.jobs().claim(QUEUE, name, LONG_LEASE, newDeadline());
     }
     return done;
   }
 
-  /** Adds one to a row so often, each time to what it has just read; returns how often it lost. */
+  /**
+   * Increments a counter by compare-and-set the given number of times, and returns the number of
+   * conflicts.
+   */
   private int count(String key, int wins) {
-    int lost = 0;
+    int conflicts = 0;
     for (int won = 0; won < wins; ) {
-      VersionedRow row = store.keyValues().get("counter", key, soon()).orElseThrow();
+      VersionedRow row = store.keyValues().get("counter", key, newDeadline()).orElseThrow();
       Bytes next = Bytes.utf8(Integer.toString(Integer.parseInt(row.value().utf8()) + 1));
       try {
-        store.keyValues().update("counter", key, row.revision(), next, soon());
+        store.keyValues().update("counter", key, row.revision(), next, newDeadline());
         won++;
       } catch (StaleRevisionException e) {
-        lost++;
+        conflicts++;
       }
     }
-    return lost;
+    return conflicts;
   }
 }

@@ -20,26 +20,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A {@link Worker} in a process of its own, with the mutant's classes if there is one. */
+/**
+ * Controls a {@link Worker} in a child process. During a mutant run the child uses the mutated
+ * classes.
+ */
 public final class WorkerProcess implements AutoCloseable {
-  private static final int SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   private final Process process;
-  private final BufferedReader answers;
+  private final BufferedReader responses;
   private final OutputStream commands;
 
   private WorkerProcess(Process process) {
     this.process = process;
-    answers =
+    responses =
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     commands = process.getOutputStream();
   }
 
   /**
-   * The arguments of a process that uses a PostgreSQL database. None is a secret: of a password
-   * there is the reference.
+   * Builds the arguments of a PostgreSQL worker. They contain a reference to the password, never
+   * the password.
    *
-   * @param mark the file of the highest epoch
+   * @param mark the file that records the highest recovery epoch
    */
   public static List<String> postgres(Address address, Path mark) {
     return List.of(
@@ -54,7 +57,7 @@ public final class WorkerProcess implements AutoCloseable {
         address.sslRootCertificate());
   }
 
-  /** The address in {@link #postgres}. */
+  /** Parses the address from arguments built by {@link #postgres}. */
   public static Address address(String[] arguments) {
     return new Address(
         arguments[2],
@@ -67,32 +70,32 @@ public final class WorkerProcess implements AutoCloseable {
         arguments[8]);
   }
 
-  /** Starts a worker, which need not serve yet. */
-  static WorkerProcess begin(List<String> arguments) throws IOException {
-    return begin(arguments, MutantLoader.changedClasses(), List.of());
+  /** Starts a worker without waiting for it to be ready. */
+  static WorkerProcess launch(List<String> arguments) throws IOException {
+    return launch(arguments, MutantLoader.changedClasses(), List.of());
   }
 
   /**
-   * Starts a worker, which need not serve yet.
+   * Starts a worker without waiting for it to be ready.
    *
-   * @param changed a folder of classes before the others; null for none
-   * @param options of its JVM
+   * @param mutatedClasses a folder to put first on the class path, or null
+   * @param options JVM options
    */
-  public static WorkerProcess begin(List<String> arguments, String changed, List<String> options)
-      throws IOException {
-    return begin(Worker.class, arguments, changed, options);
+  public static WorkerProcess launch(
+      List<String> arguments, String mutatedClasses, List<String> options) throws IOException {
+    return launch(Worker.class, arguments, mutatedClasses, options);
   }
 
-  /** The same with another program, which says ready as a worker does. */
-  public static WorkerProcess begin(
-      Class<?> program, List<String> arguments, String changed, List<String> options)
+  /** Starts another program that follows the worker's line protocol. */
+  public static WorkerProcess launch(
+      Class<?> program, List<String> arguments, String mutatedClasses, List<String> options)
       throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(options);
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m", "-cp"));
     command.add(
-        (changed == null ? "" : changed + File.pathSeparator)
+        (mutatedClasses == null ? "" : mutatedClasses + File.pathSeparator)
             + System.getProperty(
                 "surefire.test.class.path", System.getProperty("java.class.path")));
     command.add(program.getName());
@@ -102,91 +105,96 @@ public final class WorkerProcess implements AutoCloseable {
     return new WorkerProcess(builder.start());
   }
 
-  /** Starts a worker and waits until it serves. */
+  /** Starts a worker and waits until it is ready. */
   static WorkerProcess start(List<String> arguments) throws Exception {
-    WorkerProcess worker = begin(arguments);
+    WorkerProcess worker = launch(arguments);
     worker.awaitReady();
     return worker;
   }
 
   public void awaitReady() throws Exception {
-    String said = answer();
-    if (!"ready".equals(said)) {
-      throw new AssertionError("the worker said " + said);
+    String line = receive();
+    if (!"ready".equals(line)) {
+      throw new AssertionError("expected 'ready' but the worker printed " + line);
     }
   }
 
-  /** Sends a command; its answer is not waited for. */
+  /** Sends a command without waiting for the response. */
   public void send(String command) throws IOException {
     commands.write((command + "\n").getBytes(StandardCharsets.UTF_8));
     commands.flush();
   }
 
-  /** The next answer; null if the process has ended. */
-  public String answer() throws Exception {
+  /** Waits for the next response. Returns null if the process has exited. */
+  public String receive() throws Exception {
     return CompletableFuture.supplyAsync(
             () -> {
               try {
-                return answers.readLine();
+                return responses.readLine();
               } catch (IOException e) {
                 return null;
               }
             })
-        .get(SECONDS, TimeUnit.SECONDS);
+        .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
-  public String ask(String command) throws Exception {
+  public String call(String command) throws Exception {
     send(command);
-    return answer();
+    return receive();
   }
 
-  /** Whether it has not said anything yet that was not read. */
+  /** Returns whether there is no unread output. */
   public boolean isSilent() throws IOException {
-    return !answers.ready();
+    return !responses.ready();
   }
 
-  /** Waits until it has ended by itself. */
-  public void awaitEnd() throws Exception {
-    if (!process.waitFor(SECONDS, TimeUnit.SECONDS)) {
-      throw new AssertionError("a worker that has nothing to do any more lives");
+  /** Waits for the process to exit on its own. */
+  public void awaitExit() throws Exception {
+    if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      throw new AssertionError("the worker did not exit");
     }
   }
 
-  /** How it ended; it must have. */
-  public int exit() {
+  /** Returns the exit status. The process must have exited. */
+  public int exitStatus() {
     return process.exitValue();
   }
 
-  /** kill -9; returns when it has ended. */
+  /** Sends SIGKILL and waits for the process to exit. */
   public void kill() throws Exception {
     process.destroyForcibly();
-    if (!process.waitFor(SECONDS, TimeUnit.SECONDS)) {
-      throw new AssertionError("a killed worker lives");
+    if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      throw new AssertionError("the worker did not exit after SIGKILL");
     }
   }
 
-  /** STOP or CONT. */
+  /** Sends a signal, such as STOP or CONT. */
   public void signal(String name) throws Exception {
     signal(process.pid(), name);
   }
 
-  /** KILL, STOP or CONT, to a process of the test's own or its server's. */
+  /**
+   * Sends a signal to a process that the test owns. For STOP, waits until the process has paused.
+   */
   public static void signal(long pid, String name) throws Exception {
     Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(pid)).inheritIO().start();
-    if (!kill.waitFor(SECONDS, TimeUnit.SECONDS) || kill.exitValue() != 0) {
+    if (!kill.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) || kill.exitValue() != 0) {
       throw new AssertionError("kill -" + name + " failed");
     }
     if (name.equals("STOP")) {
-      Deadline deadline = Deadline.after(Duration.ofSeconds(SECONDS));
+      Deadline deadline = Deadline.after(Duration.ofSeconds(TIMEOUT_SECONDS));
       while (!isStopped(pid)) {
         if (deadline.hasPassed()) {
-          throw new AssertionError("process " + pid + " runs on after kill -STOP");
+          throw new AssertionError("process " + pid + " is still running after SIGSTOP");
         }
       }
     }
   }
 
-  /** Its threads run on until one of them has seen the signal, on a busy machine for a while. */
+  /**
+   * Checks every thread, because on a busy machine threads keep running for a while after the
+   * signal.
+   */
   private static boolean isStopped(long pid) throws IOException {
     try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid + "/task"))) {
       for (Path thread : threads.toList()) {
@@ -196,7 +204,7 @@ public final class WorkerProcess implements AutoCloseable {
         }
       }
     } catch (NoSuchFileException e) {
-      // A thread has ended meanwhile.
+      // A thread exited during the check.
       return false;
     }
     return true;

@@ -1,4 +1,5 @@
 /**
- * The coordination contract with its users as processes of their own, which are killed and frozen.
+ * Tests the coordination contract with clients in separate processes, which can be killed and
+ * paused.
  */
 package io.stillpoint.tck.process;

@@ -136,18 +136,18 @@ class SwapKillTest {
     args.add(step.name());
     Map<Integer, Integer> acknowledged = new HashMap<>();
     try (WorkerProcess server =
-        WorkerProcess.begin(
+        WorkerProcess.launch(
             KilledServer.class,
             args,
             System.getProperty("stillpoint.tck.changedClasses"),
             List.of())) {
       running.set(server);
-      for (String line = server.answer(); line != null; line = server.answer()) {
+      for (String line = server.receive(); line != null; line = server.receive()) {
         String[] write = line.split(" ", 2);
         acknowledged.put(Integer.valueOf(write[0]), Integer.valueOf(write[1]));
       }
-      server.awaitEnd();
-      assertEquals(128 + 9, server.exit(), "killed at " + step);
+      server.awaitExit();
+      assertEquals(128 + 9, server.exitStatus(), "killed at " + step);
     }
     return acknowledged;
   }

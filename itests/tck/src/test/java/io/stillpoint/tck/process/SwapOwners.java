@@ -15,39 +15,35 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Owners of a swap, as its target meets them: whoever takes it over raises the revision of the
- * copy; then it is loaded, and made to serve, under the revision that the owner knows.
+ * Simulates successive owners of a swap acting on its target table. A takeover increments the
+ * table's revision; loading and cutover use the revision that each owner last saw.
  */
-final class CopyOwners {
-  private static final TableId COPY = TableId.of("00000000-0000-0000-0000-000000000001");
+final class SwapOwners {
+  private static final TableId TARGET = TableId.of("00000000-0000-0000-0000-000000000001");
 
   private final StorageEngine storage;
-  private final Map<String, StoredTable> known = new HashMap<>();
+  private final Map<String, StoredTable> lastSeen = new HashMap<>();
 
-  CopyOwners(StorageEngine storage) {
+  SwapOwners(StorageEngine storage) {
     this.storage = storage;
   }
 
-  /**
-   * Does one thing.
-   *
-   * @return the same word, once it is done
-   */
-  String answer(String what, String owner, Deadline deadline) {
-    switch (what) {
+  /** Performs an action as the given owner and returns the action's name. */
+  String execute(String action, String owner, Deadline deadline) {
+    switch (action) {
       case "create" ->
-          known.put(
+          lastSeen.put(
               owner,
               storage.create(
-                  new NewTable(COPY, "000000000000", "copy", Spaces.FIXED, Bytes.utf8("copy"), 1),
+                  new NewTable(TARGET, "000000000000", "copy", Spaces.FIXED, Bytes.utf8("copy"), 1),
                   deadline));
       case "takeover" -> {
-        known.put(owner, storage.describe(COPY, deadline).orElseThrow());
+        lastSeen.put(owner, storage.describe(TARGET, deadline).orElseThrow());
         alter(owner, "copy", deadline);
       }
       case "load" ->
           storage.load(
-              known.get(owner).at(),
+              lastSeen.get(owner).at(),
               Spaces.ITEMS,
               List.of(
                   new Entry(
@@ -56,15 +52,15 @@ final class CopyOwners {
                       Bytes.utf8(owner))),
               deadline);
       case "switch" -> alter(owner, "serves", deadline);
-      default -> throw new IllegalArgumentException(what);
+      default -> throw new IllegalArgumentException(action);
     }
-    return what;
+    return action;
   }
 
   private void alter(String owner, String document, Deadline deadline) {
-    StoredTable table = known.get(owner);
-    known.put(
+    StoredTable table = lastSeen.get(owner);
+    lastSeen.put(
         owner,
-        storage.alter(COPY, table.revision(), Bytes.utf8(document), table.spaces(), deadline));
+        storage.alter(TARGET, table.revision(), Bytes.utf8(document), table.spaces(), deadline));
   }
 }

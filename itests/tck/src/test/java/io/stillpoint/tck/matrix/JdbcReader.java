@@ -14,31 +14,30 @@ import java.util.StringJoiner;
 import org.sqlite.SQLiteConfig;
 
 /**
- * A process that reads a database by JDBC and nothing of the backend's, for a machine without
- * {@code psql} or {@code sqlite3}. Arguments as a worker's; a statement a line, each on a
- * connection of its own, and an answer a line: {@link #ANSWER} or {@code !}, and the text in
- * Base64.
+ * Runs SQL through plain JDBC in a separate process, for machines without {@code psql} or {@code
+ * sqlite3}. Takes the same arguments as a worker. Runs each input line on a new connection and
+ * prints {@link #SUCCESS} or {@code !}, followed by the result in Base64.
  */
-final class PlainReader {
-  static final char ANSWER = '=';
+final class JdbcReader {
+  static final char SUCCESS = '=';
 
-  private PlainReader() {}
+  private JdbcReader() {}
 
   public static void main(String[] arguments) throws Exception {
     System.out.println("ready");
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      System.out.println(answer(arguments, line));
+      System.out.println(execute(arguments, line));
     }
   }
 
-  private static String answer(String[] arguments, String sql) {
+  private static String execute(String[] arguments, String sql) {
     try (Connection connection = open(arguments);
         Statement statement = connection.createStatement()) {
-      return ANSWER + encoded(statement.execute(sql) ? text(statement.getResultSet()) : "");
+      return SUCCESS + encode(statement.execute(sql) ? text(statement.getResultSet()) : "");
     } catch (SQLException e) {
-      return "!" + encoded(String.valueOf(e.getMessage()));
+      return "!" + encode(String.valueOf(e.getMessage()));
     }
   }
 
@@ -55,7 +54,7 @@ final class PlainReader {
     return connection;
   }
 
-  /** As psql and sqlite3 print it. */
+  /** Formats rows as psql and sqlite3 do. */
   private static String text(ResultSet rows) throws SQLException {
     StringJoiner lines = new StringJoiner("\n");
     while (rows.next()) {
@@ -69,7 +68,7 @@ final class PlainReader {
     return lines.toString();
   }
 
-  private static String encoded(String text) {
+  private static String encode(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -15,12 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The two trees of migrations end at the same: the coordination tables of both have the same
- * columns, but for the one that is named here, and each tree's versions have no gap. The numbers
- * themselves differ, since PostgreSQL's tree begins later.
+ * Checks that the SQLite and PostgreSQL migrations produce the same coordination columns and have
+ * no version gaps. The two backends number their migrations independently.
  */
 @Tag("COORD-6")
-class TreesTest {
+class SchemaParityTest {
   private static final Set<String> TABLES =
       Set.of(
           "revisions",
@@ -34,8 +33,8 @@ class TreesTest {
           "publication_sources",
           "publication_parts");
 
-  /** A file is one database; a name on a server may be another by now. */
-  private static final Set<String> OF_POSTGRES = Set.of("recovery_epoch.identity");
+  /** Only PostgreSQL needs to detect that a database was replaced under the same name. */
+  private static final Set<String> POSTGRES_ONLY = Set.of("recovery_epoch.identity");
 
   private static final String IN =
       " IN "
@@ -46,9 +45,9 @@ class TreesTest {
   @TempDir Path folder;
 
   @Test
-  void bothTreesMakeTheSameCoordinationTables() throws Exception {
+  void backendsCreateSameCoordinationColumns() throws Exception {
     Set<String> expected =
-        made(
+        queryFreshDatabase(
             Store.SQLITE,
             "SELECT m.name || '.' || c.name FROM sqlite_schema m JOIN pragma_table_info(m.name) c"
                 + " WHERE m.type = 'table' AND m.name"
@@ -56,30 +55,30 @@ class TreesTest {
     assertEquals(
         TABLES,
         expected.stream().map(name -> name.split("\\.", -1)[0]).collect(Collectors.toSet()));
-    expected.addAll(OF_POSTGRES);
+    expected.addAll(POSTGRES_ONLY);
     assertEquals(
         expected,
-        made(
+        queryFreshDatabase(
             Store.POSTGRES,
             "SELECT table_name || '.' || column_name FROM information_schema.columns"
                 + " WHERE table_schema = 'stillpoint' AND table_name"
                 + IN));
   }
 
-  /** What a new database has, after its versions were looked at. */
-  private Set<String> made(Store store, String sql) throws Exception {
-    Row row = new Row("COORD-6", "trees", store, null, false, Map.of(), run -> {});
-    Path own = folder.resolve(store.name());
-    Files.createDirectories(own);
+  /** Creates a database, checks its migration versions and returns the rows of a query. */
+  private Set<String> queryFreshDatabase(Store store, String sql) throws Exception {
+    Row row = new Row("COORD-6", "trees", store, null, Map.of(), run -> {});
+    Path storeFolder = folder.resolve(store.name());
+    Files.createDirectories(storeFolder);
     try (Run run =
-        new Run(row, own, new ScratchServer(TestServer.address("postgres"), true), false)) {
+        new Run(row, storeFolder, new ScratchServer(TestServer.address("postgres"), true), false)) {
       run.client();
-      int versions = Integer.parseInt(run.value("SELECT count(*) FROM migrations"));
+      int versions = Integer.parseInt(run.query("SELECT count(*) FROM migrations"));
       assertEquals(
           "1/" + versions,
-          run.value("SELECT min(version) || '/' || max(version) FROM migrations"),
+          run.query("SELECT min(version) || '/' || max(version) FROM migrations"),
           "a gap in the versions of " + store.title());
-      return lines(run.value(sql));
+      return lines(run.query(sql));
     }
   }
 
