@@ -5,20 +5,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * One instance's settings, checked.
+ * The validated settings of a SQLite instance.
  *
- * @param instance its name
+ * @param instance the instance name
  * @param path the database file, or null for an in-memory database
- * @param controlPlaneDelay how long a table's transition takes at least
- * @param concurrency how many calls may run at once
- * @param readers connections that read; an in-memory database has one connection for all, and
- *     counts its slots by this number all the same
+ * @param controlPlaneDelay the minimum duration of a table state transition
+ * @param concurrency the maximum number of concurrent calls
+ * @param readers the number of read connections. An in-memory database has a single connection, and
+ *     uses this value only to compute its permits.
  */
 public record Settings(
     String instance, Path path, Duration controlPlaneDelay, int concurrency, int readers)
     implements InstanceSettings {
   /**
-   * @throws IllegalArgumentException naming the key, the value's problem and the allowed form
+   * Validates the settings.
+   *
+   * @throws IllegalArgumentException naming the invalid key and the allowed values
    */
   public Settings {
     InstanceSettings.validate(instance, controlPlaneDelay, concurrency);
@@ -26,12 +28,12 @@ public record Settings(
     InstanceSettings.requireRange("readers", readers, 1, 64, "connections");
   }
 
-  /** A file database with the defaults. */
+  /** Returns the default settings for a file database. */
   public static Settings file(String instance, Path path) {
     return new Settings(instance, path, DEFAULT_CONTROL_PLANE_DELAY, DEFAULT_CONCURRENCY, 8);
   }
 
-  /** An in-memory database with the defaults. */
+  /** Returns the default settings for an in-memory database. */
   public static Settings memory(String instance) {
     return new Settings(instance, null, DEFAULT_CONTROL_PLANE_DELAY, DEFAULT_CONCURRENCY, 8);
   }
@@ -45,7 +47,7 @@ public record Settings(
     return path == null;
   }
 
-  /** Long holders at once, and so snapshots: half as many as there are readers (SNAP-8). */
+  /** Returns the limit on concurrent snapshots and online copies: half the readers (SNAP-8). */
   @Override
   public int permits() {
     return Math.max(1, readers / 2);

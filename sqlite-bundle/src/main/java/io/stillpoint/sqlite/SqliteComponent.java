@@ -44,7 +44,7 @@ public final class SqliteComponent {
             configuration,
             PROPERTIES,
             (values, dataFolder, listener) ->
-                SqliteInstance.start(ConfiguredSettings.of(values, dataFolder), listener));
+                SqliteInstance.start(SettingsParser.parse(values, dataFolder), listener));
   }
 
   @Deactivate

@@ -9,30 +9,30 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     description = "One embedded database; copy the file to add another instance.")
 @interface SqliteConfiguration {
   @AttributeDefinition(
-      description = "The instance's name, unique in the server: letters, digits, '-' and '_'.")
+      description = "Instance name, unique within the server: letters, digits, '-' and '_'.")
   String instance();
 
   @AttributeDefinition(
       required = false,
       description =
-          "The database file; a relative path starts at the data folder. Left out with memory=true.")
+          "Database file, absolute or relative to the data folder. Omit with memory=true.")
   String path() default "";
 
-  @AttributeDefinition(
-      description = "true: keep the tables in memory; they are gone when the server stops.")
+  @AttributeDefinition(description = "Keep tables in memory. They are lost when the server stops.")
   boolean memory() default false;
 
   @AttributeDefinition(
       description =
-          "Milliseconds that creating, changing or deleting a table takes at least (0 to 3600000).")
+          "Minimum time to create, update or delete a table, in milliseconds (0 to 3600000).")
   long controlPlaneDelay() default 250;
 
-  @AttributeDefinition(description = "Calls that may run at once (1 to 1024); more answer 503.")
+  @AttributeDefinition(
+      description = "Maximum concurrent calls (1 to 1024). Excess calls get HTTP 503.")
   int concurrency() default 64;
 
   @AttributeDefinition(
       description =
-          "Connections that read (1 to 64). Half as many snapshots and online copies may be open at"
-              + " once, at least one.")
+          "Read connections (1 to 64). Concurrent snapshots and online copies are limited"
+              + " to half this number, at least one.")
   int readers() default 8;
 }

@@ -9,8 +9,8 @@ import io.stillpoint.sqlite.coordination.SqliteCoordination;
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.database.DatabaseException;
 import io.stillpoint.sqlite.database.DatabaseFile;
-import io.stillpoint.sqlite.snapshot.SnapshotParts;
-import io.stillpoint.sqlite.snapshot.SqliteCopies;
+import io.stillpoint.sqlite.snapshot.SnapshotOptions;
+import io.stillpoint.sqlite.snapshot.SqliteOnlineCopy;
 import io.stillpoint.sqlite.snapshot.SqliteSnapshots;
 import io.stillpoint.sqlite.storage.SqliteStorage;
 import io.stillpoint.support.concurrent.Backoff;
@@ -23,9 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One configured instance: owns the file, opens the database on a thread of its own, and opens it
- * again after an error that closed it (OPS-9). Its services can be called from the start; until it
- * serves, calls are transient.
+ * Runs one SQLite instance. It holds exclusive ownership of the database file, and reopens the
+ * database after a fatal error such as a full disk (OPS-9).
  */
 public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Session> {
 
@@ -33,9 +32,9 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
   private static final Backoff BACKOFF =
       new Backoff(Duration.ofMillis(250), Duration.ofSeconds(30));
 
-  private static final Duration CLOSE_BOUND = Duration.ofSeconds(5);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** An open database, and the storage on it. */
+  /** An open database and its storage service. */
   record Session(Database database, SqliteStorage storage) {}
 
   private final Settings settings;
@@ -51,13 +50,13 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
 
   private boolean failedPermanently;
 
-  /** What a lost file held is being saved, and ends with this process if that is not awaited. */
+  /** True while the contents of a lost file are being saved. Exiting now would lose them. */
   private volatile boolean rescuing;
 
   /** Why the open database failed; null while it is healthy. */
   private volatile String failure;
 
-  private SqliteInstance(Settings settings, StatusListener listener, SnapshotParts parts) {
+  private SqliteInstance(Settings settings, StatusListener listener, SnapshotOptions options) {
     super(settings, listener, BACKOFF);
     this.settings = settings;
     file = settings.inMemory() ? null : new DatabaseFile(settings.path());
@@ -69,23 +68,27 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
             /* commitMayBlock= */ false,
             this::abort);
     snapshots =
-        new SqliteSnapshots(settings.instance(), () -> requireSession().database(), slots, parts);
+        new SqliteSnapshots(settings.instance(), () -> requireSession().database(), slots, options);
     copies =
         settings.inMemory()
             ? null
-            : new SqliteCopies(settings.instance(), () -> requireSession().database(), slots);
+            : new SqliteOnlineCopy(settings.instance(), () -> requireSession().database(), slots);
     coordination = new SqliteCoordination(() -> requireSession().database());
   }
 
-  /** Starts an instance; it serves, or says why not, soon after. */
+  /**
+   * Starts an instance without waiting. The listener receives the result of opening the database.
+   */
   public static SqliteInstance start(Settings settings, StatusListener listener) {
-    return start(settings, listener, SnapshotParts.standard());
+    return start(settings, listener, SnapshotOptions.standard());
   }
 
-  /** The same, with parts of its own; tests put their pauses there. */
+  /**
+   * Starts an instance with custom snapshot options, which tests use to inject pauses and faults.
+   */
   public static SqliteInstance start(
-      Settings settings, StatusListener listener, SnapshotParts parts) {
-    SqliteInstance instance = new SqliteInstance(settings, listener, parts);
+      Settings settings, StatusListener listener, SnapshotOptions options) {
+    SqliteInstance instance = new SqliteInstance(settings, listener, options);
     instance.startThread("sqlite");
     return instance;
   }
@@ -122,7 +125,7 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
       serve();
     } catch (DatabaseException e) {
       report(InstanceStatus.FAILED, e.getMessage());
-      failedPermanently = e.isLasting();
+      failedPermanently = e.isPermanent();
     }
   }
 
@@ -139,15 +142,15 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
     }
   }
 
-  /** Opens, serves until the instance is closed or the database fails, and ends the database. */
+  /** Opens the database, serves until the instance closes or the database fails, then closes it. */
   private void serve() throws DatabaseException {
     failure = null;
     Database database =
         Database.open(
             settings.instance(),
-            file == null ? null : file.own(),
+            file == null ? null : file.acquire(),
             settings.readers(),
-            this::failed);
+            this::onFailure);
     try {
       SqliteStorage opened =
           SqliteStorage.start(settings.instance(), database, slots, settings.controlPlaneDelay());
@@ -159,63 +162,63 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
       opened.stop();
     } finally {
       setSession(null);
-      if (!database.end(failure == null ? STOPPED : failure)) {
+      if (!database.shutDown(failure == null ? STOPPED : failure)) {
         LOG.warn(
-            "Instance {}: a call has not come back; {} is given up when it has",
+            "Instance {}: a call is still running; {} will be released when it returns",
             settings.instance(),
             settings.location());
         if (failure != null) {
-          reportEnding(failure);
+          reportFailureQuietly(failure);
         }
       }
-      database.close(this::rescueBegins);
+      database.close(this::onRescueStarted);
       rescuing = false;
     }
-    if (database.loss() != null) {
-      throw new DatabaseException(database.loss(), true, null);
+    if (database.lossMessage() != null) {
+      throw new DatabaseException(database.lossMessage(), true, null);
     }
     if (failure != null) {
       report(InstanceStatus.FAILED, failure);
     }
   }
 
-  private void rescueBegins(String sentence) {
+  private void onRescueStarted(String message) {
     if (!rescuing) {
       rescuing = true;
-      reportEnding(sentence);
+      reportFailureQuietly(message);
     }
   }
 
-  /** While handles are open, which are closed whatever becomes of the report. */
-  private void reportEnding(String sentence) {
+  /** Reports a failure without letting a listener's exception prevent the handles from closing. */
+  private void reportFailureQuietly(String message) {
     try {
-      report(InstanceStatus.FAILED, sentence);
+      report(InstanceStatus.FAILED, message);
     } catch (RuntimeException e) {
-      LOG.error("Instance {}: nobody was told: {}", settings.instance(), sentence, e);
+      LOG.error("Instance {}: cannot report failure: {}", settings.instance(), message, e);
     }
   }
 
-  private void failed(String sentence) {
+  private void onFailure(String message) {
     if (failure == null) {
-      failure = sentence;
-      wakeUp(sentence);
+      failure = message;
+      wakeUp(message);
     }
   }
 
   /**
-   * Leaves service: every call returns, every native handle is closed, the file is given up. Takes
-   * some seconds at most: what a slow disk still holds is closed and given up later. But it waits
-   * for as long as what a lost file held is being saved.
+   * Aborts all calls, closes all connections and releases the file. Waits at most five seconds; if
+   * a slow disk holds a call longer, cleanup finishes in the background. The exception is the
+   * rescue of a lost file, which is awaited without limit.
    */
   @Override
   public void close() {
-    close(CLOSE_BOUND);
+    close(CLOSE_TIMEOUT);
   }
 
-  /** The same with another bound, which is above zero. */
-  void close(Duration bound) {
+  /** Closes the instance with a custom timeout, which must be positive. */
+  void close(Duration timeout) {
     beginClose();
-    awaitClosed(bound);
+    awaitClosed(timeout);
     if (rescuing) {
       LOG.warn("Instance {} will close once its data is saved", settings.instance());
       awaitClosed(null);

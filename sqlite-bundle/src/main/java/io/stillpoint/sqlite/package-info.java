@@ -1,2 +1,2 @@
-/** The SQLite backend: its configuration, its component, and one running instance. */
+/** The SQLite backend: configuration, OSGi component and instance lifecycle. */
 package io.stillpoint.sqlite;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that is killed by -9 while it commits. */
+/** Kills a process with SIGKILL while it commits. */
 @Timeout(120)
 class KillTest {
   private static final long SEED = Long.getLong("stillpoint.seed", System.nanoTime());
@@ -33,22 +33,22 @@ class KillTest {
 
   @Test
   @Tag("DDB-12")
-  void nothing_acknowledged_is_lost_and_every_batch_is_whole() throws Exception {
+  void keepsAcknowledgedBatchesIntactAfterKill() throws Exception {
     System.out.println("KillTest -Dstillpoint.seed=" + SEED);
     Path file = folder.resolve("t.db");
     Path log = folder.resolve("classes.log");
-    List<String> command = new ArrayList<>(Child.command("write", file.toString()));
+    List<String> command = new ArrayList<>(ChildProcess.command("write", file.toString()));
     command.add(1, "-Xlog:class+load:file=" + log);
     Process child = new ProcessBuilder(command).redirectErrorStream(true).start();
     List<String> acknowledged = new ArrayList<>();
     try (BufferedReader lines = child.inputReader()) {
-      int enough = 100 + new Random(SEED).nextInt(500);
+      int killAfter = 100 + new Random(SEED).nextInt(500);
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.startsWith("acknowledged ")) {
           acknowledged.add(line.substring("acknowledged ".length()));
-          if (acknowledged.size() == enough) {
-            anotherProcessIsRefused(file, child.pid());
-            // Not Process.destroyForcibly, which closes the stream: what was said must be read.
+          if (acknowledged.size() == killAfter) {
+            assertFileLocked(file, child.pid());
+            // Process.destroyForcibly would close the stream before all acknowledgments are read.
             assertTrue(child.toHandle().destroyForcibly(), "the kill is sent");
           }
         }
@@ -56,13 +56,14 @@ class KillTest {
     } finally {
       child.destroyForcibly();
     }
-    assertTrue(child.waitFor(20, TimeUnit.SECONDS), "the child ends");
+    assertTrue(child.waitFor(20, TimeUnit.SECONDS), "the child must exit");
     assertTrue(acknowledged.size() >= 100, acknowledged.size() + " acknowledged");
 
-    try (Started started = Started.serving(Settings.file("t", file))) {
-      StoredTable table = started.storage().tables(Started.in(10)).get(0);
+    try (SqliteFixture started = SqliteFixture.serving(Settings.file("t", file))) {
+      StoredTable table = started.storage().tables(SqliteFixture.inSeconds(10)).get(0);
       for (String name : acknowledged) {
-        assertTrue(Child.isWhole(started, table, name), name + " was acknowledged and is lost");
+        assertTrue(
+            ChildProcess.isComplete(started, table, name), name + " was acknowledged and is lost");
       }
       Map<String, Integer> found = new HashMap<>();
       for (Entry entry : all(started, table)) {
@@ -70,12 +71,12 @@ class KillTest {
         found.merge(key.substring(0, key.indexOf('/')), 1, Integer::sum);
         assertEquals(EntryHeader.LENGTH, entry.value().length());
       }
-      found.forEach((name, count) -> assertEquals(Child.TOGETHER, count, name));
+      found.forEach((name, count) -> assertEquals(ChildProcess.ENTRIES_PER_BATCH, count, name));
     }
-    driverManagerWasNotMet(log);
+    assertDriverNotRegistered(log);
   }
 
-  private static List<Entry> all(Started started, StoredTable table) {
+  private static List<Entry> all(SqliteFixture started, StoredTable table) {
     return started
         .storage()
         .range(
@@ -87,19 +88,19 @@ class KillTest {
                 1L << 40,
                 Fetch.HEADERS,
                 true),
-            Started.in(20))
+            SqliteFixture.inSeconds(20))
         .entries();
   }
 
-  private static void anotherProcessIsRefused(Path file, long owner) {
-    try (Started started = Started.begin(Settings.file("t", file))) {
+  private static void assertFileLocked(Path file, long owner) {
+    try (SqliteFixture started = SqliteFixture.start(Settings.file("t", file))) {
       String reason = started.await(InstanceStatus.FAILED);
       assertTrue(reason.contains("is in use by process " + owner + ": stop that server"), reason);
     }
   }
 
-  /** The driver's entrance registers itself with the JVM when its class is loaded. */
-  private static void driverManagerWasNotMet(Path log) throws Exception {
+  /** Checks that org.sqlite.JDBC was not loaded; loading it registers it with DriverManager. */
+  private static void assertDriverNotRegistered(Path log) throws Exception {
     List<String> loaded = Files.readAllLines(log);
     assertTrue(loaded.stream().anyMatch(l -> l.contains(" org.sqlite.core.NativeDB ")));
     assertTrue(loaded.stream().noneMatch(l -> l.contains(" org.sqlite.JDBC ")));

@@ -27,13 +27,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A call that is still inside SQLite when its instance ends, as one is whose sync a slow disk
- * holds: nothing can cut it short, and its handle is closed when it has come back.
+ * Tests closing an instance while an uninterruptible call, such as a slow sync, is inside SQLite.
+ * The connection must stay open until the call returns.
  */
 @Timeout(60)
 class LateCallTest {
-  /** Long enough for an instance that gives up to have done so. */
-  private static final Duration PATIENCE = Duration.ofMillis(2_500);
+  /** Longer than the instance's internal shutdown timeouts. */
+  private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(2_500);
 
   @TempDir Path folder;
   private final CountDownLatch held = new CountDownLatch(1);
@@ -52,14 +52,14 @@ class LateCallTest {
     return Settings.file("t", file());
   }
 
-  /** Not to be interrupted, like a sync. */
+  /** Blocks uninterruptibly, like a sync. */
   private void hold() {
     held.countDown();
     release.join();
   }
 
-  /** Keeps the thread that writes until the release: what depends on a commit runs there. */
-  private void holdWriter(Started started, StoredTable table) {
+  /** Blocks the writer thread inside a commit's dependent action. */
+  private void holdWriter(SqliteFixture started, StoredTable table) {
     Thread test = Thread.currentThread();
     Batch batch =
         new Batch(
@@ -69,15 +69,15 @@ class LateCallTest {
                 Change.put(
                     table.id(),
                     Spaces.ITEMS,
-                    Started.key("a"),
+                    SqliteFixture.key("a"),
                     Expectation.any(),
-                    Started.value(Started.key("a"), 10))));
-    // One that is committed before anything depends on it holds nobody.
+                    SqliteFixture.value(SqliteFixture.key("a"), 10))));
+    // Retry if the commit finished before the action was attached, which runs it on this thread.
     while (held.getCount() > 0) {
       CompletableFuture<Void> after =
           started
               .storage()
-              .commit(batch, Started.in(10))
+              .commit(batch, SqliteFixture.inSeconds(10))
               .thenRun(
                   () -> {
                     if (Thread.currentThread() != test) {
@@ -91,9 +91,9 @@ class LateCallTest {
     }
   }
 
-  private void assertSuccessorServesWhenItHasComeBack(Started ending) {
-    ending.instance.close(PATIENCE);
-    try (Started successor = Started.begin(settings())) {
+  private void assertSuccessorServesAfterRelease(SqliteFixture closing) {
+    closing.instance.close(CLOSE_TIMEOUT);
+    try (SqliteFixture successor = SqliteFixture.start(settings())) {
       String reason = successor.await(InstanceStatus.FAILED);
       assertTrue(reason.contains("is in use by another instance"), reason);
       release.complete(null);
@@ -103,46 +103,46 @@ class LateCallTest {
 
   @Test
   @Tag("RT-3")
-  void a_successor_serves_once_a_late_write_has_come_back() {
-    Started started = Started.serving(settings());
+  void releasesFileAfterBlockedWriteReturns() {
+    SqliteFixture started = SqliteFixture.serving(settings());
     holdWriter(started, started.table("a"));
-    assertSuccessorServesWhenItHasComeBack(started);
+    assertSuccessorServesAfterRelease(started);
   }
 
   @Test
   @Tag("RT-3")
-  void a_successor_serves_once_a_late_copy_has_come_back() throws Exception {
-    Started.serving(settings()).close();
+  void releasesFileAfterBlockedCopyReturns() throws Exception {
+    SqliteFixture.serving(settings()).close();
     OpenTest.run(
         file(),
         "CREATE TABLE filler AS WITH RECURSIVE n(i) AS"
             + " (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000) SELECT i FROM n");
-    Started started = Started.serving(settings());
+    SqliteFixture started = SqliteFixture.serving(settings());
     Thread copy =
         new Thread(
             () -> {
               try {
                 started.instance.copies().copyTo(folder.resolve("copy.db"), bytes -> hold());
               } catch (java.io.IOException | RuntimeException e) {
-                // It was ended.
+                // Expected: closing the instance aborts the copy.
               }
             });
     copy.start();
     assertTrue(held.await(10, TimeUnit.SECONDS), "the copy reports progress");
-    assertSuccessorServesWhenItHasComeBack(started);
+    assertSuccessorServesAfterRelease(started);
     copy.join();
-    assertFalse(Files.exists(folder.resolve("copy.db")), "a copy that was ended is none");
+    assertFalse(Files.exists(folder.resolve("copy.db")), "an aborted copy must leave no file");
   }
 
   @Test
   @Tag("OPS-9")
-  void a_replaced_file_is_saved_once_a_late_write_has_come_back() throws Exception {
+  void rescuesReplacedFileAfterBlockedWriteReturns() throws Exception {
     Path copy = folder.resolve("copy.db");
-    Started.serving(settings()).close();
+    SqliteFixture.serving(settings()).close();
     Files.copy(file(), copy);
     byte[] content = Files.readAllBytes(copy);
     StoredTable lost;
-    try (Started started = Started.serving(settings())) {
+    try (SqliteFixture started = SqliteFixture.serving(settings())) {
       lost = started.table("a");
       holdWriter(started, lost);
       Files.move(copy, file(), StandardCopyOption.REPLACE_EXISTING);
@@ -155,10 +155,13 @@ class LateCallTest {
       reason = started.await(InstanceStatus.FAILED);
       assertTrue(reason.contains("is saved in " + folder.resolve("t.db-saved")), reason);
     }
-    assertEquals(-1, Arrays.mismatch(content, Files.readAllBytes(file())), "it is not touched");
+    assertEquals(
+        -1,
+        Arrays.mismatch(content, Files.readAllBytes(file())),
+        "the replacement must be unchanged");
     Files.move(folder.resolve("t.db-saved"), file(), StandardCopyOption.REPLACE_EXISTING);
-    try (Started started = Started.serving(settings())) {
-      assertEquals(List.of(lost), started.storage().tables(Started.in(10)));
+    try (SqliteFixture started = SqliteFixture.serving(settings())) {
+      assertEquals(List.of(lost), started.storage().tables(SqliteFixture.inSeconds(10)));
     }
   }
 }

@@ -22,9 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Does what docs/writing-a-backend/README.md tells a reader who never saw OSGi: types every command of it in its
- * order, and wants to see what it shows. Maven finds here what it has downloaded before, and keeps
- * what the guide installs apart from the user's own repository.
+ * Runs every command in docs/writing-a-backend/README.md in order and checks the documented output.
+ * Maven reuses its downloads, but installs into a temporary repository.
  */
 @Tag("VEND-1")
 @Tag("guide")
@@ -32,18 +31,18 @@ class VendorGuideIT {
   private static final Path ROOT = Path.of(System.getProperty("stillpoint.root"));
   private static final String SHELL = "```sh";
   private static final String SERVER = "```sh server";
-  private static final String SHOWN = "```text";
+  private static final String OUTPUT = "```text";
   private static final String END = "```";
 
-  /** The guide's port; another process may have it here. */
+  /** The port in the guide, which the test replaces with a free one. */
   private static final String PORT = "8100";
 
-  private static final int MOST_LINES = 400;
-  private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;]*m");
+  private static final int MAX_LINES = 400;
+  private static final Pattern COLOR = Pattern.compile("\u001b\\[[0-9;]*m");
 
   @TempDir private Path folder;
 
-  /** Into the checkout and to what Maven has downloaded. */
+  /** Symbolic links into the checkout and the local Maven repository. */
   private final List<Path> links = new ArrayList<>();
 
   private Path checkout;
@@ -54,21 +53,22 @@ class VendorGuideIT {
   /**
    * A block of commands.
    *
-   * @param serves whether it is typed in a terminal of its own, and goes on there
-   * @param shown lines that it prints, in this order, among others
+   * @param startsServer whether the block keeps running in the background
+   * @param expected lines that must appear in the output, in this order
    */
-  private record Step(boolean serves, String commands, List<String> shown) {}
+  private record Step(boolean startsServer, String commands, List<String> expected) {}
 
   private static List<Step> steps() throws IOException {
     List<Step> steps = new ArrayList<>();
-    Iterator<String> lines = Files.readAllLines(ROOT.resolve("docs/writing-a-backend/README.md")).iterator();
+    Iterator<String> lines =
+        Files.readAllLines(ROOT.resolve("docs/writing-a-backend/README.md")).iterator();
     while (lines.hasNext()) {
       String line = lines.next();
       if (line.equals(SHELL) || line.equals(SERVER)) {
         String commands = String.join("\n", block(lines));
         steps.add(new Step(line.equals(SERVER), commands, new ArrayList<>()));
-      } else if (line.equals(SHOWN)) {
-        steps.get(steps.size() - 1).shown().addAll(block(lines));
+      } else if (line.equals(OUTPUT)) {
+        steps.get(steps.size() - 1).expected().addAll(block(lines));
       }
     }
     return steps;
@@ -83,27 +83,30 @@ class VendorGuideIT {
   }
 
   @Test
-  void everyCommandOfTheGuideDoesWhatItShows() throws Exception {
+  void guideCommandsProduceDocumentedOutput() throws Exception {
     prepare();
     List<Step> steps = steps();
     assertTrue(steps.size() > 5, () -> "the guide's commands: " + steps);
     for (Step step : steps) {
-      if (step.serves()) {
-        server = type(step);
+      if (step.startsServer()) {
+        server = launch(step);
         awaitServing();
       } else {
-        Process typed = type(step);
-        String said = new String(typed.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, typed.waitFor(), () -> step.commands() + "\n" + said);
-        requireShown(step, said);
+        Process process = launch(step);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), () -> step.commands() + "\n" + output);
+        assertOutput(step, output);
       }
     }
-    assertTrue(server != null && server.waitFor() == 0, "the guide has ended its server");
+    assertTrue(server != null && server.waitFor() == 0, "the guide must stop its server");
     long lines = lines(folder.resolve("shelf/src/main"));
-    assertTrue(lines > 0 && lines < MOST_LINES, () -> "a whole backend has " + lines + " lines");
+    assertTrue(
+        lines > 0 && lines < MAX_LINES, () -> "the generated backend has " + lines + " lines");
   }
 
-  /** The checkout's scripts and examples in a folder where the guide may write beside it. */
+  /**
+   * Links the scripts and examples into a temporary checkout, next to which the guide can write.
+   */
   private void prepare() throws IOException {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = Integer.toString(free.getLocalPort());
@@ -111,7 +114,7 @@ class VendorGuideIT {
     checkout = folder.resolve("stillpoint");
     linkAll(ROOT.resolve("bin"), checkout.resolve("bin"), "");
     link(ROOT.resolve("examples"), checkout.resolve("examples"));
-    // Failsafe tells where Maven keeps what it has downloaded.
+    // Failsafe sets this property to the local Maven repository.
     Path downloaded =
         Path.of(
             System.getProperty(
@@ -121,7 +124,7 @@ class VendorGuideIT {
     linkAll(downloaded.resolve("io"), repository.resolve("io"), "stillpoint");
   }
 
-  /** Links all of a folder but one thing. */
+  /** Links every entry of a folder except one. */
   private void linkAll(Path from, Path to, String except) throws IOException {
     Files.createDirectories(to);
     try (Stream<Path> files = Files.list(from)) {
@@ -135,7 +138,7 @@ class VendorGuideIT {
     links.add(Files.createSymbolicLink(to, file));
   }
 
-  private Process type(Step step) throws IOException {
+  private Process launch(Step step) throws IOException {
     ProcessBuilder shell =
         new ProcessBuilder("bash", "-euo", "pipefail", "-c", step.commands().replace(PORT, port))
             .directory(checkout.toFile())
@@ -147,34 +150,41 @@ class VendorGuideIT {
     return shell.start();
   }
 
-  /** A server that cannot serve says why, and ends. */
+  /** Waits for the ready message. A server that fails to start exits instead. */
   private void awaitServing() throws IOException {
-    BufferedReader said = server.inputReader(StandardCharsets.UTF_8);
+    BufferedReader output = server.inputReader(StandardCharsets.UTF_8);
     List<String> lines = new ArrayList<>();
     do {
-      lines.add(said.readLine());
-      assertFalse(lines.contains(null), () -> "the server did not serve: " + lines);
+      lines.add(output.readLine());
+      assertFalse(lines.contains(null), () -> "the server did not start: " + lines);
     } while (!lines.get(lines.size() - 1).contains("serves DynamoDB requests"));
   }
 
-  private static void requireShown(Step step, String said) {
-    Iterator<String> lines = said.lines().map(VendorGuideIT::plain).iterator();
-    for (String shown : step.shown()) {
+  private static void assertOutput(Step step, String output) {
+    Iterator<String> lines = output.lines().map(VendorGuideIT::normalize).iterator();
+    for (String expected : step.expected()) {
       Pattern wanted =
-          Pattern.compile(Pattern.quote(plain(shown)).replace("…", "\\E.*\\Q"), Pattern.DOTALL);
+          Pattern.compile(
+              Pattern.quote(normalize(expected)).replace("…", "\\E.*\\Q"), Pattern.DOTALL);
       boolean found = false;
       while (!found && lines.hasNext()) {
         found = wanted.matcher(lines.next()).matches();
       }
       assertTrue(
           found,
-          () -> "docs/writing-a-backend/README.md shows '" + shown + "' after\n" + step.commands() + "\n" + said);
+          () ->
+              "docs/writing-a-backend/README.md shows '"
+                  + expected
+                  + "' after\n"
+                  + step.commands()
+                  + "\n"
+                  + output);
     }
   }
 
-  /** Without colours, the width of columns, and what Maven puts before each line. */
-  private static String plain(String line) {
-    return COLOUR
+  /** Strips colors, column padding and Maven's log level prefix. */
+  private static String normalize(String line) {
+    return COLOR
         .matcher(line)
         .replaceAll("")
         .replaceFirst("^\\[(INFO|WARNING)\\] ", "")
@@ -193,7 +203,7 @@ class VendorGuideIT {
   }
 
   @AfterEach
-  void end() throws IOException {
+  void cleanUp() throws IOException {
     if (server != null) {
       server.destroyForcibly();
     }

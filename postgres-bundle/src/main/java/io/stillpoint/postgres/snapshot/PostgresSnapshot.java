@@ -38,7 +38,7 @@ final class PostgresSnapshot extends PagedSnapshot {
    * index scan.
    */
   @Override
-  protected PageReader reader(int space, boolean anyOrder) {
+  protected PageReader openReader(int space, boolean anyOrder) {
     SpaceQuery rows = new SpaceQuery(table.id(), space, !anyOrder && isKeyOrdered(space));
     return new SnapshotPageReader(
         transaction, database, listener, rows, "table " + table.name(), pageEntries);
@@ -60,7 +60,7 @@ final class PostgresSnapshot extends PagedSnapshot {
   }
 
   @Override
-  protected String ended() {
+  protected String endReason() {
     return transaction.endReason();
   }
 

@@ -11,7 +11,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.sqlite.database.Database;
 import java.util.function.Supplier;
 
-/** The coordination contract on whichever database the instance has open. */
+/** Implements the coordination store on the instance's currently open database. */
 public final class SqliteCoordination implements CoordinationStore {
   private final Supplier<Database> database;
   private final VersionedKeyValueStore revisions;
@@ -21,11 +21,13 @@ public final class SqliteCoordination implements CoordinationStore {
   private final Publications publications;
 
   /**
-   * @param database the open one; throws TransientException while there is none
+   * Creates the store.
+   *
+   * @param database returns the open database, or throws TransientException if there is none
    */
   public SqliteCoordination(Supplier<Database> database) {
     this.database = database;
-    revisions = new SqliteRevisions(database);
+    revisions = new SqliteKeyValueStore(database);
     intents = new SqliteIntents(database);
     jobs = new SqliteJobs(database);
     ownership = new SqliteOwnership(database);

@@ -5,7 +5,7 @@ import io.stillpoint.sqlite.database.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
-/** The epoch that the opening of the database raised; see RecoveryEpoch. */
+/** Reads the recovery epoch, which is incremented each time the database is opened. */
 final class SqliteEpoch {
   private SqliteEpoch() {}
 

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Intents (COORD-3): a unique key, and a partial unique index on the scope of the active ones. */
+/** Stores intents (COORD-3). A partial unique index allows one active intent per scope. */
 final class SqliteIntents implements Intents {
   private static final String COLUMNS = "SELECT key, scope, kind, payload, active, result";
 
@@ -26,7 +26,7 @@ final class SqliteIntents implements Intents {
   @Override
   public BeginResult begin(
       String key, String scope, String kind, Bytes payload, Deadline deadline) {
-    return database.get().change(c -> begin(c, key, scope, kind, payload), deadline);
+    return database.get().write(c -> begin(c, key, scope, kind, payload), deadline);
   }
 
   private static BeginResult begin(
@@ -56,7 +56,7 @@ final class SqliteIntents implements Intents {
   public boolean complete(String key, Bytes result, Deadline deadline) {
     return database
         .get()
-        .change(
+        .write(
             connection -> {
               PreparedStatement update =
                   connection.prepare(
@@ -102,8 +102,8 @@ final class SqliteIntents implements Intents {
         rows.getString(1),
         rows.getString(2),
         rows.getString(3),
-        SqliteRevisions.value(rows, 4),
+        SqliteKeyValueStore.value(rows, 4),
         rows.getBoolean(5),
-        SqliteRevisions.value(rows, 6));
+        SqliteKeyValueStore.value(rows, 6));
   }
 }

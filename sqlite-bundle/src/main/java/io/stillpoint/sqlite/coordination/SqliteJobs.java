@@ -17,17 +17,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The queue (COORD-5). {@code due} is a time of the database's clock: from when a READY job can be
- * claimed, the end of a CLAIMED one's lease, and when a DONE one was completed.
+ * Implements the job queue (COORD-5). The {@code due} column holds a time on the database's clock.
+ * For a READY job it is the earliest claim time, for a CLAIMED job the lease expiry, and for a DONE
+ * job the completion time.
  */
 final class SqliteJobs implements JobQueue {
-  /** Milliseconds of SQLite's own clock, the same throughout a statement. */
+  /** SQLite's clock in epoch milliseconds. Constant within a statement. */
   private static final String NOW = "CAST(unixepoch('subsec') * 1000 AS INTEGER)";
 
   private static final String COLUMNS =
       "SELECT id, queue, payload, state, generation, owner, progress, cancelled, result FROM jobs";
 
-  /** Repeated in the write of a claim, so that it holds whatever the look before it saw. */
+  /**
+   * Matches claimable jobs. The claiming UPDATE repeats it instead of trusting the earlier SELECT.
+   */
   private static final String ELIGIBLE =
       "state <> 'DONE' AND (due <= "
           + NOW
@@ -40,10 +43,10 @@ final class SqliteJobs implements JobQueue {
   }
 
   @Override
-  public boolean add(String id, String queue, Bytes payload, Duration pause, Deadline deadline) {
+  public boolean add(String id, String queue, Bytes payload, Duration delay, Deadline deadline) {
     return database
         .get()
-        .change(
+        .write(
             connection -> {
               PreparedStatement insert =
                   connection.prepare(
@@ -54,7 +57,7 @@ final class SqliteJobs implements JobQueue {
               insert.setString(1, id);
               insert.setString(2, queue);
               insert.setBytes(3, payload.array());
-              insert.setLong(4, pause.toMillis());
+              insert.setLong(4, delay.toMillis());
               return insert.executeUpdate() == 1;
             },
             deadline);
@@ -89,17 +92,18 @@ final class SqliteJobs implements JobQueue {
 
   @Override
   public Optional<Claim> claim(String queue, String owner, Duration lease, Deadline deadline) {
-    return database.get().change(c -> Optional.ofNullable(claim(c, queue, owner, lease)), deadline);
+    return database.get().write(c -> Optional.ofNullable(claim(c, queue, owner, lease)), deadline);
   }
 
   private static Claim claim(Connection connection, String queue, String owner, Duration lease)
       throws SQLException {
-    Job job = first(connection, queue);
+    Job job = firstEligible(connection, queue);
     if (job == null) {
       return null;
     }
     FencingToken token =
-        Tokens.next(connection, FencingToken.Kind.JOB, job.id(), owner, job.generation() + 1);
+        FencingTokens.issue(
+            connection, FencingToken.Kind.JOB, job.id(), owner, job.generation() + 1);
     PreparedStatement update =
         connection.prepare(
             "UPDATE jobs SET state = 'CLAIMED', due = "
@@ -113,13 +117,13 @@ final class SqliteJobs implements JobQueue {
     update.setString(5, token.id());
     update.setString(6, job.id());
     if (update.executeUpdate() != 1) {
-      // The clock went back between the look and the write.
+      // The clock moved backward between the SELECT and the UPDATE.
       return null;
     }
     return new Claim(select(connection, job.id()), token);
   }
 
-  private static Job first(Connection connection, String queue) throws SQLException {
+  private static Job firstEligible(Connection connection, String queue) throws SQLException {
     PreparedStatement select =
         connection.prepare(
             COLUMNS + " WHERE queue = ? AND " + ELIGIBLE + " ORDER BY sequence LIMIT 1");
@@ -132,13 +136,13 @@ final class SqliteJobs implements JobQueue {
   @Override
   public ClaimStatus checkpoint(
       FencingToken token, Bytes progress, Duration lease, Deadline deadline) {
-    return database.get().change(c -> progress(c, token, progress, lease), deadline);
+    return database.get().write(c -> progress(c, token, progress, lease), deadline);
   }
 
   private static ClaimStatus progress(
       Connection connection, FencingToken token, Bytes progress, Duration lease)
       throws SQLException {
-    if (!Tokens.holds(connection, token)) {
+    if (!FencingTokens.isCurrent(connection, token)) {
       return ClaimStatus.FENCED;
     }
     PreparedStatement update =
@@ -154,18 +158,18 @@ final class SqliteJobs implements JobQueue {
   }
 
   @Override
-  public boolean release(FencingToken token, Duration pause, Deadline deadline) {
+  public boolean release(FencingToken token, Duration delay, Deadline deadline) {
     return database
         .get()
-        .change(
+        .write(
             connection -> {
-              if (!Tokens.holds(connection, token)) {
+              if (!FencingTokens.isCurrent(connection, token)) {
                 return false;
               }
               PreparedStatement update =
                   connection.prepare(
                       "UPDATE jobs SET state = 'READY', due = " + NOW + " + ? WHERE id = ?");
-              update.setLong(1, pause.toMillis());
+              update.setLong(1, delay.toMillis());
               update.setString(2, token.subject());
               update.executeUpdate();
               return true;
@@ -175,12 +179,12 @@ final class SqliteJobs implements JobQueue {
 
   @Override
   public boolean complete(FencingToken token, Bytes result, Deadline deadline) {
-    return database.get().change(c -> complete(c, token, result), deadline);
+    return database.get().write(c -> complete(c, token, result), deadline);
   }
 
   private static boolean complete(Connection connection, FencingToken token, Bytes result)
       throws SQLException {
-    if (!Tokens.holds(connection, token)) {
+    if (!FencingTokens.isCurrent(connection, token)) {
       return isCompletedBy(connection, token);
     }
     PreparedStatement update =
@@ -207,7 +211,7 @@ final class SqliteJobs implements JobQueue {
   public boolean cancel(String id, Deadline deadline) {
     return database
         .get()
-        .change(
+        .write(
             connection -> {
               PreparedStatement update =
                   connection.prepare(
@@ -222,9 +226,9 @@ final class SqliteJobs implements JobQueue {
   public int purge(String queue, Duration age, int limit, Deadline deadline) {
     return database
         .get()
-        .change(
+        .write(
             connection -> {
-              List<String> done = done(connection, queue, age, limit);
+              List<String> done = findCompleted(connection, queue, age, limit);
               PreparedStatement actions =
                   connection.prepare(
                       "DELETE FROM owned_actions WHERE kind = 'JOB' AND subject = ?");
@@ -240,8 +244,8 @@ final class SqliteJobs implements JobQueue {
             deadline);
   }
 
-  private static List<String> done(Connection connection, String queue, Duration age, int limit)
-      throws SQLException {
+  private static List<String> findCompleted(
+      Connection connection, String queue, Duration age, int limit) throws SQLException {
     PreparedStatement select =
         connection.prepare(
             "SELECT id FROM jobs WHERE queue = ? AND state = 'DONE' AND due <= "
@@ -271,12 +275,12 @@ final class SqliteJobs implements JobQueue {
     return new Job(
         row.getString(1),
         row.getString(2),
-        SqliteRevisions.value(row, 3),
+        SqliteKeyValueStore.value(row, 3),
         Job.State.valueOf(row.getString(4)),
         row.getLong(5),
         row.getString(6),
-        SqliteRevisions.value(row, 7),
+        SqliteKeyValueStore.value(row, 7),
         row.getBoolean(8),
-        SqliteRevisions.value(row, 9));
+        SqliteKeyValueStore.value(row, 9));
   }
 }

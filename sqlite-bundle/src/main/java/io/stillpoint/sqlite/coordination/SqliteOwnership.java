@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Owners (COORD-4). Each change is one operation of the writer, so check and change are one. */
+/**
+ * Stores resource ownership (COORD-4). Each check and its update run as one writer operation, so
+ * they are atomic.
+ */
 final class SqliteOwnership implements Ownership {
   private final Supplier<Database> database;
 
@@ -29,20 +32,20 @@ final class SqliteOwnership implements Ownership {
 
   @Override
   public AcquireResult acquire(String resource, String owner, Deadline deadline) {
-    return database.get().change(c -> take(c, resource, null, owner), deadline);
+    return database.get().write(c -> acquire(c, resource, null, owner), deadline);
   }
 
   @Override
   public AcquireResult takeOver(FencingToken replaced, String owner, Deadline deadline) {
-    return database.get().change(c -> take(c, replaced.subject(), replaced, owner), deadline);
+    return database.get().write(c -> acquire(c, replaced.subject(), replaced, owner), deadline);
   }
 
   /**
-   * Makes somebody the owner, if the present token is the one to replace.
+   * Assigns a new owner if the resource's current token is the expected one.
    *
-   * @param replaced null if there must be none
+   * @param replaced the expected token, or null if the resource must be unowned
    */
-  private static AcquireResult take(
+  private static AcquireResult acquire(
       Connection connection, String resource, FencingToken replaced, String owner)
       throws SQLException {
     Optional<FencingToken> current = select(connection, resource);
@@ -51,7 +54,7 @@ final class SqliteOwnership implements Ownership {
     }
     long generation = 1 + current.map(FencingToken::generation).orElse(0L);
     FencingToken token =
-        Tokens.next(connection, FencingToken.Kind.RESOURCE, resource, owner, generation);
+        FencingTokens.issue(connection, FencingToken.Kind.RESOURCE, resource, owner, generation);
     PreparedStatement put =
         connection.prepare(
             "INSERT OR REPLACE INTO owners (resource, owner, epoch, generation, token)"
@@ -77,21 +80,21 @@ final class SqliteOwnership implements Ownership {
     }
   }
 
-  /** The token in four columns: owner, epoch, generation, id. */
+  /** Reads a token from four consecutive columns: owner, epoch, generation and ID. */
   private static FencingToken token(
-      ResultSet row, int first, FencingToken.Kind kind, String subject) throws SQLException {
+      ResultSet row, int firstColumn, FencingToken.Kind kind, String subject) throws SQLException {
     return new FencingToken(
         kind,
         subject,
-        row.getString(first),
-        row.getLong(first + 1),
-        row.getLong(first + 2),
-        row.getString(first + 3));
+        row.getString(firstColumn),
+        row.getLong(firstColumn + 1),
+        row.getLong(firstColumn + 2),
+        row.getString(firstColumn + 3));
   }
 
   @Override
   public RecordResult record(FencingToken token, String action, Bytes value, Deadline deadline) {
-    return database.get().change(c -> record(c, token, action, value), deadline);
+    return database.get().write(c -> record(c, token, action, value), deadline);
   }
 
   private static RecordResult record(
@@ -99,7 +102,7 @@ final class SqliteOwnership implements Ownership {
     if (isRecorded(connection, token, action)) {
       return RecordResult.EXISTING;
     }
-    if (!Tokens.holds(connection, token)) {
+    if (!FencingTokens.isCurrent(connection, token)) {
       return RecordResult.FENCED;
     }
     PreparedStatement insert =
@@ -156,7 +159,7 @@ final class SqliteOwnership implements Ownership {
                           rows.getLong(1),
                           rows.getString(2),
                           token(rows, 3, kind, subject),
-                          SqliteRevisions.value(rows, 7)));
+                          SqliteKeyValueStore.value(rows, 7)));
                 }
               }
               return actions;
@@ -168,9 +171,9 @@ final class SqliteOwnership implements Ownership {
   public int purge(FencingToken token, long upTo, int limit, Deadline deadline) {
     return database
         .get()
-        .change(
+        .write(
             connection -> {
-              boolean held = Tokens.holds(connection, token);
+              boolean held = FencingTokens.isCurrent(connection, token);
               if (!held) {
                 return 0;
               }

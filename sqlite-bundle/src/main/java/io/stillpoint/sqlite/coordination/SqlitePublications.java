@@ -18,8 +18,8 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Publications (COORD-2): one operation of the writer. Nothing holds the sources, since no other
- * change runs between the look at them and the commit.
+ * Stores publications (COORD-2). Publishing is one writer operation, so the source rows need no
+ * locks: no other write can run between the revision check and the insert.
  */
 final class SqlitePublications implements Publications {
   private static final String COLUMNS = "SELECT id, name, digest, epoch, parts FROM publications";
@@ -33,22 +33,23 @@ final class SqlitePublications implements Publications {
   @Override
   public PublishResult publish(NewPublication publication, Deadline deadline) {
     publication.requireWithinLimits();
-    return database.get().change(c -> publish(c, publication), deadline);
+    return database.get().write(c -> publish(c, publication), deadline);
   }
 
-  private static PublishResult publish(Connection connection, NewPublication wanted)
+  private static PublishResult publish(Connection connection, NewPublication request)
       throws SQLException {
-    Publication there = select(connection, wanted.name());
-    if (there != null) {
-      return there.digest().equals(wanted.digest())
-          ? new PublishResult.Existing(there)
-          : new PublishResult.Conflict(there);
+    Publication existing = select(connection, request.name());
+    if (existing != null) {
+      return existing.digest().equals(request.digest())
+          ? new PublishResult.Existing(existing)
+          : new PublishResult.Conflict(existing);
     }
-    if (wanted.token().isPresent() && !Tokens.holds(connection, wanted.token().get())) {
+    if (request.token().isPresent()
+        && !FencingTokens.isCurrent(connection, request.token().get())) {
       return new PublishResult.Fenced();
     }
-    for (PinnedRevision source : wanted.sources()) {
-      long current = SqliteRevisions.revision(connection, source.collection(), source.key());
+    for (PinnedRevision source : request.sources()) {
+      long current = SqliteKeyValueStore.revision(connection, source.collection(), source.key());
       if (current != source.revision()) {
         return new PublishResult.Stale(source, current);
       }
@@ -56,13 +57,13 @@ final class SqlitePublications implements Publications {
     Publication publication =
         new Publication(
             UUID.randomUUID().toString(),
-            wanted.name(),
-            wanted.digest(),
+            request.name(),
+            request.digest(),
             SqliteEpoch.current(connection).number(),
-            wanted.parts().size());
+            request.parts().size());
     insert(connection, publication);
-    insertSources(connection, publication.id(), wanted.sources());
-    insertParts(connection, publication.id(), wanted.parts());
+    insertSources(connection, publication.id(), request.sources());
+    insertParts(connection, publication.id(), request.parts());
     return new PublishResult.Created(publication);
   }
 
@@ -115,7 +116,7 @@ final class SqlitePublications implements Publications {
           ? new Publication(
               row.getString(1),
               row.getString(2),
-              SqliteRevisions.value(row, 3),
+              SqliteKeyValueStore.value(row, 3),
               row.getLong(4),
               row.getInt(5))
           : null;
@@ -135,7 +136,7 @@ final class SqlitePublications implements Publications {
               List<Bytes> parts = new ArrayList<>();
               try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) {
-                  parts.add(SqliteRevisions.value(rows, 1));
+                  parts.add(SqliteKeyValueStore.value(rows, 1));
                 }
               }
               return parts;
@@ -170,7 +171,7 @@ final class SqlitePublications implements Publications {
   public boolean delete(String id, Deadline deadline) {
     return database
         .get()
-        .change(
+        .write(
             connection -> {
               delete(connection, "DELETE FROM publication_parts WHERE publication = ?", id);
               delete(connection, "DELETE FROM publication_sources WHERE publication = ?", id);

@@ -1,2 +1,2 @@
-/** The coordination contract on SQLite. */
+/** Implements the coordination store, which lets a SQLite instance hold the metadata store. */
 package io.stillpoint.sqlite.coordination;

@@ -7,98 +7,97 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 
 /**
- * Copies a write-ahead log that has become large back into the database, off the commit path.
+ * Checkpoints a large write-ahead log (WAL) in the background, off the commit path.
  *
- * <p>Under load the writer does it itself, between two transactions and while the log is small (see
- * {@link Writer}). When a snapshot has kept it from that, the log is large at its end: then passive
- * checkpoints on a connection of their own do the bulk and block nobody. While writers go on they
- * never catch up with them, and a log that is never copied whole is never begun anew; so the writer
- * does the small rest.
+ * <p>Normally the {@link Writer} checkpoints between transactions while the WAL is small. An open
+ * snapshot prevents that and lets the WAL grow. This class then copies the bulk with passive
+ * checkpoints on its own connection, which do not block writes. Under load it never fully catches
+ * up, and SQLite resets only a fully checkpointed WAL, so it asks the writer to copy the remainder.
  */
 final class Checkpointer implements AutoCloseable {
-  private static final long BEGIN_BYTES = 4L << 20;
-
-  /** The log's file keeps this length, so that it need not grow again each time. */
-  static final long KEPT_BYTES = 64L << 20;
+  private static final long MIN_WAL_BYTES = 4L << 20;
 
   /**
-   * By how much a longer file is cut at once: cutting four gigabytes off held a commit for 1.4 s.
+   * The WAL file is not truncated below this size, so that it need not grow again after each reset.
    */
-  static final long CUT_BYTES = 64L << 20;
+  static final long RETAINED_BYTES = 64L << 20;
 
-  /** A log that is larger is not the writer's to copy whole. */
+  /** The most to truncate at once. Truncating 4 GB in one step delayed a commit by 1.4 s. */
+  static final long TRUNCATE_STEP_BYTES = 64L << 20;
+
+  /** A WAL above this size is too large to checkpoint on the writer thread. */
   private static final long LARGE_BYTES = 32L << 20;
 
   /**
-   * What a checkpoint has found and done.
+   * The result of a checkpoint.
    *
-   * @param log bytes in the log when it began; not the file's length, which stays when the log is
-   *     begun anew
-   * @param copied how many of them are in the database now
+   * @param walBytes the bytes in the WAL when it started. The file can be longer, because a reset
+   *     does not shrink it.
+   * @param copied how many of those bytes are now in the database file
    */
-  record Progress(long log, long copied) {
-    boolean isWhole() {
-      return copied == log;
+  record Progress(long walBytes, long copied) {
+    boolean isComplete() {
+      return copied == walBytes;
     }
 
-    long left() {
-      return log - copied;
+    long remaining() {
+      return walBytes - copied;
     }
 
     boolean isLarge() {
-      return log > LARGE_BYTES;
+      return walBytes > LARGE_BYTES;
     }
   }
 
-  private final Path log;
+  private final Path walFile;
   private final Connection connection;
   private final Writer writer;
 
   Checkpointer(Path database, Connection connection, Writer writer) {
-    log = database.resolveSibling(database.getFileName() + "-wal");
+    walFile = database.resolveSibling(database.getFileName() + "-wal");
     this.connection = connection;
     this.writer = writer;
   }
 
-  /** Does what is due. Called from time to time. */
+  /** Checkpoints if the WAL needs it. Called periodically. */
   void run() throws SQLException {
-    long file = logBytes();
-    if (file < BEGIN_BYTES) {
+    long fileBytes = logBytes();
+    if (fileBytes < MIN_WAL_BYTES) {
       return;
     }
     boolean large = passive(connection).isLarge();
     if (large) {
-      // What came during the first pass takes less time than that did, and leaves still less.
+      // A second, shorter pass copies what was written during the first.
       Progress unused = passive(connection);
     }
-    if (large || file > KEPT_BYTES) {
-      writer.checkpoint(() -> Math.max(KEPT_BYTES, logBytes() - CUT_BYTES));
+    if (large || fileBytes > RETAINED_BYTES) {
+      writer.requestCheckpoint(() -> Math.max(RETAINED_BYTES, logBytes() - TRUNCATE_STEP_BYTES));
     }
   }
 
-  /** How long the log's file is; 0 if there is none. */
+  /** Returns the size of the WAL file, or 0 if it does not exist. */
   long logBytes() {
     try {
-      return Files.size(log);
+      return Files.size(walFile);
     } catch (IOException e) {
       return 0;
     }
   }
 
-  /** Copies what no reader needs. */
+  /** Checkpoints as much as open readers allow, without blocking. */
   static Progress passive(Connection connection) throws SQLException {
     return checkpoint(connection, "PRAGMA wal_checkpoint(PASSIVE)");
   }
 
-  /** What there is to be copied; copies nothing. */
-  static Progress look(Connection connection) throws SQLException {
+  /** Returns the checkpoint state without copying anything. */
+  static Progress status(Connection connection) throws SQLException {
     return checkpoint(connection, "PRAGMA wal_checkpoint(NOOP)");
   }
 
   private static Progress checkpoint(Connection connection, String pragma) throws SQLException {
     try (ResultSet rows = connection.prepare(pragma).executeQuery()) {
       boolean done = rows.next() && rows.getInt(1) == 0;
-      // Another checkpoint runs; what it does is not known here.
+      // A nonzero status means that another checkpoint is running; its progress is unknown.
       return done
           ? new Progress(
               rows.getLong(2) * Connection.PAGE_SIZE, rows.getLong(3) * Connection.PAGE_SIZE)
@@ -106,7 +105,7 @@ final class Checkpointer implements AutoCloseable {
     }
   }
 
-  /** Cuts a running checkpoint short; what it copied stays copied. */
+  /** Interrupts a running checkpoint. Its progress is kept. */
   void interrupt() {
     connection.interrupt();
   }

@@ -16,22 +16,26 @@ import org.sqlite.core.CoreStatement;
 import org.sqlite.jdbc4.JDBC4Connection;
 
 /**
- * One native handle with its prepared statements. For one thread at a time, but for {@link
- * #interrupt}.
+ * Wraps a native SQLite connection and caches its prepared statements. Not thread-safe, except for
+ * {@link #interrupt}.
  *
- * <p>Transactions are begun and ended by statements of ours: the driver's own mode can claim a
- * transaction that does not exist after SQLITE_BUSY.
+ * <p>Transactions use explicit BEGIN and COMMIT statements. After SQLITE_BUSY, the driver's own
+ * transaction mode can report a transaction that does not exist.
  */
 public final class Connection implements AutoCloseable {
-  /** More than the statements of any one table; a server with many tables prepares some again. */
+  /**
+   * Cache size. It covers any single table; with many tables, some statements are prepared again.
+   */
   private static final int MAX_STATEMENTS = 256;
 
   static final int PAGE_SIZE = 8192;
   private static final int WRITER_CACHE_KIB = 16 << 10;
   private static final int READER_CACHE_KIB = 4 << 10;
 
-  /** Steps of SQLite's virtual machine: microseconds in a query, milliseconds in a copy. */
-  private static final int STEPS_BETWEEN_LOOKS = 1_000;
+  /**
+   * SQLite VM steps between progress callbacks: microseconds in a query, milliseconds in a copy.
+   */
+  private static final int PROGRESS_INTERVAL_STEPS = 1_000;
 
   private final SQLiteConnection connection;
   private final Map<String, PreparedStatement> statements =
@@ -51,11 +55,11 @@ public final class Connection implements AutoCloseable {
   }
 
   /**
-   * Opens the connection that writes; creates the file if there is none.
+   * Opens a read-write connection, creating the file if necessary.
    *
    * @param database null for a new in-memory database
    */
-  static Connection writer(Path database) throws SQLException {
+  static Connection openWriter(Path database) throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
     config.setPageSize(PAGE_SIZE);
     config.setBusyTimeout(5_000);
@@ -63,21 +67,23 @@ public final class Connection implements AutoCloseable {
     return open(database, config);
   }
 
-  /** Turns to write-ahead logging, each commit synced. Only for a database known to be ours. */
-  void enterWal() throws SQLException {
+  /**
+   * Enables WAL mode with a sync per commit. This modifies the file, so validate the file first.
+   */
+  void enableWal() throws SQLException {
     executeOnce("PRAGMA journal_mode=WAL");
     executeOnce("PRAGMA synchronous=FULL");
     executeOnce("PRAGMA wal_autocheckpoint=0");
-    limitLogFile(Checkpointer.KEPT_BYTES);
+    limitLogFile(Checkpointer.RETAINED_BYTES);
   }
 
-  /** To what length the log's file is cut when this connection begins the log anew. */
+  /** Sets the size to which this connection truncates the WAL file when it resets the WAL. */
   void limitLogFile(long bytes) throws SQLException {
     executeOnce("PRAGMA journal_size_limit=" + bytes);
   }
 
-  /** Opens a connection that only reads. */
-  static Connection reader(Path database) throws SQLException {
+  /** Opens a read-only connection. */
+  static Connection openReader(Path database) throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
     config.setReadOnly(true);
     config.setCacheSize(-READER_CACHE_KIB);
@@ -86,11 +92,11 @@ public final class Connection implements AutoCloseable {
   }
 
   /**
-   * Opens a further, empty in-memory database. It lives as long as a connection to it.
+   * Opens a new in-memory database that exists as long as any connection to it.
    *
-   * @param name a name that no other has, as {@link #attachable} makes it
+   * @param name a unique URI from {@link #memoryUri}
    */
-  static Connection copy(String name) throws SQLException {
+  static Connection openMemory(String name) throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
     config.setPageSize(PAGE_SIZE);
     config.setCacheSize(-READER_CACHE_KIB);
@@ -98,15 +104,15 @@ public final class Connection implements AutoCloseable {
     return open(name, config);
   }
 
-  /** The name under which another in-memory database of this process can be attached. */
-  static String attachable(String unique) {
-    // The memdb file system: private to the process, and without the table locks of a shared cache.
+  /** Returns the URI of an in-memory database that other connections in this process can attach. */
+  static String memoryUri(String unique) {
+    // The memdb VFS is private to the process and avoids the table locks of shared-cache mode.
     return "file:/" + unique + "?vfs=memdb";
   }
 
   /**
-   * The driver's connection class itself: its DataSource and Driver would register with the JVM's
-   * DriverManager and pin this bundle's class loader.
+   * Instantiates the driver's connection class directly. Its DataSource and Driver would register
+   * with DriverManager and leak this bundle's class loader.
    */
   private static Connection open(Path database, SQLiteConfig config) throws SQLException {
     if (database == null) {
@@ -116,18 +122,18 @@ public final class Connection implements AutoCloseable {
   }
 
   private static Connection open(String name, SQLiteConfig config) throws SQLException {
-    // One thread at a time uses a connection, so SQLite need not lock it on every call.
+    // Connections are never used concurrently, so SQLite's per-call mutex is unnecessary.
     config.setOpenMode(SQLiteOpenMode.NOMUTEX);
-    // Nobody asks for them, and the driver would query the last row id after every insert.
+    // Otherwise the driver queries the last row ID after every insert.
     config.setGetGeneratedKeys(false);
     Properties properties = config.toProperties();
     return new Connection(new JDBC4Connection("jdbc:sqlite:" + name, name, properties));
   }
 
-  /** A prepared statement, kept for the next call with the same text. */
+  /** Returns a cached prepared statement. The caller must not close it. */
   public PreparedStatement prepare(String sql) throws SQLException {
     PreparedStatement statement = statements.get(sql);
-    if (statement == null || wasClosedByItsFailure(statement)) {
+    if (statement == null || isNativelyClosed(statement)) {
       statement = connection.prepareStatement(sql);
       statements.put(sql, statement);
     }
@@ -135,19 +141,19 @@ public final class Connection implements AutoCloseable {
   }
 
   /**
-   * The driver closes the native statement whose execution failed (refused, interrupted), and its
-   * isClosed() does not say so: kept, it would refuse every later call, a ROLLBACK included.
+   * Detects a cached statement that can no longer run. The driver closes the native statement when
+   * its execution fails or is interrupted, but {@code isClosed()} still returns false.
    */
-  private static boolean wasClosedByItsFailure(PreparedStatement statement) {
+  private static boolean isNativelyClosed(PreparedStatement statement) {
     return ((CoreStatement) statement).pointer.isClosed();
   }
 
-  /** Runs a statement without parameters or rows. */
+  /** Runs a cached statement that has no parameters or results. */
   public void execute(String sql) throws SQLException {
     prepare(sql).execute();
   }
 
-  /** Runs a statement once, without keeping it prepared. */
+  /** Runs a statement without caching it. */
   public void executeOnce(String sql) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       statement.execute();
@@ -155,31 +161,31 @@ public final class Connection implements AutoCloseable {
   }
 
   /**
-   * Has something looked at now and then while a statement runs, on its thread.
+   * Installs a callback that SQLite invokes periodically on the thread running a statement.
    *
-   * @param goesOn false makes the statement end with SQLITE_INTERRUPT
+   * @param shouldContinue returns false to fail the statement with SQLITE_INTERRUPT
    */
-  public void whileRunning(BooleanSupplier goesOn) throws SQLException {
+  public void setProgressHandler(BooleanSupplier shouldContinue) throws SQLException {
     ProgressHandler.setHandler(
         connection,
-        STEPS_BETWEEN_LOOKS,
+        PROGRESS_INTERVAL_STEPS,
         new ProgressHandler() {
           @Override
           protected int progress() {
-            return goesOn.getAsBoolean() ? 0 : 1;
+            return shouldContinue.getAsBoolean() ? 0 : 1;
           }
         });
   }
 
-  /** The number that a statement's first row begins with; 0 if there is no row. */
-  public long number(String sql) throws SQLException {
+  /** Returns the first column of a query's first row, or 0 if there are no rows. */
+  public long queryLong(String sql) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql);
         ResultSet rows = statement.executeQuery()) {
       return rows.next() ? rows.getLong(1) : 0;
     }
   }
 
-  /** Ends an open transaction, and says whether there was one to end. */
+  /** Rolls back. Returns false if no transaction was open or the rollback failed. */
   public boolean rollback() {
     try {
       execute("ROLLBACK");
@@ -189,12 +195,12 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /** Makes a running statement end with SQLITE_INTERRUPT. From any thread. */
+  /** Fails the running statement, if any, with SQLITE_INTERRUPT. Thread-safe. */
   public void interrupt() {
     try {
       connection.getDatabase().interrupt();
     } catch (SQLException e) {
-      // Closed meanwhile: nothing runs.
+      // The connection is already closed, so nothing is running.
     }
   }
 
@@ -202,7 +208,7 @@ public final class Connection implements AutoCloseable {
     try {
       resource.close();
     } catch (Exception e) {
-      // A handle that cannot be closed is closed with its connection, or with the process.
+      // The handle is released with its connection, or when the process exits.
     }
   }
 

@@ -25,23 +25,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An open database: one writer, some readers. Ends for good at {@link #end} or at the first error
- * after which it may not be trusted; whoever opened it then opens another.
+ * An open SQLite database with one writer thread and a pool of read connections. It stops
+ * permanently on {@link #shutDown} or the first fatal error; the instance then opens a new one.
  *
- * <p>An in-memory database has one connection, which readers and the writer use in turn: SQLite
- * shares memory between connections only with table locks, under which readers and writers refuse
- * each other.
+ * <p>An in-memory database has a single connection, which readers and the writer share under a
+ * lock. Multiple connections would need shared-cache mode, whose table locks make reads and writes
+ * fail each other.
  */
 public final class Database {
-  /** A read. */
-  public interface Query<T> extends Readers.Query<T> {}
+  /** A read that runs on a borrowed connection. */
+  public interface Query<T> extends ReaderPool.Query<T> {}
 
-  /** A change. */
+  /** A write that runs on the writer thread. */
   public interface Operation<T> extends Writer.Operation<T> {}
 
-  /** Keeps in step with transactions, on the writer's thread, before anyone is answered. */
-  public interface Follower {
-    /** One operation of the running transaction was undone, after it may have begun. */
+  /**
+   * Keeps in-memory state consistent with transactions. Runs on the writer thread before any caller
+   * is notified.
+   */
+  public interface TransactionListener {
+    /**
+     * Called after one operation of the open transaction was rolled back, possibly partway through.
+     */
     void operationUndone(Connection connection) throws SQLException;
 
     void transactionCommitted();
@@ -50,32 +55,32 @@ public final class Database {
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
-  private static final Duration STOP_BOUND = Duration.ofMillis(800);
+  private static final Duration STOP_TIMEOUT = Duration.ofMillis(800);
 
-  /** How long after its deadline a call may be noticed. */
-  private static final Duration WATCHING = Duration.ofMillis(50);
+  /** Interval between deadline checks, and so the longest delay in detecting an expired call. */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  private static final int ROOM_BYTES = 64 << 10;
+  private static final int PROBE_BYTES = 64 << 10;
 
   private final String instance;
   private final Path path;
-  private final Lock turn = new ReentrantLock(true);
+  private final Lock connectionLock = new ReentrantLock(true);
   private final Consumer<String> onFailure;
-  private final Connection writing;
+  private final Connection writeConnection;
   private final Writer writer;
-  private final Readers readers;
+  private final ReaderPool readers;
 
-  /** Two threads: a checkpoint takes as long as the disk does, and deadlines do not wait for it. */
+  /** Has two threads so that a slow checkpoint cannot delay the deadline checks. */
   private final ScheduledExecutorService housekeeping;
 
-  /** Null in memory. */
-  private final FileWatch files;
+  /** Null for an in-memory database. */
+  private final FileMonitor fileMonitor;
 
   private final LongReaders longReaders;
   private Checkpointer checkpointer;
-  private volatile String loss;
-  private volatile Follower follower =
-      new Follower() {
+  private volatile String lossMessage;
+  private volatile TransactionListener transactionListener =
+      new TransactionListener() {
         @Override
         public void operationUndone(Connection connection) {}
 
@@ -89,76 +94,78 @@ public final class Database {
   private Database(
       String instance,
       Path path,
-      Connection writing,
-      List<Connection> reading,
-      FileWatch files,
+      Connection writeConnection,
+      List<Connection> readConnections,
+      FileMonitor fileMonitor,
       Consumer<String> onFailure) {
     this.instance = instance;
     this.path = path;
-    this.writing = writing;
-    this.files = files;
+    this.writeConnection = writeConnection;
+    this.fileMonitor = fileMonitor;
     this.onFailure = onFailure;
-    writer = new Writer(instance, writing, turn, new Events(), System::nanoTime);
-    readers = new Readers(reading);
-    longReaders = new LongReaders(path, this::about, this::fail);
+    writer =
+        new Writer(instance, writeConnection, connectionLock, new WriterEvents(), System::nanoTime);
+    readers = new ReaderPool(readConnections);
+    longReaders = new LongReaders(path, this::withInstanceName, this::fail);
     housekeeping =
         Executors.newScheduledThreadPool(
             2, Threads.factory("stillpoint-sqlite-housekeeping-" + instance));
   }
 
   /**
-   * Opens a database and brings its schema up to date.
+   * Opens a database and migrates its schema.
    *
-   * @param path a real path, owned by the caller; null for a new in-memory database
-   * @param onFailure told once, with a sentence for people, when it has ended by an error
+   * @param path the real path of a file that the caller owns; null for a new in-memory database
+   * @param onFailure receives a message for the operator when a fatal error occurs
    */
   public static Database open(
       String instance, Path path, int readerCount, Consumer<String> onFailure)
       throws DatabaseException {
     NativeLibrary.load();
-    String place = path == null ? "memory" : path.toString();
-    Connection writing = null;
+    String location = path == null ? "memory" : path.toString();
+    Connection writeConnection = null;
     List<Connection> opened = new ArrayList<>();
     try {
-      // Before SQLite sees it: with an empty file it would delete the log that lies beside it.
+      // Check before opening: SQLite deletes the WAL of an empty database file.
       if (path != null && path.toFile().length() == 0) {
-        RecoveryEpoch.requireNoneBefore(path);
+        RecoveryEpoch.requireNoEarlierDatabase(path);
       }
-      writing = Connection.writer(path);
-      opened.add(writing);
-      if (!Migrations.requireOurs(writing, place) && path != null) {
-        RecoveryEpoch.requireNoneBefore(path);
+      writeConnection = Connection.openWriter(path);
+      opened.add(writeConnection);
+      if (!Migrations.checkSchema(writeConnection, location) && path != null) {
+        RecoveryEpoch.requireNoEarlierDatabase(path);
       }
       if (path != null) {
-        writing.enterWal();
+        writeConnection.enableWal();
       }
-      Migrations.apply(writing, place);
-      requireRoom(writing);
-      RecoveryEpoch.raise(writing, path);
-      List<Connection> reading = new ArrayList<>();
+      Migrations.apply(writeConnection, location);
+      probeDisk(writeConnection);
+      RecoveryEpoch.increment(writeConnection, path);
+      List<Connection> readConnections = new ArrayList<>();
       if (path == null) {
-        reading.add(writing);
+        readConnections.add(writeConnection);
       } else {
         for (int i = 0; i < readerCount; i++) {
-          Connection reader = Connection.reader(path);
+          Connection reader = Connection.openReader(path);
           opened.add(reader);
-          reading.add(reader);
+          readConnections.add(reader);
         }
       }
-      FileWatch files = path == null ? null : new FileWatch(path);
-      Database database = new Database(instance, path, writing, reading, files, onFailure);
+      FileMonitor fileMonitor = path == null ? null : new FileMonitor(path);
+      Database database =
+          new Database(instance, path, writeConnection, readConnections, fileMonitor, onFailure);
       if (path != null) {
-        Connection checkpoints = Connection.writer(path);
-        checkpoints.enterWal();
+        Connection checkpoints = Connection.openWriter(path);
+        checkpoints.enableWal();
         database.checkpointer = new Checkpointer(path, checkpoints, database.writer);
       }
       return database;
     } catch (IOException e) {
       opened.forEach(Connection::close);
-      throw new DatabaseException(path + " cannot be looked at (" + e + ").", false, e);
+      throw new DatabaseException(path + " cannot be accessed (" + e + ").", false, e);
     } catch (SQLException e) {
       opened.forEach(Connection::close);
-      throw new DatabaseException(Failures.sentence(e, path), Failures.isDamage(e), e);
+      throw new DatabaseException(SqliteErrors.describe(e, path), SqliteErrors.isCorruption(e), e);
     } catch (DatabaseException e) {
       opened.forEach(Connection::close);
       throw e;
@@ -166,40 +173,43 @@ public final class Database {
   }
 
   /**
-   * Writes and syncs a little, so that a disk that is full, broken or read-only shows now and not
-   * at the first user's write (OPS-9).
+   * Performs a small synced write, so that a full, failing or read-only disk is detected at startup
+   * and not by the first client write (OPS-9).
    */
-  private static void requireRoom(Connection connection) throws SQLException {
+  private static void probeDisk(Connection connection) throws SQLException {
     connection.executeOnce(
-        "INSERT OR REPLACE INTO meta VALUES ('room', hex(zeroblob(" + ROOM_BYTES / 2 + ")))");
+        "INSERT OR REPLACE INTO meta VALUES ('room', hex(zeroblob(" + PROBE_BYTES / 2 + ")))");
     connection.executeOnce("DELETE FROM meta WHERE name = 'room'");
   }
 
-  /** Begins to serve. */
-  public void start(Follower transactions) {
-    follower = transactions;
+  /** Starts the writer and the periodic checks. */
+  public void start(TransactionListener listener) {
+    transactionListener = listener;
     writer.start();
     ScheduledFuture<?> unused =
         housekeeping.scheduleWithFixedDelay(
-            this::watchDeadlines, WATCHING.toMillis(), WATCHING.toMillis(), TimeUnit.MILLISECONDS);
+            this::enforceDeadlines,
+            POLL_INTERVAL.toMillis(),
+            POLL_INTERVAL.toMillis(),
+            TimeUnit.MILLISECONDS);
     if (checkpointer != null) {
       unused =
-          housekeeping.scheduleWithFixedDelay(this::watchFiles, 500, 500, TimeUnit.MILLISECONDS);
+          housekeeping.scheduleWithFixedDelay(this::checkFiles, 500, 500, TimeUnit.MILLISECONDS);
     }
   }
 
-  private void watchDeadlines() {
-    readers.watch();
-    writer.watch();
+  private void enforceDeadlines() {
+    readers.enforceDeadlines();
+    writer.enforceDeadlines();
   }
 
-  private void watchFiles() {
-    if (files.look() == null) {
+  private void checkFiles() {
+    if (fileMonitor.check() == null) {
       runCheckpoint();
     } else {
-      // Nothing more is acknowledged into files that nobody will find.
-      writer.abort(files.what());
-      onFailure.accept(files.what());
+      // Stop acknowledging writes: they would go to a file that a restart cannot find.
+      writer.abort(fileMonitor.describeLoss());
+      onFailure.accept(fileMonitor.describeLoss());
     }
   }
 
@@ -207,130 +217,128 @@ public final class Database {
     try {
       checkpointer.run();
     } catch (SQLException e) {
-      LOG.warn("Instance {}: a checkpoint failed: {}", instance, Failures.sentence(e, path));
+      LOG.warn("Instance {}: a checkpoint failed: {}", instance, SqliteErrors.describe(e, path));
     } catch (RuntimeException e) {
       LOG.warn("Instance {}: a checkpoint failed", instance, e);
     }
   }
 
   /**
-   * Reads on a free connection. Not for a thread inside an operation.
+   * Runs a query on an idle connection. Must not be called from inside a write operation.
    *
-   * @throws TransientException if it could not begin, or was cut short
-   * @throws InternalException if SQLite refused it
+   * @throws TransientException if the query could not start or was interrupted
+   * @throws InternalException if SQLite rejected the query or the data is corrupt
    */
   public <T> T read(Query<T> query, Deadline deadline) {
     try {
       if (path == null) {
-        return inTurn(query, deadline);
+        return readLocked(query, deadline);
       }
       return readers.read(query, deadline);
-    } catch (Readers.BusyException e) {
-      throw new TransientException(about(e.getMessage()), e);
+    } catch (ReaderPool.BusyException e) {
+      throw new TransientException(withInstanceName(e.getMessage()), e);
     } catch (SQLException e) {
-      if (Failures.isInterrupt(e)) {
-        throw new TransientException(about("the read was cut short"), e);
+      if (SqliteErrors.isInterrupt(e)) {
+        throw new TransientException(withInstanceName("the read was interrupted"), e);
       }
-      if (Failures.closesDatabase(e)) {
+      if (SqliteErrors.isFatal(e)) {
         fail(e);
-        throw new TransientException(about(Failures.sentence(e, path)), e);
+        throw new TransientException(withInstanceName(SqliteErrors.describe(e, path)), e);
       }
-      throw new InternalException(about(Failures.sentence(e, path)), e);
-    } catch (DamagedException e) {
-      throw new InternalException(about(e.getMessage()), e);
+      throw new InternalException(withInstanceName(SqliteErrors.describe(e, path)), e);
+    } catch (CorruptEntryException e) {
+      throw new InternalException(withInstanceName(e.getMessage()), e);
     }
   }
 
-  private <T> T inTurn(Query<T> query, Deadline deadline)
-      throws SQLException, Readers.BusyException {
+  private <T> T readLocked(Query<T> query, Deadline deadline)
+      throws SQLException, ReaderPool.BusyException {
     try {
-      if (!turn.tryLock(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS)) {
-        throw new Readers.BusyException("the database was busy to the deadline");
+      if (!connectionLock.tryLock(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS)) {
+        throw new ReaderPool.BusyException("timed out waiting for the in-memory database");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new Readers.BusyException("the calling thread was interrupted");
+      throw new ReaderPool.BusyException("the calling thread was interrupted");
     }
     try {
       return readers.read(query, deadline);
     } finally {
-      turn.unlock();
+      connectionLock.unlock();
     }
   }
 
   /**
-   * Queues a change. Does not block.
+   * Queues a write without blocking.
    *
-   * @return completes when it ended, at the latest some 50 ms after the deadline, on the thread
-   *     that writes or one that watches; what depends on it must not block
+   * @return a stage that completes at most about 50 ms after the deadline, on the writer or a
+   *     housekeeping thread. Dependent actions must not block.
    */
-  public <T> CompletionStage<Written<T>> submit(Operation<T> operation, Deadline deadline) {
+  public <T> CompletionStage<WriteOutcome<T>> submit(Operation<T> operation, Deadline deadline) {
     return writer.submit(operation, deadline);
   }
 
   /**
-   * Runs a change whose caller has no use for the fine print. Blocks at most to the deadline.
+   * Runs a write and waits for its result, at most until the deadline.
    *
-   * @throws TransientException if it was not applied
-   * @throws OutcomeUnknownException if it may have been
-   * @throws InternalException if SQLite refused it
+   * @throws TransientException if the write was not applied
+   * @throws OutcomeUnknownException if it may have been applied
+   * @throws InternalException if SQLite rejected it
    */
-  public <T> T change(Operation<T> operation, Deadline deadline) {
-    return result(writer.write(operation, deadline));
+  public <T> T write(Operation<T> operation, Deadline deadline) {
+    return unwrap(writer.write(operation, deadline));
   }
 
   /**
-   * Runs several such changes, which may share transactions; each is applied whole or not at all,
-   * in their order. Returns when all have ended.
-   *
-   * @return their results, unless one failed: then as {@link #change}
+   * Runs several writes in order and waits for all of them. Each is atomic, and they may share
+   * transactions. If any fails, throws like {@link #write}.
    */
-  public <T> List<T> changeAll(List<Operation<T>> operations, Deadline deadline) {
-    List<CompletableFuture<Written<T>>> submitted =
+  public <T> List<T> writeAll(List<Operation<T>> operations, Deadline deadline) {
+    List<CompletableFuture<WriteOutcome<T>>> submitted =
         operations.stream()
             .map(operation -> submit(operation, deadline).toCompletableFuture())
             .toList();
-    List<Written<T>> ended = submitted.stream().map(CompletableFuture::join).toList();
-    return ended.stream().map(this::result).toList();
+    List<WriteOutcome<T>> ended = submitted.stream().map(CompletableFuture::join).toList();
+    return ended.stream().map(this::unwrap).toList();
   }
 
-  private <T> T result(Written<T> written) {
-    if (written instanceof Written.Done<T> done) {
+  private <T> T unwrap(WriteOutcome<T> outcome) {
+    if (outcome instanceof WriteOutcome.Committed<T> done) {
       return done.result();
     }
-    if (written instanceof Written.NotApplied<T> not) {
-      throw new TransientException(about(not.reason()));
+    if (outcome instanceof WriteOutcome.NotApplied<T> notApplied) {
+      throw new TransientException(withInstanceName(notApplied.reason()));
     }
-    if (written instanceof Written.Unknown<T> unknown) {
-      throw new OutcomeUnknownException(about(unknown.reason()));
+    if (outcome instanceof WriteOutcome.Unknown<T> unknown) {
+      throw new OutcomeUnknownException(withInstanceName(unknown.reason()));
     }
-    Exception cause = ((Written.Failed<T>) written).cause();
-    throw new InternalException(about(cause.getMessage()), cause);
+    Exception cause = ((WriteOutcome.Failed<T>) outcome).cause();
+    throw new InternalException(withInstanceName(cause.getMessage()), cause);
   }
 
   public boolean inMemory() {
     return path == null;
   }
 
-  /** How large the write-ahead log is now, in bytes; 0 in memory. */
+  /** Returns the size of the write-ahead log in bytes, or 0 for an in-memory database. */
   public long logBytes() {
     return checkpointer == null ? 0 : checkpointer.logBytes();
   }
 
-  /** Its long reads, each on a connection of its own. */
+  /** Returns the source of dedicated connections for snapshots and online copies. */
   public LongReaders longReaders() {
     return longReaders;
   }
 
-  private String about(String what) {
-    return "Instance '" + instance + "': " + what;
+  private String withInstanceName(String message) {
+    return "Instance '" + instance + "': " + message;
   }
 
   private void fail(SQLException cause) {
-    onFailure.accept(Failures.sentence(cause, path));
+    onFailure.accept(SqliteErrors.describe(cause, path));
   }
 
-  /** Makes every call return within a second and refuses later ones. Never blocks. */
+  /** Makes all in-flight calls return within a second, and rejects later ones. Does not block. */
   public void abort(String reason) {
     longReaders.abort(reason);
     readers.stop(reason);
@@ -339,24 +347,24 @@ public final class Database {
       var unused =
           housekeeping.schedule(
               () -> {
-                if (!writer.awaitEnd(Duration.ZERO)) {
-                  writer.giveUpRunning();
+                if (!writer.awaitTermination(Duration.ZERO)) {
+                  writer.abandonInFlight();
                 }
               },
-              STOP_BOUND.toMillis(),
+              STOP_TIMEOUT.toMillis(),
               TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      // It is being closed: that answers them.
+      // A shutdown is in progress and will complete the calls.
     }
   }
 
   /**
-   * Ends every call. Takes a second at most: what is not written by then is answered as unknown,
-   * since a sync cannot be cut short.
+   * Aborts all calls and waits up to a second for them. A sync cannot be interrupted, so a write
+   * still running after that completes with an unknown outcome.
    *
-   * @return whether all have come back; {@link #close} waits for the others
+   * @return whether all calls have returned; {@link #close} waits for the rest
    */
-  public boolean end(String reason) {
+  public boolean shutDown(String reason) {
     longReaders.abort(reason);
     readers.stop(reason);
     writer.abort(reason);
@@ -364,70 +372,70 @@ public final class Database {
     if (checkpointer != null) {
       checkpointer.interrupt();
     }
-    Deadline deadline = Deadline.after(STOP_BOUND);
+    Deadline deadline = Deadline.after(STOP_TIMEOUT);
     boolean ended = awaitCalls();
     while (!ended && !deadline.hasPassed()) {
       ended = awaitCalls();
     }
     if (!ended) {
-      writer.giveUpRunning();
+      writer.abandonInFlight();
     }
     return ended;
   }
 
   /**
-   * Closes every native handle after {@link #end}, however long the calls take that still use one.
-   * If the file was lost, what it held is saved first, which takes as long as the disk does.
+   * Closes all connections after {@link #shutDown}, waiting without limit for calls that still use
+   * one. If the file was lost, first saves its contents to a new file.
    *
-   * @param onRescue told of that before anything is waited for, perhaps twice, with a sentence for
-   *     people
+   * @param onRescue receives a message for the operator before the rescue starts, possibly twice
    */
   public void close(Consumer<String> onRescue) {
-    tellOfLoss(onRescue);
+    announceRescue(onRescue);
     while (!awaitCalls()) {
-      // A handle that is in use cannot be closed, whoever is in a hurry.
+      // Ignore interrupts: closing a native handle that is in use is unsafe.
       boolean unused = Thread.interrupted();
     }
     if (path == null) {
-      // The readers' connection was the only one.
+      // The reader pool has closed the only connection.
       return;
     }
     checkpointer.close();
-    boolean lost = files.look() != null;
+    boolean lost = fileMonitor.check() != null;
     try {
       if (lost) {
-        onRescue.accept(files.saving());
-        loss = files.rescue(writing);
+        onRescue.accept(fileMonitor.rescueNotice());
+        lossMessage = fileMonitor.rescue(writeConnection);
       }
     } finally {
-      writing.close();
+      writeConnection.close();
     }
     if (lost) {
-      files.removeLog();
+      fileMonitor.removeLog();
     } else {
       removeLog();
     }
   }
 
-  private void tellOfLoss(Consumer<String> onRescue) {
-    if (files != null && files.look() != null) {
-      onRescue.accept(files.saving());
+  private void announceRescue(Consumer<String> onRescue) {
+    if (fileMonitor != null && fileMonitor.check() != null) {
+      onRescue.accept(fileMonitor.rescueNotice());
     }
   }
 
   /**
-   * Waits a little for the calls that were ended, and closes the readers that are idle.
+   * Waits briefly for aborted calls, and closes idle readers.
    *
-   * @return whether no call uses a handle any more
+   * @return whether all connections are now unused
    */
   private boolean awaitCalls() {
-    // In memory the writer may wait for a read, which an interrupt between two statements missed.
-    readers.watch();
+    // Interrupt again. A read that was between statements missed the first interrupt, and in memory
+    // it blocks the writer.
+    readers.enforceDeadlines();
     try {
-      return writer.awaitEnd(WATCHING)
-          && housekeeping.awaitTermination(WATCHING.toMillis(), TimeUnit.MILLISECONDS)
-          && longReaders.end()
-          && readers.close(Deadline.after(WATCHING));
+      return writer.awaitTermination(POLL_INTERVAL)
+          && housekeeping.awaitTermination(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+          && longReaders.awaitReleased()
+          && readers.close(Deadline.after(POLL_INTERVAL));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -435,56 +443,60 @@ public final class Database {
   }
 
   /**
-   * After {@link #close}: what became of a file that was deleted, replaced or cut while it was
-   * open, in one sentence with the next step; null if nothing is to be done.
+   * Returns instructions for the operator if the file was deleted, replaced or truncated while
+   * open, or null if no action is needed. Valid after {@link #close}.
    */
-  public String loss() {
-    return loss;
+  public String lossMessage() {
+    return lossMessage;
   }
 
   /**
-   * SQLite copies the log back and removes it when the last handle closes, but not by a handle that
-   * was interrupted, as all of ours were: so one more is opened.
+   * Removes the WAL by opening and closing a fresh connection. SQLite checkpoints and deletes the
+   * WAL when the last connection closes, unless that connection was interrupted, as all of ours
+   * were.
    */
   private void removeLog() {
-    try (Connection last = Connection.writer(path)) {
-      last.number("SELECT count(*) FROM sqlite_schema");
+    try (Connection last = Connection.openWriter(path)) {
+      last.queryLong("SELECT count(*) FROM sqlite_schema");
     } catch (SQLException e) {
-      LOG.warn("Instance {}: its log is left for the next start: {}", instance, e.getMessage());
+      LOG.warn(
+          "Instance {}: cannot remove the WAL; the next start will apply it: {}",
+          instance,
+          e.getMessage());
     }
   }
 
-  private final class Events implements Writer.Listener {
-    private final LongHolds longHolds = new LongHolds(System::nanoTime);
+  private final class WriterEvents implements Writer.Listener {
+    private final SlowWriteLogLimiter slowWrites = new SlowWriteLogLimiter(System::nanoTime);
 
     @Override
-    public void undone(Connection connection) throws SQLException {
-      follower.operationUndone(connection);
+    public void onOperationUndone(Connection connection) throws SQLException {
+      transactionListener.operationUndone(connection);
     }
 
     @Override
-    public void committed() {
-      follower.transactionCommitted();
+    public void onCommit() {
+      transactionListener.transactionCommitted();
     }
 
     @Override
-    public void rolledBack() {
-      follower.transactionRolledBack();
+    public void onRollback() {
+      transactionListener.transactionRolledBack();
     }
 
     @Override
-    public void heldLong(String what) {
-      // For the file alone: none of them asks anything of the operator.
-      longHolds.line(what).ifPresent(line -> LOG.info("Instance {}: {}", instance, line));
+    public void onSlowWrite(String message) {
+      // INFO keeps this off the terminal: the operator does not need to act.
+      slowWrites.record(message).ifPresent(line -> LOG.info("Instance {}: {}", instance, line));
     }
 
     @Override
-    public String sentence(SQLException cause) {
-      return Failures.sentence(cause, path);
+    public String describe(SQLException cause) {
+      return SqliteErrors.describe(cause, path);
     }
 
     @Override
-    public void failed(SQLException cause) {
+    public void onFatalError(SQLException cause) {
       fail(cause);
     }
   }

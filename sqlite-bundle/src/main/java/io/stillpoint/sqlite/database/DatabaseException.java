@@ -2,22 +2,24 @@ package io.stillpoint.sqlite.database;
 
 import java.util.Objects;
 
-/** Why a database cannot be opened, in one sentence for people. */
+/** Thrown when a database cannot be opened. The message is written for the operator. */
 public final class DatabaseException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final boolean lasting;
+  private final boolean permanent;
 
   /**
-   * @param lasting whether another try is pointless until somebody changes something
+   * Creates the exception.
+   *
+   * @param permanent whether retrying is pointless until the operator intervenes
    * @param cause may be null
    */
-  public DatabaseException(String message, boolean lasting, Throwable cause) {
+  public DatabaseException(String message, boolean permanent, Throwable cause) {
     super(Objects.requireNonNull(message, "message"), cause);
-    this.lasting = lasting;
+    this.permanent = permanent;
   }
 
-  public boolean isLasting() {
-    return lasting;
+  public boolean isPermanent() {
+    return permanent;
   }
 }

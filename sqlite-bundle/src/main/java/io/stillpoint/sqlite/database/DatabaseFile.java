@@ -7,41 +7,39 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An instance's file: where it really is, and its ownership, which outlives single connections. */
+/** Resolves an instance's database path and owns the file across reopenings of the database. */
 public final class DatabaseFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseFile.class);
 
   private final Path configured;
-  private final NetworkFileSystem.Types types;
+  private final NetworkFileSystem.TypeResolver types;
   private final Consumer<String> warn;
   private FileOwnership ownership;
-  private Path real;
+  private Path realPath;
 
-  /**
-   * @param configured as the configuration names it; neither it nor its folder need exist
-   */
+  /** Wraps the configured path. Neither the file nor its folder needs to exist. */
   public DatabaseFile(Path configured) {
     this(configured, NetworkFileSystem.MOUNTED, LOG::warn);
   }
 
-  DatabaseFile(Path configured, NetworkFileSystem.Types types, Consumer<String> warn) {
+  DatabaseFile(Path configured, NetworkFileSystem.TypeResolver types, Consumer<String> warn) {
     this.configured = configured;
     this.types = types;
     this.warn = warn;
   }
 
   /**
-   * Takes the file, unless it is taken already.
+   * Acquires exclusive ownership, unless this object already has it.
    *
-   * @return its real path: one file has one name, whatever links lead to it
+   * @return the real path, with symbolic links resolved
    */
-  public Path own() throws DatabaseException {
+  public Path acquire() throws DatabaseException {
     if (ownership == null) {
-      real = resolve();
-      ownership = FileOwnership.take(real);
-      NetworkFileSystem.warning(real, types).ifPresent(warn);
+      realPath = resolve();
+      ownership = FileOwnership.acquire(realPath);
+      NetworkFileSystem.warning(realPath, types).ifPresent(warn);
     }
-    return real;
+    return realPath;
   }
 
   private Path resolve() throws DatabaseException {
@@ -49,7 +47,7 @@ public final class DatabaseFile implements AutoCloseable {
     try {
       if (Files.isSymbolicLink(absolute) && !Files.exists(absolute)) {
         throw new DatabaseException(
-            absolute + " is a link to nothing: create the file it names, or remove the link.",
+            absolute + " is a dangling symbolic link: create its target or remove the link.",
             false,
             null);
       }
@@ -63,7 +61,7 @@ public final class DatabaseFile implements AutoCloseable {
     }
   }
 
-  /** Gives the file up. Every native handle must be closed. */
+  /** Releases ownership. All connections must be closed first. */
   @Override
   public void close() {
     if (ownership != null) {

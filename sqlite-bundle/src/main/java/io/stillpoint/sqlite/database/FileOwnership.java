@@ -12,17 +12,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.Properties;
 
 /**
- * Exclusive ownership of a database file, held from before the first native handle is opened until
- * after the last is closed.
+ * Holds exclusive ownership of a database file for as long as any connection to it is open.
  *
- * <p>Two locks, because POSIX locks belong to a process and fall when any of its descriptors of the
- * file is closed: a lock on a file beside the database keeps other processes out, and an entry in
- * the system properties keeps out other class loaders of this process, before they could open and
- * close the lock file and so drop our lock (two loaders on one database file lost acknowledged
- * rows).
+ * <p>A lock file next to the database excludes other processes. It cannot exclude other class
+ * loaders, because a POSIX lock belongs to the process and is released when any descriptor of the
+ * file is closed. A system property therefore stops them before they open the lock file. Two class
+ * loaders writing one database lose acknowledged writes.
  */
 final class FileOwnership implements AutoCloseable {
-  private static final String GUARD = "io.stillpoint.sqlite.owned:";
+  private static final String GUARD_PROPERTY_PREFIX = "io.stillpoint.sqlite.owned:";
 
   private final String guard;
   private final FileChannel channel;
@@ -33,23 +31,23 @@ final class FileOwnership implements AutoCloseable {
   }
 
   /**
-   * Takes the file, which need not exist.
+   * Acquires ownership.
    *
-   * @param database its real path
+   * @param database the real path; the file need not exist
    */
-  static FileOwnership take(Path database) throws DatabaseException {
-    String guard = GUARD + database;
+  static FileOwnership acquire(Path database) throws DatabaseException {
+    String guard = GUARD_PROPERTY_PREFIX + database;
     Properties process = System.getProperties();
     if (process.putIfAbsent(guard, "owned") != null) {
       throw new DatabaseException(
           database
-              + " is in use by another instance of this server. One that ends gives it up by"
-              + " itself; otherwise give each its own path.",
+              + " is in use by another instance of this server. If that instance is stopping, "
+              + "wait; otherwise give each instance its own path.",
           false,
           null);
     }
     try {
-      refuseSecondName(database);
+      rejectHardLinks(database);
       return new FileOwnership(guard, lock(database));
     } catch (DatabaseException e) {
       process.remove(guard);
@@ -58,24 +56,24 @@ final class FileOwnership implements AutoCloseable {
   }
 
   /**
-   * Through a hard link the file has a second name, with a lock file and a log of its own: whoever
-   * opens it there is not kept out, and both would write one database with two logs.
+   * Rejects a file with hard links. Each name would get its own lock file and WAL, so two servers
+   * could write the same database.
    */
-  private static void refuseSecondName(Path database) throws DatabaseException {
-    int names;
+  private static void rejectHardLinks(Path database) throws DatabaseException {
+    int links;
     try {
-      names = (int) Files.getAttribute(database, "unix:nlink");
+      links = (int) Files.getAttribute(database, "unix:nlink");
     } catch (IOException | UnsupportedOperationException e) {
-      // It does not exist yet, or this file system has no hard links to tell of.
+      // The file does not exist yet, or the file system does not report link counts.
       return;
     }
-    if (names > 1) {
+    if (links > 1) {
       throw new DatabaseException(
           database
               + " has "
-              + names
-              + " names (hard links), and a server at each would damage it. Remove the other names,"
-              + " or copy the file: cp '"
+              + links
+              + " hard links; servers using different links would corrupt it. Remove the other "
+              + "links, or copy the file: cp '"
               + database
               + "' COPY.",
           false,
@@ -124,11 +122,11 @@ final class FileOwnership implements AutoCloseable {
         channel.close();
       }
     } catch (IOException e) {
-      // Nothing was acknowledged through it, and the end of the process closes it.
+      // The lock file holds no data, and process exit closes it.
     }
   }
 
-  /** Gives the file up. Every native handle must be closed. */
+  /** Releases ownership. All connections must be closed first. */
   @Override
   public void close() {
     close(channel);

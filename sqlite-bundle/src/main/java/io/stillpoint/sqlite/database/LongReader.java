@@ -11,27 +11,27 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * A connection of its own with one long read transaction, or one long statement. It ends once: by
- * its user, by the first error, or with its database. What it holds is given back by whoever can:
- * the thread that ends it, or the one whose statement was cut short by that.
+ * A dedicated connection for one long read, such as a snapshot or an online copy. The reader ends
+ * when its user ends it, on the first error, or when the database stops. If a statement is running
+ * at that point, it is interrupted and the connection is released once it returns.
  *
- * <p>Any thread; statements run one at a time.
+ * <p>Thread-safe; statements run one at a time.
  */
 public final class LongReader {
-  /** How long an ending waits for the statement that it cut short. */
-  private static final long END_MILLIS = 1_000;
+  /** How long {@link #end} waits for an interrupted statement. */
+  private static final long END_TIMEOUT_MILLIS = 1_000;
 
   private final Connection connection;
   private final Consumer<SQLException> onFailure;
   private final Consumer<LongReader> onReleased;
-  private final ReentrantLock statements = new ReentrantLock();
+  private final ReentrantLock statementLock = new ReentrantLock();
 
-  /** Guards the handle: an interrupt must not meet a closed one. */
-  private final Object handle = new Object();
+  /** Prevents an interrupt from racing with the close of the native handle. */
+  private final Object handleLock = new Object();
 
   private final AtomicBoolean released = new AtomicBoolean();
-  private volatile String ended;
-  private volatile Runnable afterwards = () -> {};
+  private volatile String endReason;
+  private volatile Runnable afterRelease = () -> {};
 
   LongReader(
       Connection connection, Consumer<SQLException> onFailure, Consumer<LongReader> onReleased) {
@@ -40,76 +40,78 @@ public final class LongReader {
     this.onReleased = onReleased;
   }
 
-  /** What to do once when the connection is closed; before the first statement. */
-  public void afterwards(Runnable action) {
-    afterwards = Objects.requireNonNull(action, "action");
+  /** Sets an action to run once after the connection closes. Call before the first statement. */
+  public void afterRelease(Runnable action) {
+    afterRelease = Objects.requireNonNull(action, "action");
   }
 
-  /** Why it ended; null while it has not. */
-  public String ended() {
-    return ended;
+  /** Returns why the reader ended, or null while it is open. */
+  public String endReason() {
+    return endReason;
   }
 
   /**
-   * Runs statements on the connection. Any error ends it.
+   * Runs a query on the connection. Any error ends the reader.
    *
-   * @param what what is read, for the message of an error
-   * @throws SnapshotExpiredException if it has ended, or ends meanwhile
-   * @throws InternalException if SQLite refused it, or the query met what it cannot read
+   * @param subject what is being read, for error messages
+   * @throws SnapshotExpiredException if the reader ends before or during the query
+   * @throws InternalException if SQLite rejected the query or the data is corrupt
    */
-  public <T> T run(String what, Database.Query<T> query) {
-    statements.lock();
+  public <T> T run(String subject, Database.Query<T> query) {
+    statementLock.lock();
     try {
       requireOpen(null);
       return query.run(connection);
     } catch (SQLException e) {
       requireOpen(e);
-      end("it failed: " + e.getMessage());
-      if (Failures.closesDatabase(e)) {
+      end("a read failed: " + e.getMessage());
+      if (SqliteErrors.isFatal(e)) {
         onFailure.accept(e);
       }
-      throw new InternalException(what + " cannot be read: " + e.getMessage(), e);
+      throw new InternalException(subject + " cannot be read: " + e.getMessage(), e);
     } catch (StorageException e) {
-      end("it failed: " + e.getMessage());
+      end("a read failed: " + e.getMessage());
       throw e;
     } catch (RuntimeException e) {
-      // What is stored is not what was written: a key that is none, a document that is none.
-      end("it failed: " + e.getMessage());
-      throw new InternalException(what + " cannot be read: " + e.getMessage(), e);
+      // Stored data, such as a key, could not be decoded.
+      end("a read failed: " + e.getMessage());
+      throw new InternalException(subject + " cannot be read: " + e.getMessage(), e);
     } finally {
-      statements.unlock();
-      if (ended != null) {
+      statementLock.unlock();
+      if (endReason != null) {
         releaseIfIdle();
       }
     }
   }
 
   private void requireOpen(SQLException cause) {
-    if (ended != null) {
-      throw new SnapshotExpiredException(ended, cause);
+    if (endReason != null) {
+      throw new SnapshotExpiredException(endReason, cause);
     }
   }
 
   /**
-   * Ends it, and waits until what it held is given back, for a second at most.
+   * Ends the reader and waits up to a second to release its resources.
    *
-   * @param reason a sentence's half for readers that come later; the first one counts
+   * @param reason the error message for later reads; the first reason wins
    */
   public void end(String reason) {
     interruptOnce(reason);
-    boolean mine = false;
+    boolean locked = false;
     try {
-      mine = statements.tryLock(END_MILLIS, TimeUnit.MILLISECONDS);
+      locked = statementLock.tryLock(END_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      mine = statements.tryLock();
+      locked = statementLock.tryLock();
     }
-    if (mine) {
+    if (locked) {
       releaseAndUnlock();
     }
   }
 
-  /** Ends it and does not wait: a running statement is cut short and gives back what is held. */
+  /**
+   * Ends the reader without waiting. An interrupted statement releases the resources as it returns.
+   */
   void abort(String reason) {
     interruptOnce(reason);
     releaseIfIdle();
@@ -120,33 +122,33 @@ public final class LongReader {
   }
 
   private void interruptOnce(String reason) {
-    synchronized (handle) {
-      if (ended == null) {
-        ended = reason;
+    synchronized (handleLock) {
+      if (endReason == null) {
+        endReason = reason;
         connection.interrupt();
       }
     }
   }
 
   private void releaseIfIdle() {
-    if (statements.tryLock()) {
+    if (statementLock.tryLock()) {
       releaseAndUnlock();
     }
   }
 
   private void releaseAndUnlock() {
     try {
-      // Inside a statement of this thread: the statement's end comes here again.
-      if (statements.getHoldCount() == 1 && released.compareAndSet(false, true)) {
-        synchronized (handle) {
+      // A higher hold count means that this thread is inside run(), which releases on its way out.
+      if (statementLock.getHoldCount() == 1 && released.compareAndSet(false, true)) {
+        synchronized (handleLock) {
           connection.rollback();
           connection.close();
         }
         onReleased.accept(this);
-        afterwards.run();
+        afterRelease.run();
       }
     } finally {
-      statements.unlock();
+      statementLock.unlock();
     }
   }
 }

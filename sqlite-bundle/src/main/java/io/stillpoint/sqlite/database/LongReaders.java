@@ -10,45 +10,46 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** The long reads of one database. Any thread. */
+/** Opens and tracks a database's {@link LongReader}s so that they end with it. Thread-safe. */
 public final class LongReaders {
   private final Path path;
-  private final UnaryOperator<String> about;
+  private final UnaryOperator<String> withInstanceName;
   private final Consumer<SQLException> onFailure;
   private final Set<LongReader> readers = ConcurrentHashMap.newKeySet();
-  private volatile String stopped;
+  private volatile String stopReason;
 
   /**
-   * @param path the database's file; null in memory
-   * @param about puts the instance's name before what is said of it
-   * @param onFailure told an error after which the database may not be trusted
+   * Creates an empty set of readers.
+   *
+   * @param path the database file; null for an in-memory database
+   * @param withInstanceName prefixes a message with the instance name
+   * @param onFailure receives errors that are fatal to the database
    */
-  LongReaders(Path path, UnaryOperator<String> about, Consumer<SQLException> onFailure) {
+  LongReaders(Path path, UnaryOperator<String> withInstanceName, Consumer<SQLException> onFailure) {
     this.path = path;
-    this.about = about;
+    this.withInstanceName = withInstanceName;
     this.onFailure = onFailure;
   }
 
   /**
-   * Opens a connection of its own for one long read of a file. Ends with the database at the
-   * latest.
+   * Opens a reader on the database file.
    *
-   * @throws TransientException if the database is ending
-   * @throws InternalException if SQLite refused it
+   * @throws TransientException if the database is stopping
+   * @throws InternalException if SQLite cannot open the connection
    */
   public LongReader open() {
-    return open(() -> Connection.reader(path), onFailure);
+    return open(() -> Connection.openReader(path), onFailure);
   }
 
   /**
-   * The same for a copy of the file to another: SQLite wants a connection that may write. A disk
-   * that is full or fails is the copy's, so that only damage is told.
+   * Opens a reader for VACUUM INTO, which needs a writable connection. Disk errors are attributed
+   * to the target file, so only corruption is fatal to the database.
    */
-  public LongReader copier() {
+  public LongReader openForCopy() {
     return open(
-        () -> Connection.writer(path),
+        () -> Connection.openWriter(path),
         e -> {
-          if (Failures.isDamage(e)) {
+          if (SqliteErrors.isCorruption(e)) {
             onFailure.accept(e);
           }
         });
@@ -58,51 +59,51 @@ public final class LongReaders {
     Connection open() throws SQLException;
   }
 
-  private LongReader open(Opener opener, Consumer<SQLException> failed) {
+  private LongReader open(Opener opener, Consumer<SQLException> failureHandler) {
     try {
-      return opened(opener.open(), failed);
+      return register(opener.open(), failureHandler);
     } catch (SQLException e) {
-      throw new InternalException(about.apply(Failures.sentence(e, path)), e);
+      throw new InternalException(withInstanceName.apply(SqliteErrors.describe(e, path)), e);
     }
   }
 
-  private LongReader opened(Connection connection, Consumer<SQLException> failed) {
-    LongReader reader = new LongReader(connection, failed, readers::remove);
+  private LongReader register(Connection connection, Consumer<SQLException> failureHandler) {
+    LongReader reader = new LongReader(connection, failureHandler, readers::remove);
     readers.add(reader);
-    String reason = stopped;
+    String reason = stopReason;
     if (reason != null) {
-      reader.end(about.apply(reason));
-      throw new TransientException(about.apply(reason));
+      reader.end(withInstanceName.apply(reason));
+      throw new TransientException(withInstanceName.apply(reason));
     }
     return reader;
   }
 
   /**
-   * Opens a reader of an empty in-memory database that the connection attaches as {@code copy}.
+   * Creates an empty in-memory database, attaches it as {@code copy}, and returns a reader on it.
    *
-   * @param connection this database's, outside a transaction
+   * @param connection the connection to attach it to, outside a transaction
    */
   public LongReader attachCopy(Connection connection) throws SQLException {
-    String name = Connection.attachable("stillpoint-" + UUID.randomUUID());
-    LongReader reader = opened(Connection.copy(name), onFailure);
+    String name = Connection.memoryUri("stillpoint-" + UUID.randomUUID());
+    LongReader reader = register(Connection.openMemory(name), onFailure);
     try {
       connection.executeOnce("ATTACH '" + name + "' AS copy");
       return reader;
     } catch (SQLException e) {
-      reader.end("it was not begun");
+      reader.end("the in-memory copy could not be attached");
       throw e;
     }
   }
 
-  /** Has all of them return soon, and refuses later ones. Does not wait. */
+  /** Aborts all readers and rejects new ones, without waiting. */
   void abort(String reason) {
-    stopped = reason;
-    readers.forEach(reader -> reader.abort(about.apply(reason)));
+    stopReason = reason;
+    readers.forEach(reader -> reader.abort(withInstanceName.apply(reason)));
   }
 
-  /** Waits for all after {@link #abort}; whether each has given back what it held. */
-  boolean end() {
-    readers.forEach(reader -> reader.end(about.apply(stopped)));
+  /** Waits briefly for the readers after {@link #abort}. Returns whether all have been released. */
+  boolean awaitReleased() {
+    readers.forEach(reader -> reader.end(withInstanceName.apply(stopReason)));
     return readers.isEmpty();
   }
 }

@@ -7,19 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The schema, version by version (COORD-6). Each migration is one transaction that takes the write
- * lock first, then looks what is missing, applies it and records it, so that runners at once apply
- * each version once and a killed one leaves nothing of it.
+ * Creates and upgrades the schema (COORD-6). Each migration is one transaction that takes the write
+ * lock before it checks the version. Concurrent runners therefore apply each version once, and a
+ * crash leaves no partial migration.
  */
 public final class Migrations {
-  /** One version's statements. */
+  /** The statements that produce one schema version. */
   public record Migration(int version, List<String> statements) {
     public Migration {
       statements = List.copyOf(statements);
     }
   }
 
-  /** Marks the file as ours (PRAGMA application_id): "StPt". */
+  /** The {@code PRAGMA application_id} of a Stillpoint database: "StPt" in ASCII. */
   static final int APPLICATION_ID = 0x53745074;
 
   private static final List<Migration> ALL =
@@ -76,35 +76,35 @@ public final class Migrations {
 
   private Migrations() {}
 
-  /** The version that this code writes, and the newest that it reads. */
+  /** Returns the schema version that this code writes, which is also the newest it can read. */
   public static int newest() {
     return ALL.get(ALL.size() - 1).version();
   }
 
   /**
-   * Checks that a file is empty or ours, before anything of it is changed.
+   * Checks, without modifying it, that a database is empty or has a supported Stillpoint schema.
    *
-   * @return whether it is ours; false if it is empty
-   * @throws DatabaseException if it is another program's database, or a newer version wrote it
+   * @return true if it has a schema, false if it is empty
+   * @throws DatabaseException if another program or a newer version of Stillpoint wrote it
    */
-  static boolean requireOurs(Connection connection, String place)
+  static boolean checkSchema(Connection connection, String location)
       throws SQLException, DatabaseException {
-    if (connection.number("SELECT count(*) FROM sqlite_schema") == 0) {
+    if (connection.queryLong("SELECT count(*) FROM sqlite_schema") == 0) {
       return false;
     }
-    if (connection.number("PRAGMA application_id") != APPLICATION_ID) {
+    if (connection.queryLong("PRAGMA application_id") != APPLICATION_ID) {
       throw new DatabaseException(
-          place + " is a SQLite database, but none of Stillpoint's: use another path.", true, null);
+          location + " is another program's SQLite database: use another path.", true, null);
     }
-    requireReadable(version(connection), newest(), place);
+    requireReadable(version(connection), newest(), location);
     return true;
   }
 
-  private static void requireReadable(int current, int newest, String place)
+  private static void requireReadable(int current, int newest, String location)
       throws DatabaseException {
     if (current > newest) {
       throw new DatabaseException(
-          place
+          location
               + " has format "
               + current
               + "; this version of Stillpoint reads up to format "
@@ -116,24 +116,24 @@ public final class Migrations {
   }
 
   /**
-   * Brings a database to {@link #newest}.
+   * Upgrades a database to the {@link #newest} version.
    *
-   * @param place the database's name for people
-   * @throws DatabaseException if a newer version wrote it, or it is no database of ours
+   * @param location identifies the database in error messages
+   * @throws DatabaseException if a newer version of Stillpoint wrote it
    */
-  static void apply(Connection connection, String place) throws SQLException, DatabaseException {
-    apply(connection, place, ALL);
+  static void apply(Connection connection, String location) throws SQLException, DatabaseException {
+    apply(connection, location, ALL);
   }
 
-  static void apply(Connection connection, String place, List<Migration> migrations)
+  static void apply(Connection connection, String location, List<Migration> migrations)
       throws SQLException, DatabaseException {
     int last = migrations.get(migrations.size() - 1).version();
     for (Migration migration : migrations) {
       connection.execute("BEGIN IMMEDIATE");
       try {
-        begin(connection);
+        initializeIfEmpty(connection);
         int current = version(connection);
-        requireReadable(current, last, place);
+        requireReadable(current, last, location);
         if (current < migration.version()) {
           for (String statement : migration.statements()) {
             connection.executeOnce(statement);
@@ -148,9 +148,9 @@ public final class Migrations {
     }
   }
 
-  /** Makes an empty database one of ours, inside the first migration's transaction. */
-  private static void begin(Connection connection) throws SQLException {
-    if (connection.number("SELECT count(*) FROM sqlite_schema") == 0) {
+  /** Marks an empty database as Stillpoint's, inside the first migration's transaction. */
+  private static void initializeIfEmpty(Connection connection) throws SQLException {
+    if (connection.queryLong("SELECT count(*) FROM sqlite_schema") == 0) {
       connection.executeOnce("PRAGMA application_id=" + APPLICATION_ID);
       connection.executeOnce(
           "CREATE TABLE migrations (version INTEGER PRIMARY KEY, applied TEXT NOT NULL)");
@@ -158,7 +158,7 @@ public final class Migrations {
   }
 
   private static int version(Connection connection) throws SQLException {
-    return (int) connection.number("SELECT coalesce(max(version), 0) FROM migrations");
+    return (int) connection.queryLong("SELECT coalesce(max(version), 0) FROM migrations");
   }
 
   private static void record(Connection connection, int version) throws SQLException {
@@ -168,7 +168,7 @@ public final class Migrations {
     insert.executeUpdate();
   }
 
-  /** The versions that a database has, ascending. */
+  /** Returns the applied versions in ascending order. */
   static List<Integer> applied(Connection connection) throws SQLException {
     List<Integer> versions = new ArrayList<>();
     try (ResultSet rows =

@@ -8,22 +8,22 @@ import java.nio.file.StandardCopyOption;
 import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.util.LibraryLoaderUtil;
 
-/** SQLite itself, which the driver carries for each platform. */
+/** Loads the native SQLite library that the driver bundles for each platform. */
 final class NativeLibrary {
-  /** Where the driver looks first. */
-  private static final String FOLDER = "org.sqlite.lib.path";
+  /** The system property naming the folder that the driver searches first. */
+  private static final String FOLDER_PROPERTY = "org.sqlite.lib.path";
 
-  private static final String NAME = "org.sqlite.lib.name";
+  private static final String NAME_PROPERTY = "org.sqlite.lib.name";
 
   private static boolean loaded;
 
   private NativeLibrary() {}
 
   /**
-   * Loads it, if it is not loaded yet. Asked for here because the driver, left to itself, fails
-   * with an error of the linker from its second try on.
+   * Loads the library if necessary. Loading is explicit because the driver's implicit loading fails
+   * with a linkage error from the second attempt on.
    *
-   * @throws DatabaseException if it cannot be loaded; trying again makes sense
+   * @throws DatabaseException if loading fails; a retry may succeed
    */
   static synchronized void load() throws DatabaseException {
     if (loaded) {
@@ -31,7 +31,7 @@ final class NativeLibrary {
     }
     String folder = System.getProperty("org.sqlite.tmpdir", System.getProperty("java.io.tmpdir"));
     try {
-      if (System.getProperty(FOLDER) == null) {
+      if (System.getProperty(FOLDER_PROPERTY) == null) {
         loadUnpacked(Path.of(folder));
       } else {
         SQLiteJDBCLoader.initialize();
@@ -45,29 +45,29 @@ final class NativeLibrary {
               + System.getProperty("os.arch")
               + " cannot be loaded from "
               + folder
-              + ", where it is unpacked: is its disk full or mounted noexec, or has the driver no"
-              + " library for this platform?",
+              + ". Check that the disk is not full or mounted noexec, and that the driver "
+              + "supports this platform.",
           false,
           e);
     }
   }
 
   /**
-   * Unpacks it and has the driver load that. The driver would do so too, but then compares the two
-   * byte by byte: the longest part of an update, while requests wait. Each class loader needs a
-   * file of its own; once loaded, nobody needs its name.
+   * Extracts the library and points the driver at it. The driver's own extraction verifies the copy
+   * byte by byte, which would be the slowest part of a backend update, while requests wait. Each
+   * class loader needs its own file, which can be deleted once loaded.
    */
   private static void loadUnpacked(Path folder) throws Exception {
     String name = LibraryLoaderUtil.getNativeLibName();
     Path file = Files.createTempFile(Files.createDirectories(folder), "sqlite-", "-" + name);
     try {
       unpack(LibraryLoaderUtil.getNativeLibResourcePath() + "/" + name, file);
-      System.setProperty(FOLDER, file.getParent().toString());
-      System.setProperty(NAME, file.getFileName().toString());
+      System.setProperty(FOLDER_PROPERTY, file.getParent().toString());
+      System.setProperty(NAME_PROPERTY, file.getFileName().toString());
       SQLiteJDBCLoader.initialize();
     } finally {
-      System.clearProperty(FOLDER);
-      System.clearProperty(NAME);
+      System.clearProperty(FOLDER_PROPERTY);
+      System.clearProperty(NAME_PROPERTY);
       Files.deleteIfExists(file);
     }
   }

@@ -8,16 +8,16 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Knows file systems of other machines by their type: there locks may not hold, and the log's
- * shared memory is not shared, so two servers could write one database (LITE-5).
+ * Recognizes network file systems by type. Their locks may be unreliable and the WAL index is not
+ * shared between machines, so two servers could write one database (LITE-5).
  */
 final class NetworkFileSystem {
-  /** Tells the type of the file system that a folder is on; the mount table's, in tests another. */
-  interface Types {
+  /** Returns the file system type of a folder. Replaceable in tests. */
+  interface TypeResolver {
     String of(Path folder) throws IOException;
   }
 
-  static final Types MOUNTED = folder -> Files.getFileStore(folder).type();
+  static final TypeResolver MOUNTED = folder -> Files.getFileStore(folder).type();
 
   private static final Pattern REMOTE =
       Pattern.compile(
@@ -27,11 +27,11 @@ final class NetworkFileSystem {
   private NetworkFileSystem() {}
 
   /**
-   * What to warn of, or empty; a type that cannot be told is none to warn of.
+   * Returns a warning if the database is on a network file system; empty if it is local or unknown.
    *
-   * @param database its real path; its folder exists
+   * @param database the real path; its folder must exist
    */
-  static Optional<String> warning(Path database, Types types) {
+  static Optional<String> warning(Path database, TypeResolver types) {
     String type;
     try {
       type = types.of(database.getParent()).toLowerCase(Locale.ROOT);
@@ -43,8 +43,8 @@ final class NetworkFileSystem {
             database
                 + " is on a network file system ("
                 + type
-                + "): its locks may not keep a second server out, and a database that two servers"
-                + " write is lost. Move it to a disk of this machine.")
+                + "): file locks may not exclude a second server, which would corrupt the "
+                + "database. Move it to a local disk.")
         : Optional.empty();
   }
 }

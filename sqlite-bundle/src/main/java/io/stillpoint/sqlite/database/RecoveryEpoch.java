@@ -10,34 +10,35 @@ import java.sql.SQLException;
 import java.util.UUID;
 
 /**
- * Raises the epoch when a database is opened, before anything can be issued under it (COORD-7): 1 +
- * the larger of the one inside and the mark beside it. A restore rewinds the one inside.
+ * Increments the recovery epoch when a database is opened, before any token is issued (COORD-7).
+ * The new epoch exceeds both the stored one and the one in the marker file, because a restore
+ * rewinds the stored one.
  */
 final class RecoveryEpoch {
   private RecoveryEpoch() {}
 
-  private static Path markOf(Path database) {
+  private static Path markerPath(Path database) {
     return database.resolveSibling(database.getFileName() + "-epoch");
   }
 
   /**
-   * Refuses to begin a database anew where the mark says that there was one: what it held is not
-   * there, and an empty one in its place would hide that.
+   * Prevents creating a new database where an epoch marker shows that one existed. An empty
+   * replacement would hide the data loss.
    *
-   * @param path where the database is missing, or empty
-   * @throws DatabaseException if there was one; the sentence has the next step
+   * @param path the missing or empty database
+   * @throws DatabaseException with instructions for the operator, if the marker exists
    */
-  static void requireNoneBefore(Path path) throws DatabaseException {
-    Path mark = markOf(path);
+  static void requireNoEarlierDatabase(Path path) throws DatabaseException {
+    Path mark = markerPath(path);
     if (Files.exists(mark)) {
-      Path saved = FileWatch.saved(path);
+      Path saved = FileMonitor.rescuePath(path);
       throw new DatabaseException(
           path
               + " is "
               + (Files.exists(path) ? "empty" : "missing")
-              + ", but its mark says that there was a database: put it back"
-              + (Files.exists(saved) ? " (a server saved it in " + saved + ")" : ", or a copy")
-              + "; or, to begin anew, remove "
+              + ", but its epoch marker shows that a database existed: restore it"
+              + (Files.exists(saved) ? " (a server saved it in " + saved + ")" : " from a backup")
+              + "; or, to start empty, remove "
               + mark
               + ".",
           true,
@@ -46,18 +47,18 @@ final class RecoveryEpoch {
   }
 
   /**
-   * Raises it.
+   * Stores the next epoch.
    *
-   * @param path null for a new in-memory database, which nothing restores
+   * @param path null for an in-memory database, which cannot be restored and needs no marker
    */
-  static void raise(Connection connection, Path path) throws SQLException, DatabaseException {
-    long inside = connection.number("SELECT number FROM recovery_epoch");
-    EpochMark mark = path == null ? null : new EpochMark(markOf(path));
+  static void increment(Connection connection, Path path) throws SQLException, DatabaseException {
+    long stored = connection.queryLong("SELECT number FROM recovery_epoch");
+    EpochMark mark = path == null ? null : new EpochMark(markerPath(path));
     long next;
     try {
-      next = 1 + Math.max(inside, mark == null ? 0 : mark.read());
+      next = 1 + Math.max(stored, mark == null ? 0 : mark.read());
       if (mark != null) {
-        // First: who is killed between the two leaves a mark that is too high, and nothing worse.
+        // Write the marker first: a crash in between only leaves it too high, which is harmless.
         mark.write(next);
       }
     } catch (IOException e) {

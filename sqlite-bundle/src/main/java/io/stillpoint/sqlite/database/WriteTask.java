@@ -9,18 +9,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** One operation on its way through the writer's queue, and its end. */
+/**
+ * Tracks one write operation from the writer's queue to its outcome. The first outcome set wins.
+ */
 final class WriteTask<T> {
   private enum State {
     QUEUED,
     STARTED,
-    CANCELLED
+    CANCELED
   }
 
   private final Writer.Operation<T> operation;
   private final Deadline deadline;
   private final AtomicReference<State> state = new AtomicReference<>(State.QUEUED);
-  private final CompletableFuture<Written<T>> outcome = new CompletableFuture<>();
+  private final CompletableFuture<WriteOutcome<T>> outcome = new CompletableFuture<>();
   private T result;
 
   WriteTask(Writer.Operation<T> operation, Deadline deadline) {
@@ -28,11 +30,11 @@ final class WriteTask<T> {
     this.deadline = deadline;
   }
 
-  /** Begins it, unless its caller has given up or its time is over. */
+  /** Marks the task as started. Returns false if it was canceled or its deadline has passed. */
   boolean start() {
     if (deadline.hasPassed()) {
-      notApplied("its deadline passed before it began");
-      state.compareAndSet(State.QUEUED, State.CANCELLED);
+      markNotApplied("the deadline passed before the write started");
+      state.compareAndSet(State.QUEUED, State.CANCELED);
       return false;
     }
     return state.compareAndSet(State.QUEUED, State.STARTED);
@@ -50,50 +52,50 @@ final class WriteTask<T> {
     result = operation.apply(connection);
   }
 
-  void done() {
-    outcome.complete(new Written.Done<>(result));
+  void markCommitted() {
+    outcome.complete(new WriteOutcome.Committed<>(result));
   }
 
-  void notApplied(String reason) {
-    outcome.complete(new Written.NotApplied<>(reason));
+  void markNotApplied(String reason) {
+    outcome.complete(new WriteOutcome.NotApplied<>(reason));
   }
 
-  void unknown(String reason) {
-    outcome.complete(new Written.Unknown<>(reason));
+  void markUnknown(String reason) {
+    outcome.complete(new WriteOutcome.Unknown<>(reason));
   }
 
-  void failed(Exception cause) {
-    outcome.complete(new Written.Failed<>(cause));
+  void markFailed(Exception cause) {
+    outcome.complete(new WriteOutcome.Failed<>(cause));
   }
 
-  /** How it ended; whatever depends on it runs on the thread that ends it. */
-  CompletionStage<Written<T>> outcome() {
+  /** Returns the outcome. Dependent actions run on the thread that completes it. */
+  CompletionStage<WriteOutcome<T>> outcome() {
     return outcome.minimalCompletionStage();
   }
 
-  /** Ends it for its caller if its deadline has passed: it never begins, or its end is unknown. */
+  /** Completes an expired task: as not applied if it is still queued, otherwise as unknown. */
   void expire() {
     if (!deadline.hasPassed() || outcome.isDone()) {
       return;
     }
-    if (state.compareAndSet(State.QUEUED, State.CANCELLED)) {
-      notApplied("the writer did not come to it before its deadline");
+    if (state.compareAndSet(State.QUEUED, State.CANCELED)) {
+      markNotApplied("the write timed out in the queue");
     } else {
-      unknown("its commit was still under way at its deadline");
+      markUnknown("the commit was still in progress at the deadline");
     }
   }
 
-  /** Ends it for its caller: it never begins, or its end is unknown. */
-  void giveUp(String reason) {
-    if (state.compareAndSet(State.QUEUED, State.CANCELLED)) {
-      notApplied(reason);
+  /** Completes the task now: as not applied if it is still queued, otherwise as unknown. */
+  void abandon(String reason) {
+    if (state.compareAndSet(State.QUEUED, State.CANCELED)) {
+      markNotApplied(reason);
     } else {
-      unknown(reason);
+      markUnknown(reason);
     }
   }
 
-  /** Waits for the end, at most to the deadline. */
-  Written<T> await() {
+  /** Waits for the outcome, at most until the deadline. */
+  WriteOutcome<T> await() {
     try {
       return outcome.get(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
@@ -101,11 +103,11 @@ final class WriteTask<T> {
       return outcome.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return state.compareAndSet(State.QUEUED, State.CANCELLED)
-          ? new Written.NotApplied<>("the calling thread was interrupted")
-          : new Written.Unknown<>("the calling thread was interrupted during the commit");
+      return state.compareAndSet(State.QUEUED, State.CANCELED)
+          ? new WriteOutcome.NotApplied<>("the calling thread was interrupted")
+          : new WriteOutcome.Unknown<>("the calling thread was interrupted during the commit");
     } catch (ExecutionException e) {
-      throw new IllegalStateException("an outcome is never exceptional", e);
+      throw new IllegalStateException("A write outcome must never complete exceptionally", e);
     }
   }
 }

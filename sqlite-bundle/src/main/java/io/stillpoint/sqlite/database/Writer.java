@@ -17,107 +17,115 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that writes, with group commit: it takes what is queued into one transaction, each
- * operation in a savepoint of its own so that one that fails does not undo the others, commits,
- * which syncs, and only then answers (LITE-6, DDB-12).
+ * Runs all writes on one thread with group commit (LITE-6, DDB-12). Queued operations share a
+ * transaction. Each runs in its own savepoint, so one failure does not undo the others. Callers are
+ * acknowledged only after the commit is synced.
  */
 final class Writer {
-  /** A change of the database, run on the writer's thread inside a transaction. */
+  /** A write that runs on the writer thread inside a transaction. */
   interface Operation<T> {
     /**
-     * Checks first, then writes; a refusal is a result like any other and has written nothing.
+     * Checks its preconditions, then writes. A failed precondition is returned as a normal result,
+     * before anything is written.
      *
-     * @throws SQLException undoes this operation
+     * @throws SQLException to roll back this operation
      */
     T apply(Connection connection) throws SQLException;
 
-    /** Whether it writes by at most one statement, which SQLite undoes by itself if it fails. */
+    /** Returns whether at most one statement writes. Such an operation needs no savepoint. */
     default boolean isSingleStatement() {
       return false;
     }
 
-    /** About how many bytes it writes; bounds a group. */
+    /** Returns the approximate bytes written, which count toward the group's size limit. */
     default long bytes() {
       return 0;
     }
   }
 
   /**
-   * What keeps in step with transactions, called on the writer's thread before anyone is answered.
+   * Observes transactions on the writer thread. Commits and rollbacks are reported before callers
+   * are notified.
    */
   interface Listener {
     /**
-     * One operation of the running transaction was undone, after it may have begun.
+     * Called after one operation was rolled back, possibly partway through.
      *
-     * @param connection inside the transaction
+     * @param connection still inside the transaction
      */
-    void undone(Connection connection) throws SQLException;
+    void onOperationUndone(Connection connection) throws SQLException;
 
-    void committed();
+    void onCommit();
 
-    void rolledBack();
+    void onRollback();
 
     /**
-     * The write lock was held longer than LITE-6 allows, or writers waited as long for something
-     * else. Called afterwards.
+     * Called after a transaction or checkpoint delayed writes for longer than LITE-6 allows.
      *
-     * @param what one clause, for operators
+     * @param message a clause for the log
      */
-    void heldLong(String what);
+    void onSlowWrite(String message);
 
-    /** What callers are told of an error that ended their transaction. */
-    String sentence(SQLException cause);
+    /** Returns the message that callers receive for an error that ended their transaction. */
+    String describe(SQLException cause);
 
-    /** The database must be closed; nothing more will be written through this writer. */
-    void failed(SQLException cause);
+    /** Called after a fatal error. The writer has stopped and the database must be closed. */
+    void onFatalError(SQLException cause);
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Writer.class);
-  private static final int QUEUE = 4096;
-  private static final int GROUP = 512;
-  private static final long GROUP_BYTES = 8L << 20;
+  private static final int QUEUE_CAPACITY = 4096;
+  private static final int MAX_GROUP_SIZE = 512;
+  private static final long MAX_GROUP_BYTES = 8L << 20;
 
-  /**
-   * A group takes no further operation after this, so that with its commit it stays under 50 ms.
-   */
-  private static final long GROUP_NANOS = Duration.ofMillis(20).toNanos();
+  /** A group stops taking operations after this time, to stay under 50 ms including its commit. */
+  private static final long MAX_GROUP_NANOS = Duration.ofMillis(20).toNanos();
 
-  /** How much is written to the log before it is copied into the database. */
-  private static final long LOG_BYTES = 4L << 20;
+  /** WAL growth that triggers a checkpoint. */
+  private static final long CHECKPOINT_BYTES = 4L << 20;
 
-  private static final long LONG_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long SLOW_NANOS = Duration.ofMillis(50).toNanos();
 
   private final String instance;
   private final Connection connection;
-  private final Lock turn;
+  private final Lock connectionLock;
   private final Listener listener;
   private final LongSupplier nanoTime;
-  private final ArrayBlockingQueue<WriteTask<?>> queue = new ArrayBlockingQueue<>(QUEUE);
+  private final ArrayBlockingQueue<WriteTask<?>> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
   private final Thread thread;
   private final List<WriteTask<?>> group = Collections.synchronizedList(new ArrayList<>());
 
-  /** What was taken off the queue last to begin a transaction, which may wait for its turn. */
+  /**
+   * The task that starts the current group. It has left the queue but may be waiting for the lock.
+   */
   private volatile WriteTask<?> first;
 
-  private volatile String stopped;
-  private volatile boolean checkpointWanted;
-  private volatile LongSupplier logFileBytes = () -> Checkpointer.KEPT_BYTES;
+  private volatile String stopReason;
+  private volatile boolean checkpointRequested;
+  private volatile LongSupplier logFileBytes = () -> Checkpointer.RETAINED_BYTES;
 
-  /** The writer's thread's: how many bytes the log had when it could not be copied whole; or 0. */
-  private long kept;
+  /** WAL size at the last checkpoint if that was incomplete, otherwise 0. Writer thread only. */
+  private long pinnedWalBytes;
 
-  /** The writer's thread's: the log is large, so that only its rest is to be copied here. */
-  private boolean behind;
+  /** True while a large WAL is left to the {@link Checkpointer}. Writer thread only. */
+  private boolean checkpointDeferred;
 
   /**
-   * @param turn held during each transaction; what an in-memory database's readers take too
-   * @param nanoTime {@link System#nanoTime}, or what a test has in its place
+   * Creates a writer without starting it.
+   *
+   * @param connectionLock held during each transaction; readers of an in-memory database also take
+   *     it
+   * @param nanoTime the monotonic clock, replaceable in tests
    */
   Writer(
-      String instance, Connection connection, Lock turn, Listener listener, LongSupplier nanoTime) {
+      String instance,
+      Connection connection,
+      Lock connectionLock,
+      Listener listener,
+      LongSupplier nanoTime) {
     this.instance = instance;
     this.connection = connection;
-    this.turn = turn;
+    this.connectionLock = connectionLock;
     this.listener = listener;
     this.nanoTime = nanoTime;
     thread = Threads.create("stillpoint-sqlite-writer-" + instance, this::run);
@@ -127,117 +135,119 @@ final class Writer {
     thread.start();
   }
 
-  /** Runs an operation and waits for its end, at most to the deadline. */
-  <T> Written<T> write(Operation<T> operation, Deadline deadline) {
-    return queued(operation, deadline).await();
+  /** Runs an operation and waits for its outcome, at most until the deadline. */
+  <T> WriteOutcome<T> write(Operation<T> operation, Deadline deadline) {
+    return enqueue(operation, deadline).await();
   }
 
   /**
-   * Queues an operation. Does not block; {@link #watch} keeps its deadline.
+   * Queues an operation without blocking. {@link #enforceDeadlines} enforces its deadline.
    *
-   * @return its end; completes on the writer's thread, before the next transaction, or on one that
-   *     ends it
+   * @return the outcome, completed on the writer thread before the next transaction, or on the
+   *     thread that expires or aborts the operation
    */
-  <T> CompletionStage<Written<T>> submit(Operation<T> operation, Deadline deadline) {
-    return queued(operation, deadline).outcome();
+  <T> CompletionStage<WriteOutcome<T>> submit(Operation<T> operation, Deadline deadline) {
+    return enqueue(operation, deadline).outcome();
   }
 
-  private <T> WriteTask<T> queued(Operation<T> operation, Deadline deadline) {
+  private <T> WriteTask<T> enqueue(Operation<T> operation, Deadline deadline) {
     WriteTask<T> task = new WriteTask<>(operation, deadline);
-    String reason = stopped;
+    String reason = stopReason;
     if (reason != null) {
-      task.notApplied(reason);
+      task.markNotApplied(reason);
     } else if (!queue.offer(task)) {
-      task.notApplied("the write queue is full (" + QUEUE + " operations)");
-    } else if (stopped != null) {
-      refuseQueued();
+      task.markNotApplied("the write queue is full (" + QUEUE_CAPACITY + " operations)");
+    } else if (stopReason != null) {
+      rejectQueued();
     }
     return task;
   }
 
   /**
-   * Answers what is queued or runs and whose deadline has passed. Called several times a second.
+   * Completes queued and running tasks whose deadline has passed. Called several times a second.
    */
-  void watch() {
+  void enforceDeadlines() {
     queue.forEach(WriteTask::expire);
-    taken().forEach(WriteTask::expire);
+    inFlight().forEach(WriteTask::expire);
   }
 
-  /** What is no longer queued and may not have ended. */
-  private List<WriteTask<?>> taken() {
-    List<WriteTask<?>> taken = new ArrayList<>();
+  /** Returns the tasks that have left the queue and may still be incomplete. */
+  private List<WriteTask<?>> inFlight() {
+    List<WriteTask<?>> inFlight = new ArrayList<>();
     WriteTask<?> waiting = first;
     if (waiting != null) {
-      taken.add(waiting);
+      inFlight.add(waiting);
     }
     for (WriteTask<?> task : group.toArray(WriteTask[]::new)) {
-      taken.add(task);
+      inFlight.add(task);
     }
-    return taken;
+    return inFlight;
   }
 
-  /** How many operations wait. */
-  int queued() {
+  /** Returns the number of queued operations. */
+  int queueSize() {
     return queue.size();
   }
 
   /**
-   * Asks for a checkpoint between two transactions; see {@link Checkpointer}.
+   * Requests a checkpoint after the next transaction; see {@link Checkpointer}.
    *
-   * @param fileBytes tells then to what length the log's file is cut when the log is begun anew
+   * @param fileBytes supplies the size to which the WAL file is truncated at its next reset
    */
-  void checkpoint(LongSupplier fileBytes) {
+  void requestCheckpoint(LongSupplier fileBytes) {
     logFileBytes = fileBytes;
-    checkpointWanted = true;
+    checkpointRequested = true;
   }
 
   private void run() {
-    while (stopped == null) {
+    while (stopReason == null) {
       WriteTask<?> next = next();
       first = next;
       if (next != null) {
-        turn.lock();
+        connectionLock.lock();
         try {
-          transaction(next);
-          copyLog();
+          runGroup(next);
+          checkpointIfDue();
         } catch (SQLException e) {
           LOG.warn("Instance {}: a checkpoint failed: {}", instance, e.getMessage());
         } finally {
-          turn.unlock();
+          connectionLock.unlock();
         }
       }
     }
-    refuseQueued();
+    rejectQueued();
   }
 
   /**
-   * Keeps the log short while it can: SQLite begins it anew only after it was copied whole, which
-   * under load only the thread that writes can do. A log that goes on growing costs more than the
-   * copy, since each commit then also syncs where the file has grown to.
+   * Keeps the WAL short. SQLite resets it only after a complete checkpoint, which under load only
+   * the writer thread can achieve. A growing WAL costs more than the checkpoint, because every
+   * commit must then also sync the file's new length.
    */
-  private void copyLog() throws SQLException {
-    if (stopped != null || (behind && !checkpointWanted)) {
+  private void checkpointIfDue() throws SQLException {
+    if (stopReason != null || (checkpointDeferred && !checkpointRequested)) {
       return;
     }
-    Checkpointer.Progress log = Checkpointer.look(connection);
-    if (checkpointWanted || (log.left() >= LOG_BYTES && log.log() - kept >= LOG_BYTES)) {
-      if (checkpointWanted) {
-        checkpointWanted = false;
+    Checkpointer.Progress log = Checkpointer.status(connection);
+    if (checkpointRequested
+        || (log.remaining() >= CHECKPOINT_BYTES
+            && log.walBytes() - pinnedWalBytes >= CHECKPOINT_BYTES)) {
+      if (checkpointRequested) {
+        checkpointRequested = false;
         connection.limitLogFile(logFileBytes.getAsLong());
       }
-      long began = nanoTime.getAsLong();
-      // One that fails is tried again when the log has grown, not after each transaction.
-      kept = log.log();
+      long start = nanoTime.getAsLong();
+      // If this checkpoint fails, retry when the WAL has grown, not after every transaction.
+      pinnedWalBytes = log.walBytes();
       Checkpointer.Progress progress = Checkpointer.passive(connection);
-      kept = progress.isWhole() ? 0 : progress.log();
-      behind = progress.isLarge() && !progress.isWhole();
-      long nanos = nanoTime.getAsLong() - began;
-      if (nanos > LONG_NANOS) {
-        listener.heldLong(
+      pinnedWalBytes = progress.isComplete() ? 0 : progress.walBytes();
+      checkpointDeferred = progress.isLarge() && !progress.isComplete();
+      long nanos = nanoTime.getAsLong() - start;
+      if (nanos > SLOW_NANOS) {
+        listener.onSlowWrite(
             "writers waited "
                 + millis(nanos)
                 + " for a checkpoint of "
-                + progress.log()
+                + progress.walBytes()
                 + " bytes");
       }
     }
@@ -251,13 +261,13 @@ final class Writer {
     }
   }
 
-  private void transaction(WriteTask<?> begins) {
-    long began = nanoTime.getAsLong();
+  private void runGroup(WriteTask<?> firstTask) {
+    long start = nanoTime.getAsLong();
     long bytes = 0;
     group.clear();
     try {
       connection.execute("BEGIN IMMEDIATE");
-      for (WriteTask<?> task = begins; task != null; task = more(began, bytes)) {
+      for (WriteTask<?> task = firstTask; task != null; task = nextInGroup(start, bytes)) {
         if (task.start()) {
           group.add(task);
           bytes += task.bytes();
@@ -265,37 +275,40 @@ final class Writer {
         }
       }
     } catch (SQLException e) {
-      begins.notApplied(listener.sentence(e));
-      abandon(e, false);
+      firstTask.markNotApplied(listener.describe(e));
+      failGroup(e, false);
       return;
     }
-    long ran = nanoTime.getAsLong();
+    long commitStart = nanoTime.getAsLong();
     try {
       connection.execute("COMMIT");
     } catch (SQLException e) {
-      abandon(e, Failures.leavesCommitUnknown(e));
+      failGroup(e, SqliteErrors.leavesCommitUnknown(e));
       return;
     }
     long ended = nanoTime.getAsLong();
-    listener.committed();
-    answer(WriteTask::done);
-    if (ended - began > LONG_NANOS) {
-      listener.heldLong(
+    listener.onCommit();
+    completeGroup(WriteTask::markCommitted);
+    if (ended - start > SLOW_NANOS) {
+      listener.onSlowWrite(
           "a transaction of "
               + group.size()
               + " operations and "
               + bytes
               + " bytes held the write lock for "
-              + millis(ended - began)
-              + ", of them to sync "
-              + millis(ended - ran));
+              + millis(ended - start)
+              + ", including a sync of "
+              + millis(ended - commitStart));
     }
   }
 
-  /** Not under the list's lock: what depends on an answer runs here, and others watch deadlines. */
-  private void answer(Consumer<WriteTask<?>> end) {
+  /**
+   * Completes the group's tasks. Does not lock the list: dependent actions run here and must not
+   * block the deadline checks.
+   */
+  private void completeGroup(Consumer<WriteTask<?>> completion) {
     for (WriteTask<?> task : group) {
-      end.accept(task);
+      completion.accept(task);
     }
   }
 
@@ -303,13 +316,15 @@ final class Writer {
     return TimeUnit.NANOSECONDS.toMillis(nanos) + " ms";
   }
 
-  private WriteTask<?> more(long began, long bytes) {
+  private WriteTask<?> nextInGroup(long start, long bytes) {
     boolean full =
-        group.size() >= GROUP || bytes >= GROUP_BYTES || nanoTime.getAsLong() - began > GROUP_NANOS;
+        group.size() >= MAX_GROUP_SIZE
+            || bytes >= MAX_GROUP_BYTES
+            || nanoTime.getAsLong() - start > MAX_GROUP_NANOS;
     return full ? null : queue.poll();
   }
 
-  /** One operation. An error that SQLite may answer by ending the transaction ends the group. */
+  /** Runs one operation. Rethrows errors that may have rolled back the whole transaction. */
   private void run(WriteTask<?> task) throws SQLException {
     boolean savepoint = !task.isSingleStatement();
     if (savepoint) {
@@ -318,7 +333,7 @@ final class Writer {
     try {
       task.run(connection);
     } catch (SQLException e) {
-      if (Failures.endsTransaction(e)) {
+      if (SqliteErrors.endsTransaction(e)) {
         throw e;
       }
       undo(task, savepoint, e);
@@ -337,56 +352,56 @@ final class Writer {
       connection.execute("ROLLBACK TO operation");
       connection.execute("RELEASE operation");
     }
-    listener.undone(connection);
+    listener.onOperationUndone(connection);
     group.remove(task);
-    task.failed(cause);
+    task.markFailed(cause);
   }
 
-  /** Ends a group that was not committed, or perhaps was. */
-  private void abandon(SQLException cause, boolean unknown) {
+  /** Rolls back after an error, and completes the group's tasks as not applied or unknown. */
+  private void failGroup(SQLException cause, boolean unknown) {
     connection.rollback();
-    listener.rolledBack();
-    String reason = listener.sentence(cause);
+    listener.onRollback();
+    String reason = listener.describe(cause);
     if (unknown) {
-      answer(task -> task.unknown(reason));
+      completeGroup(task -> task.markUnknown(reason));
     } else {
-      answer(task -> task.notApplied(reason));
+      completeGroup(task -> task.markNotApplied(reason));
     }
-    if (unknown || Failures.closesDatabase(cause)) {
-      stopped = reason;
-      listener.failed(cause);
+    if (unknown || SqliteErrors.isFatal(cause)) {
+      stopReason = reason;
+      listener.onFatalError(cause);
     }
   }
 
-  private void refuseQueued() {
+  private void rejectQueued() {
     for (WriteTask<?> task = queue.poll(); task != null; task = queue.poll()) {
-      task.notApplied(stopped);
+      task.markNotApplied(stopReason);
     }
   }
 
-  /** Refuses what is queued and what comes later, and interrupts what runs. Never blocks. */
+  /** Rejects queued and future operations, and interrupts the running one. Does not block. */
   void abort(String reason) {
-    stopped = reason;
+    stopReason = reason;
     thread.interrupt();
     connection.interrupt();
-    refuseQueued();
+    rejectQueued();
   }
 
-  /** Waits for the thread's end after {@link #abort}; says whether it came within the bound. */
-  boolean awaitEnd(Duration bound) {
+  /** Waits for the thread to exit after {@link #abort}. Returns false on timeout. */
+  boolean awaitTermination(Duration timeout) {
     if (Thread.currentThread() == thread || thread.getState() == Thread.State.NEW) {
       return true;
     }
     try {
-      thread.join(Math.max(1, bound.toMillis()));
+      thread.join(Math.max(1, timeout.toMillis()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     return !thread.isAlive();
   }
 
-  /** Answers what still runs after {@link #abort}: its end can no longer be waited for. */
-  void giveUpRunning() {
-    taken().forEach(task -> task.giveUp(stopped));
+  /** Completes the tasks still running after {@link #abort}, so that their callers stop waiting. */
+  void abandonInFlight() {
+    inFlight().forEach(task -> task.abandon(stopReason));
   }
 }

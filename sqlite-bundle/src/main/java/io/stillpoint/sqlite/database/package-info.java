@@ -1,2 +1,5 @@
-/** The database file: who owns it, its connections, its schema, and the one thread that writes. */
+/**
+ * Manages the SQLite database: file ownership, connections, schema, checkpoints and the writer
+ * thread.
+ */
 package io.stillpoint.sqlite.database;

@@ -6,32 +6,32 @@ import io.stillpoint.sqlite.storage.Relation;
 import io.stillpoint.sqlite.storage.TableRow;
 import io.stillpoint.support.snapshot.PagedSnapshot;
 
-/** An open snapshot, which ends with the instant's reader. */
+/** An open table snapshot. It lasts as long as its read view. */
 final class SqliteSnapshot extends PagedSnapshot {
-  private final Instant instant;
+  private final ReadView view;
   private final TableRow row;
   private final PageBounds bounds;
 
   SqliteSnapshot(
-      Instant instant, TableRow row, boolean keyOrdered, SnapshotMarker marker, PageBounds bounds) {
+      ReadView view, TableRow row, boolean keyOrdered, SnapshotMarker marker, PageBounds bounds) {
     super(row.table(), keyOrdered, marker);
-    this.instant = instant;
+    this.view = view;
     this.row = row;
     this.bounds = bounds;
   }
 
   @Override
-  protected PageReader reader(int space, boolean anyOrder) {
+  protected PageReader openReader(int space, boolean anyOrder) {
     Relation relation = row.relation(space);
-    Order order = !anyOrder && isKeyOrdered(space, relation) ? Order.KEY : Order.ROWID;
-    return new InstantPages(
-        instant, new Pages(row.table().name(), relation, order), bounds, name());
+    PageOrder order = !anyOrder && isKeyOrdered(space, relation) ? PageOrder.KEY : PageOrder.ROWID;
+    return new SqlitePageReader(
+        view, new PageQuery(row.table().name(), relation, order), bounds, name());
   }
 
   private boolean isKeyOrdered(int space, Relation relation) {
     return space == Spaces.ITEMS
         ? keyOrdered()
-        : instant.read(name(), connection -> Pages.isKeyOrdered(connection, relation));
+        : view.read(name(), connection -> PageQuery.isKeyOrdered(connection, relation));
   }
 
   private String name() {
@@ -39,12 +39,12 @@ final class SqliteSnapshot extends PagedSnapshot {
   }
 
   @Override
-  protected String ended() {
-    return instant.reader().ended();
+  protected String endReason() {
+    return view.reader().endReason();
   }
 
   @Override
-  protected void end(End how, String why) {
-    instant.reader().end(why);
+  protected void end(End how, String reason) {
+    view.reader().end(reason);
   }
 }

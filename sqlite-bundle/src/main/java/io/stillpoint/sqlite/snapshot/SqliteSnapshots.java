@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens snapshots of the database that is open now. */
+/** Opens table snapshots on the instance's currently open database. */
 public final class SqliteSnapshots implements SnapshotEngine {
-  /** SQLite has no name for an instant that a client may ask for: when it was, and which one. */
+  /** SQLite exposes no snapshot ID, so a marker consists of a timestamp and a random UUID. */
   private static final String MARKER_KIND = "sqlite-read-transaction";
 
   private static final Logger LOG = LoggerFactory.getLogger(SqliteSnapshots.class);
@@ -27,17 +27,19 @@ public final class SqliteSnapshots implements SnapshotEngine {
   private final String instance;
   private final Supplier<Database> current;
   private final Permits slots;
-  private final SnapshotParts parts;
+  private final SnapshotOptions options;
 
   /**
-   * @param current the open database; throws TransientException while there is none
+   * Creates the service.
+   *
+   * @param current returns the open database, or throws TransientException if there is none
    */
   public SqliteSnapshots(
-      String instance, Supplier<Database> current, Permits slots, SnapshotParts parts) {
+      String instance, Supplier<Database> current, Permits slots, SnapshotOptions options) {
     this.instance = instance;
     this.current = current;
     this.slots = slots;
-    this.parts = parts;
+    this.options = options;
   }
 
   @Override
@@ -47,7 +49,7 @@ public final class SqliteSnapshots implements SnapshotEngine {
     boolean opened = false;
     try {
       TableSnapshot snapshot =
-          parts.instants().at(database, instant -> open(instant, slot, accountId, tableName));
+          options.views().withView(database, view -> open(view, slot, accountId, tableName));
       opened = true;
       return snapshot;
     } finally {
@@ -57,32 +59,31 @@ public final class SqliteSnapshots implements SnapshotEngine {
     }
   }
 
-  private TableSnapshot open(
-      io.stillpoint.sqlite.snapshot.Instant instant, Runnable slot, String account, String name)
+  private TableSnapshot open(ReadView view, Runnable slot, String account, String name)
       throws SQLException {
-    instant.reader().afterwards(slot);
-    TableRow row = instant.find(account, name);
+    view.reader().afterRelease(slot);
+    TableRow row = view.find(account, name);
     SnapshotMarker marker =
         new SnapshotMarker(MARKER_KIND, Instant.now() + " " + UUID.randomUUID());
     if (row == null) {
       throw new TableNotFoundException(
-          "Instance '" + instance + "' has no table " + name + " of account " + account + ".");
+          "Instance '" + instance + "' has no table " + name + " in account " + account + ".");
     }
     if (row.table().state() != TableState.LIVE) {
       throw new TableInUseException("Table " + name + " is DELETING.");
     }
-    instant.settle(row);
+    view.capture(row);
     boolean keyOrdered =
-        instant.read(
+        view.read(
             "table " + name,
-            connection -> Pages.isKeyOrdered(connection, row.relation(Spaces.ITEMS)));
+            connection -> PageQuery.isKeyOrdered(connection, row.relation(Spaces.ITEMS)));
     if (!keyOrdered) {
       LOG.warn(
-          "Instance {}: table {} has no unique index of its keys' bytes; its snapshot is complete,"
-              + " but in no order. Copy the table to a new one to mend it.",
+          "Instance {}: table {} has no unique binary index on its keys, so its snapshot "
+              + "is complete but unordered. To fix this, copy the items to a new table.",
           instance,
           name);
     }
-    return new SqliteSnapshot(instant, row, keyOrdered, marker, parts.bounds());
+    return new SqliteSnapshot(view, row, keyOrdered, marker, options.bounds());
   }
 }

@@ -1,2 +1,2 @@
-/** Snapshots of tables, and online copies of the database (docs/operating/snapshots.md). */
+/** Implements table snapshots and online database copies (docs/operating/snapshots.md). */
 package io.stillpoint.sqlite.snapshot;

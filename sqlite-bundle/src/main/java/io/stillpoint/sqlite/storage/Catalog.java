@@ -14,11 +14,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The tables of the instance. The file has one owner and one writing thread, so the catalog in
- * memory is the catalog: the writer changes its own copy inside its transaction, and the copy that
- * others see is replaced after the commit, before anyone is answered.
+ * Stores the instance's table metadata and caches it in memory. The cache is authoritative, because
+ * the file has one owner and one writer thread. The writer updates a working copy during a
+ * transaction, and publishes it after the commit, before callers are acknowledged.
  */
-final class Catalog implements Database.Follower {
+final class Catalog implements Database.TransactionListener {
   private volatile Map<TableId, TableRow> committed;
   private Map<TableId, TableRow> working;
   private boolean changed;
@@ -29,10 +29,10 @@ final class Catalog implements Database.Follower {
   }
 
   static Catalog load(Connection connection) throws SQLException {
-    return new Catalog(rows(connection));
+    return new Catalog(readRows(connection));
   }
 
-  private static Map<TableId, TableRow> rows(Connection connection) throws SQLException {
+  private static Map<TableId, TableRow> readRows(Connection connection) throws SQLException {
     Map<TableId, TableRow> rows = new HashMap<>();
     try (ResultSet result = connection.prepare(TableRow.SELECT).executeQuery()) {
       while (result.next()) {
@@ -43,22 +43,22 @@ final class Catalog implements Database.Follower {
     return rows;
   }
 
-  private static String text(Set<Integer> spaces) {
+  private static String formatSpaces(Set<Integer> spaces) {
     return new TreeSet<>(spaces).stream().map(String::valueOf).collect(Collectors.joining(","));
   }
 
-  /** The tables that were committed, for any thread. */
+  /** Returns the committed tables. Thread-safe. */
   Map<TableId, TableRow> committed() {
     return committed;
   }
 
-  /** A table as the running transaction sees it; null if there is none. Writer's thread only. */
+  /** Returns a table as the open transaction sees it, or null. Writer thread only. */
   TableRow current(TableId id) {
     return working.get(id);
   }
 
-  /** The table with this name; null if there is none. Writer's thread only. */
-  TableRow named(String account, String name) {
+  /** Returns the table with this name, or null. Writer thread only. */
+  TableRow findByName(String account, String name) {
     for (TableRow row : working.values()) {
       if (row.table().account().equals(account) && row.table().name().equals(name)) {
         return row;
@@ -67,7 +67,7 @@ final class Catalog implements Database.Follower {
     return null;
   }
 
-  /** Adds a table. Writer's thread only. */
+  /** Adds a table. Writer thread only. */
   TableRow insert(Connection connection, StoredTable table) throws SQLException {
     PreparedStatement insert =
         connection.prepare(
@@ -78,7 +78,7 @@ final class Catalog implements Database.Follower {
     insert.setString(3, table.name());
     insert.setLong(4, table.revision());
     insert.setString(5, table.state().name());
-    insert.setString(6, text(table.spaces()));
+    insert.setString(6, formatSpaces(table.spaces()));
     insert.setBytes(7, table.document().array());
     long number;
     try (ResultSet result = insert.executeQuery()) {
@@ -91,14 +91,14 @@ final class Catalog implements Database.Follower {
     return row;
   }
 
-  /** Replaces a table's row. Writer's thread only. */
+  /** Replaces a table's row. Writer thread only. */
   TableRow update(Connection connection, TableRow row, StoredTable table) throws SQLException {
     PreparedStatement update =
         connection.prepare(
             "UPDATE tables SET revision = ?, state = ?, spaces = ?, document = ? WHERE number = ?");
     update.setLong(1, table.revision());
     update.setString(2, table.state().name());
-    update.setString(3, text(table.spaces()));
+    update.setString(3, formatSpaces(table.spaces()));
     update.setBytes(4, table.document().array());
     update.setLong(5, row.number());
     update.executeUpdate();
@@ -108,7 +108,7 @@ final class Catalog implements Database.Follower {
     return updated;
   }
 
-  /** Removes a table's row. Writer's thread only. */
+  /** Removes a table's row. Writer thread only. */
   void remove(Connection connection, TableRow row) throws SQLException {
     PreparedStatement delete = connection.prepare("DELETE FROM tables WHERE number = ?");
     delete.setLong(1, row.number());
@@ -120,8 +120,8 @@ final class Catalog implements Database.Follower {
   @Override
   public void operationUndone(Connection connection) throws SQLException {
     if (changed) {
-      // The undone operation may have come as far as the working copy, others of its group too.
-      working = rows(connection);
+      // Reload: the working copy may mix the undone changes with valid ones from the same group.
+      working = readRows(connection);
     }
   }
 

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A batch on the writer's thread: every revision, then every expectation, and only then the
- * changes, so that a refusal has written nothing.
+ * Applies a batch on the writer thread. It checks all table revisions and expectations before the
+ * first write, so a rejected batch changes nothing.
  */
 final class CommitBatch implements Database.Operation<CommitOutcome> {
   private final Catalog catalog;
@@ -30,7 +30,7 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
     this.batch = batch;
   }
 
-  /** One change is one statement: if it fails, SQLite undoes it without a savepoint. */
+  /** A single change is one statement, which SQLite rolls back without a savepoint. */
   @Override
   public boolean isSingleStatement() {
     return batch.changes().size() == 1;
@@ -72,7 +72,7 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
       Map<Integer, Entry> old,
       Map<Integer, CommitOutcome.Current> failed)
       throws SQLException {
-    boolean expects = change.expectation() != Expectation.any();
+    boolean conditional = change.expectation() != Expectation.any();
     if (change.wantOld()) {
       Entry current = read(connection, change);
       if (!change.expectation().isMetBy(current)) {
@@ -80,15 +80,15 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
       } else if (current != null) {
         old.put(index, current);
       }
-    } else if (expects && !isMet(connection, change)) {
+    } else if (conditional && !isMet(connection, change)) {
       failed.put(index, new CommitOutcome.Current(read(connection, change)));
     }
   }
 
-  /** Looks at the write id alone: the value may fill many pages. */
+  /** Checks an expectation by write ID only, to avoid reading a large value. */
   private boolean isMet(Connection connection, Change change) throws SQLException {
     Relation relation = relation(change);
-    PreparedStatement select = connection.prepare(relation.writeId());
+    PreparedStatement select = connection.prepare(relation.selectWriteIdSql());
     select.setBytes(1, relation.key(change.key()));
     try (ResultSet rows = select.executeQuery()) {
       Entry current =
@@ -100,7 +100,7 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
   private Entry read(Connection connection, Change change) throws SQLException {
     TableRow row = catalog.current(change.table());
     Relation relation = row.relation(change.space());
-    PreparedStatement select = connection.prepare(relation.get());
+    PreparedStatement select = connection.prepare(relation.selectSql());
     select.setBytes(1, relation.key(change.key()));
     try (ResultSet rows = select.executeQuery()) {
       return rows.next()
@@ -115,7 +115,7 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
     switch (change.kind()) {
       case PUT -> Rows.put(connection, relation, change.key(), batch.writeId(), change.value());
       case DELETE -> {
-        PreparedStatement delete = connection.prepare(relation.delete());
+        PreparedStatement delete = connection.prepare(relation.deleteSql());
         delete.setBytes(1, relation.key(change.key()));
         delete.executeUpdate();
       }

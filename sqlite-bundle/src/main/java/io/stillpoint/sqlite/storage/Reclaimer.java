@@ -16,25 +16,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Empties relations that nobody can reach any more in pieces that hold the write lock a few
- * milliseconds, then drops them, and removes the row of a DELETING table with its last one. What is
- * to be done is in the database, so it goes on after a restart.
+ * Reclaims the relations of deleted tables and indexes in the background. It empties each in
+ * batches that hold the write lock for a few milliseconds, then drops it. A DELETING table's
+ * catalog row is removed with its last relation. The work list is stored in the database and
+ * survives a restart.
  */
 final class Reclaimer {
   private static final Logger LOG = LoggerFactory.getLogger(Reclaimer.class);
-  private static final Duration CALL = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final String instance;
   private final Database database;
   private final Catalog catalog;
   private final Duration delay;
-  private final Semaphore wakes = new Semaphore(0);
+  private final Semaphore wakeups = new Semaphore(0);
   private final Thread thread;
-  private final PieceSize piece = new PieceSize();
+  private final AdaptiveBatchSize batchSize = new AdaptiveBatchSize();
   private volatile boolean stopped;
 
   /**
-   * @param delay how long a table stays DELETING at least
+   * Creates a reclaimer without starting it.
+   *
+   * @param delay the minimum time that a table stays DELETING
    */
   Reclaimer(String instance, Database database, Catalog catalog, Duration delay) {
     this.instance = instance;
@@ -45,73 +48,76 @@ final class Reclaimer {
   }
 
   void start() {
-    wakes.release();
+    wakeups.release();
     thread.start();
   }
 
-  /** Says that there is something to do. */
+  /** Signals that there is new work. */
   void wake() {
-    wakes.release();
+    wakeups.release();
   }
 
   void stop() {
     stopped = true;
-    wakes.release();
+    wakeups.release();
   }
 
   private void run() {
     while (!stopped) {
       try {
-        wakes.acquire();
-        wakes.drainPermits();
+        wakeups.acquire();
+        wakeups.drainPermits();
         if (!stopped && !delay.isZero()) {
-          pause();
+          awaitDelay();
         }
         while (!stopped && step()) {
-          // Each step is one short transaction; other writers come between.
+          // Each step is a short transaction, so other writes can interleave.
         }
       } catch (InterruptedException e) {
         return;
       } catch (StorageException e) {
         if (!stopped) {
-          LOG.warn("Instance {}: reclaiming stopped and begins anew: {}", instance, e.getMessage());
-          wakes.release();
+          LOG.warn(
+              "Instance {}: reclaiming deleted data failed and will be retried: {}",
+              instance,
+              e.getMessage());
+          wakeups.release();
           pauseAfterFailure();
         }
       }
     }
   }
 
-  private void pause() throws InterruptedException {
+  private void awaitDelay() throws InterruptedException {
     long end = System.nanoTime() + delay.toNanos();
     while (!stopped && System.nanoTime() - end < 0) {
-      wakes.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+      wakeups.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
   }
 
   private void pauseAfterFailure() {
     try {
-      wakes.tryAcquire(2, 1, TimeUnit.SECONDS);
+      wakeups.tryAcquire(2, 1, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       stopped = true;
     }
   }
 
-  /** Does one piece; says whether more may be left. */
+  /** Reclaims one batch. Returns whether more work may remain. */
   private boolean step() {
-    return database.change(this::reclaimPiece, Deadline.after(CALL));
+    return database.write(this::reclaimBatch, Deadline.after(TIMEOUT));
   }
 
-  private Boolean reclaimPiece(Connection connection) throws SQLException {
+  private Boolean reclaimBatch(Connection connection) throws SQLException {
     String relation;
-    long number;
+    long tableNumber;
     try (ResultSet rows =
         connection.prepare("SELECT relation, table_number FROM reclaim LIMIT 1").executeQuery()) {
       if (!rows.next()) {
         return false;
       }
       relation = rows.getString(1);
-      number = rows.getLong(2);
+      tableNumber = rows.getLong(2);
     }
     PreparedStatement delete =
         connection.prepare(
@@ -120,33 +126,33 @@ final class Reclaimer {
                 + " WHERE rowid IN (SELECT rowid FROM "
                 + relation
                 + " LIMIT ?)");
-    delete.setInt(1, piece.rows());
-    long began = System.nanoTime();
+    delete.setInt(1, batchSize.rows());
+    long start = System.nanoTime();
     int deleted = delete.executeUpdate();
-    piece.took(System.nanoTime() - began);
+    batchSize.recordDuration(System.nanoTime() - start);
     if (deleted == 0) {
       connection.executeOnce("DROP TABLE " + relation);
-      piece.reset();
+      batchSize.reset();
       PreparedStatement done = connection.prepare("DELETE FROM reclaim WHERE relation = ?");
       done.setString(1, relation);
       done.executeUpdate();
-      removeIfLast(connection, number);
+      removeIfLast(connection, tableNumber);
     }
     return true;
   }
 
-  private void removeIfLast(Connection connection, long number) throws SQLException {
-    PreparedStatement left =
+  private void removeIfLast(Connection connection, long tableNumber) throws SQLException {
+    PreparedStatement remaining =
         connection.prepare("SELECT count(*) FROM reclaim WHERE table_number = ?");
-    left.setLong(1, number);
-    try (ResultSet rows = left.executeQuery()) {
+    remaining.setLong(1, tableNumber);
+    try (ResultSet rows = remaining.executeQuery()) {
       rows.next();
       if (rows.getInt(1) > 0) {
         return;
       }
     }
     for (TableRow row : catalog.committed().values()) {
-      if (row.number() == number && row.table().state() == TableState.DELETING) {
+      if (row.number() == tableNumber && row.table().state() == TableState.DELETING) {
         catalog.remove(connection, row);
       }
     }

@@ -5,17 +5,17 @@ import io.stillpoint.api.storage.EntryKey;
 import java.util.Arrays;
 
 /**
- * A SQLite table that holds one space, or all of a table's small spaces with the space's number as
- * the key's first byte. Columns: k, the joined key; w, the write id; h, the value's header once
- * more, and the value's checksum; v, the value.
+ * Locates a space in a relation (a SQLite table) and builds the SQL to access it. The items and
+ * each index have their own relation. A table's small spaces share one, with the space number as a
+ * key prefix.
  *
- * <p>The header has a column of its own because SQLite reads all overflow pages of a value to cut
- * its beginning off, but none of the columns after the last one that a statement names: counts,
- * segment filters and pages of headers so leave large values alone.
+ * <p>The columns are {@code k} (joined partition and sort key), {@code w} (write ID), {@code h} (a
+ * copy of the value's header, then its checksum) and {@code v} (value). The header is duplicated
+ * because SQLite reads all of a value's overflow pages even for a substring, but skips columns
+ * after the last one selected. Size measurements, segment filters and header scans thus avoid
+ * reading large values. See docs/decisions/sqlite-layout.md.
  *
- * <p>A rowid table with a unique index on k: docs/decisions/sqlite-layout.md says why.
- *
- * @param prefix the key's first byte, or {@link #NO_PREFIX}
+ * @param prefix the first byte of every key, or {@link #NO_PREFIX}
  */
 public record Relation(String name, int prefix) {
   public static final int NO_PREFIX = -1;
@@ -24,7 +24,7 @@ public record Relation(String name, int prefix) {
     return prefixed(key.joined());
   }
 
-  /** A joined key as it is in column k. */
+  /** Converts a joined key to its form in column {@code k}. */
   byte[] prefixed(Bytes joined) {
     if (prefix == NO_PREFIX) {
       return joined.array();
@@ -39,43 +39,43 @@ public record Relation(String name, int prefix) {
     return EntryKey.split(Bytes.wrap(prefix == NO_PREFIX ? k : Arrays.copyOfRange(k, 1, k.length)));
   }
 
-  /** The least k of the space. */
-  public byte[] first() {
+  /** Returns the inclusive lower bound of the space's keys. */
+  public byte[] lowerBound() {
     return prefix == NO_PREFIX ? new byte[0] : new byte[] {(byte) prefix};
   }
 
-  /** The least k above the space, or null if it goes to the relation's end. */
-  public byte[] end() {
+  /** Returns the exclusive upper bound of the space's keys, or null if there is none. */
+  public byte[] upperBound() {
     return prefix == NO_PREFIX ? null : new byte[] {(byte) (prefix + 1)};
   }
 
-  public String create() {
+  public String createSql() {
     return "CREATE TABLE "
         + name
         + " (k BLOB NOT NULL UNIQUE, w BLOB NOT NULL, h BLOB NOT NULL,"
         + " v BLOB NOT NULL)";
   }
 
-  String drop() {
+  String dropSql() {
     return "DROP TABLE IF EXISTS " + name;
   }
 
-  String put() {
+  String putSql() {
     return "INSERT INTO "
         + name
         + " (k, w, h, v) VALUES (?, ?, ?, ?)"
         + " ON CONFLICT (k) DO UPDATE SET w = excluded.w, h = excluded.h, v = excluded.v";
   }
 
-  String delete() {
+  String deleteSql() {
     return "DELETE FROM " + name + " WHERE k = ?";
   }
 
-  String get() {
+  String selectSql() {
     return "SELECT w, h, v FROM " + name + " WHERE k = ?";
   }
 
-  String writeId() {
+  String selectWriteIdSql() {
     return "SELECT w FROM " + name + " WHERE k = ?";
   }
 }

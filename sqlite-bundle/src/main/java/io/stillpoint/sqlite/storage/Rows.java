@@ -5,7 +5,7 @@ import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.database.Connection;
-import io.stillpoint.sqlite.database.DamagedException;
+import io.stillpoint.sqlite.database.CorruptEntryException;
 import java.nio.ByteBuffer;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -13,30 +13,30 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/** Entries to and from rows. */
+/** Converts between entries and rows, and verifies value checksums. */
 public final class Rows {
-  private static final byte[] NONE = new byte[0];
+  private static final byte[] EMPTY = new byte[0];
 
-  /** How long column h is where it has a checksum. */
-  private static final int CHECKED = EntryHeader.LENGTH + Integer.BYTES;
+  /** The length of column {@code h} when it includes a checksum. */
+  private static final int CHECKSUMMED_LENGTH = EntryHeader.LENGTH + Integer.BYTES;
 
   private Rows() {}
 
-  /** A blob; the driver gives null for an empty one. */
+  /** Reads a blob. Returns an empty array where the driver returns null for an empty blob. */
   public static byte[] bytes(ResultSet rows, int column) throws SQLException {
     byte[] bytes = rows.getBytes(column);
-    return bytes == null ? NONE : bytes;
+    return bytes == null ? EMPTY : bytes;
   }
 
   /**
-   * What column h holds: the value's header; then, if that is whole, the CRC-32C of the value. Rows
-   * that older versions wrote have no checksum, and those versions do not look at it.
+   * Builds column {@code h}: the value's header followed by its CRC-32C. Values shorter than a
+   * header have no checksum. Neither do rows written by older versions, which ignore it.
    */
   private static byte[] header(byte[] value) {
     if (value.length < EntryHeader.LENGTH) {
       return value;
     }
-    byte[] header = Arrays.copyOf(value, CHECKED);
+    byte[] header = Arrays.copyOf(value, CHECKSUMMED_LENGTH);
     ByteBuffer.wrap(header).putInt(EntryHeader.LENGTH, checksum(value));
     return header;
   }
@@ -47,26 +47,26 @@ public final class Rows {
     return (int) crc.getValue();
   }
 
-  /** The value's header, of column h. */
+  /** Reads the value's header from column {@code h}. */
   static Bytes header(ResultSet rows, int column) throws SQLException {
     byte[] header = bytes(rows, column);
     return Bytes.wrap(
-        header.length == CHECKED ? Arrays.copyOf(header, EntryHeader.LENGTH) : header);
+        header.length == CHECKSUMMED_LENGTH ? Arrays.copyOf(header, EntryHeader.LENGTH) : header);
   }
 
   /**
-   * The value of a row that was selected with its columns h and v, in this order.
+   * Reads and verifies a value.
    *
-   * @param column of h
-   * @param table its name, for the error
-   * @throws DamagedException if it is not what was written
+   * @param column the index of {@code h}, which {@code v} must follow directly
+   * @param table the table name, for the error message
+   * @throws CorruptEntryException if the checksum does not match
    */
   public static Bytes value(ResultSet rows, int column, String table) throws SQLException {
     byte[] header = bytes(rows, column);
     byte[] value = bytes(rows, column + 1);
-    if (header.length == CHECKED
+    if (header.length == CHECKSUMMED_LENGTH
         && ByteBuffer.wrap(header).getInt(EntryHeader.LENGTH) != checksum(value)) {
-      throw new DamagedException(table);
+      throw new CorruptEntryException(table);
     }
     return Bytes.wrap(value);
   }
@@ -74,7 +74,7 @@ public final class Rows {
   static void put(
       Connection connection, Relation relation, EntryKey key, WriteId writeId, Bytes value)
       throws SQLException {
-    PreparedStatement put = connection.prepare(relation.put());
+    PreparedStatement put = connection.prepare(relation.putSql());
     put.setBytes(1, relation.key(key));
     put.setBytes(2, writeId.bytes().array());
     put.setBytes(3, header(value.array()));

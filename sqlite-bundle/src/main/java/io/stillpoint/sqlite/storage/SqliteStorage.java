@@ -21,7 +21,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
-import io.stillpoint.sqlite.database.Written;
+import io.stillpoint.sqlite.database.WriteOutcome;
 import io.stillpoint.support.concurrent.Permits;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -35,35 +35,35 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The storage contract on one open database. */
+/** Implements the storage contract on one open database. */
 public final class SqliteStorage implements StorageEngine, Diagnostics {
   /**
-   * 100 items with 25 index entries each, old ones removed and new ones put, and their tokens; a
-   * dirty key for each item and token.
+   * Fits the largest transaction: 100 items, each with a token, a delete and a put in each of 25
+   * indexes, and dirty keys for the item and the token.
    */
   private static final int MAX_BATCH_ENTRIES = 100 * (2 + 2 * 25) + 2 * 100;
 
   private static final long MAX_BATCH_BYTES = 64L << 20;
 
-  /** Small, since the writer ends a transaction between two pieces when others should not wait. */
+  /** Entries per chunk of a bulk load. Small, because the writer can commit only between chunks. */
   private static final int LOAD_ENTRIES = 256;
 
-  /** What one transaction of a load writes, about. */
+  /** Approximate bytes per transaction of a bulk load. */
   private static final long LOAD_BYTES = 1L << 20;
 
-  /** Pieces that may share a transaction, and so a sync. */
-  private static final int LOAD_PIECES = 8;
+  /** The number of chunks that may share a transaction, and therefore a sync. */
+  private static final int LOAD_CHUNKS = 8;
 
-  /** Below it a deletion may be complete when it is answered (DROP-10). */
-  private static final Duration AT_ONCE = Duration.ofSeconds(1);
+  /** With a control plane delay below this, a delete may complete synchronously (DROP-10). */
+  private static final Duration SYNCHRONOUS_DELETE_THRESHOLD = Duration.ofSeconds(1);
 
   private final String instance;
   private final Database database;
   private final Catalog catalog;
   private final Permits slots;
-  private final Reads reads;
-  private final Ranges ranges;
-  private final Tables tables;
+  private final PointReads reads;
+  private final RangeReads ranges;
+  private final TableOperations tables;
   private final Reclaimer reclaimer;
   private final Duration controlPlaneDelay;
 
@@ -78,13 +78,13 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
     this.catalog = catalog;
     this.slots = slots;
     this.controlPlaneDelay = controlPlaneDelay;
-    reads = new Reads(catalog);
-    ranges = new Ranges(reads);
-    tables = new Tables(catalog);
+    reads = new PointReads(catalog);
+    ranges = new RangeReads(reads);
+    tables = new TableOperations(catalog);
     reclaimer = new Reclaimer(instance, database, catalog, controlPlaneDelay);
   }
 
-  /** Loads the catalog and begins to serve. */
+  /** Loads the catalog and starts the writer and the reclaimer. */
   public static SqliteStorage start(
       String instance, Database database, Permits slots, Duration controlPlaneDelay) {
     Catalog catalog = database.read(Catalog::load, Deadline.after(Duration.ofSeconds(30)));
@@ -95,14 +95,14 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
     return storage;
   }
 
-  /** Ends its own thread; the database is ended by whoever opened it. */
+  /** Stops the reclaimer. The caller remains responsible for closing the database. */
   public void stop() {
     reclaimer.stop();
   }
 
   @Override
   public String join(String cluster, Deadline deadline) {
-    return database.change(connection -> join(connection, cluster), deadline);
+    return database.write(connection -> join(connection, cluster), deadline);
   }
 
   private static String join(Connection connection, String cluster) throws SQLException {
@@ -119,7 +119,7 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
 
   @Override
   public StoredTable create(NewTable table, Deadline deadline) {
-    return database.change(c -> tables.create(c, table), deadline).orThrow();
+    return database.write(c -> tables.create(c, table), deadline).orThrow();
   }
 
   @Override
@@ -151,7 +151,7 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
       Deadline deadline) {
     StoredTable altered =
         database
-            .change(c -> tables.alter(c, table, expectedRevision, document, spaces), deadline)
+            .write(c -> tables.alter(c, table, expectedRevision, document, spaces), deadline)
             .orThrow();
     reclaimer.wake();
     return altered;
@@ -159,26 +159,26 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
 
   @Override
   public Optional<StoredTable> delete(TableRevision table, Deadline deadline) {
-    boolean atOnce = controlPlaneDelay.compareTo(AT_ONCE) < 0;
-    Optional<StoredTable> left =
-        database.change(c -> tables.delete(c, table, atOnce), deadline).orThrow();
-    if (left.isPresent()) {
+    boolean allowSynchronous = controlPlaneDelay.compareTo(SYNCHRONOUS_DELETE_THRESHOLD) < 0;
+    Optional<StoredTable> deleting =
+        database.write(c -> tables.delete(c, table, allowSynchronous), deadline).orThrow();
+    if (deleting.isPresent()) {
       reclaimer.wake();
     }
-    return left;
+    return deleting;
   }
 
   @Override
   public List<Entry> read(
       List<TableRevision> planned, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     if (keys.size() == 1 && planned.size() == 1) {
-      Entry entry = database.read(c -> reads.one(c, planned.get(0), keys.get(0)), deadline);
-      // List.of refuses null.
+      Entry entry = database.read(c -> reads.readOne(c, planned.get(0), keys.get(0)), deadline);
+      // List.of rejects null elements.
       List<Entry> entries = new ArrayList<>(1);
       entries.add(entry);
       return entries;
     }
-    return database.read(c -> reads.several(c, planned, keys), deadline);
+    return database.read(c -> reads.readMany(c, planned, keys), deadline);
   }
 
   @Override
@@ -197,55 +197,55 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
     return database.submit(operation, deadline).thenApply(this::outcome);
   }
 
-  private CommitOutcome outcome(Written<CommitOutcome> written) {
-    if (written instanceof Written.Done<CommitOutcome> done) {
+  private CommitOutcome outcome(WriteOutcome<CommitOutcome> written) {
+    if (written instanceof WriteOutcome.Committed<CommitOutcome> done) {
       return done.result();
     }
-    if (written instanceof Written.NotApplied<CommitOutcome> not) {
-      return new CommitOutcome.Transient(not.reason());
+    if (written instanceof WriteOutcome.NotApplied<CommitOutcome> notApplied) {
+      return new CommitOutcome.Transient(notApplied.reason());
     }
-    if (written instanceof Written.Unknown<CommitOutcome> unknown) {
+    if (written instanceof WriteOutcome.Unknown<CommitOutcome> unknown) {
       return new CommitOutcome.Unknown(unknown.reason());
     }
-    Exception cause = ((Written.Failed<CommitOutcome>) written).cause();
+    Exception cause = ((WriteOutcome.Failed<CommitOutcome>) written).cause();
     throw new InternalException(
         "Instance '" + instance + "': a batch failed: " + cause.getMessage(), cause);
   }
 
   @Override
   public void load(TableRevision table, int space, List<Entry> entries, Deadline deadline) {
-    List<Database.Operation<Tables.Answer<Boolean>>> pieces = new ArrayList<>();
+    List<Database.Operation<TableOperations.Result<Boolean>>> chunks = new ArrayList<>();
     int from = 0;
-    long together = 0;
+    long pendingBytes = 0;
     while (from < entries.size()) {
       int to = from;
-      while (to < entries.size() && to - from < LOAD_ENTRIES && together < LOAD_BYTES) {
-        together += entries.get(to++).value().length();
+      while (to < entries.size() && to - from < LOAD_ENTRIES && pendingBytes < LOAD_BYTES) {
+        pendingBytes += entries.get(to++).value().length();
       }
-      List<Entry> piece = entries.subList(from, to);
-      pieces.add(connection -> loadPiece(connection, table, space, piece));
+      List<Entry> chunk = entries.subList(from, to);
+      chunks.add(connection -> loadChunk(connection, table, space, chunk));
       from = to;
-      if (together >= LOAD_BYTES || pieces.size() == LOAD_PIECES || from == entries.size()) {
-        database.changeAll(pieces, deadline).forEach(Tables.Answer::orThrow);
-        pieces.clear();
-        together = 0;
+      if (pendingBytes >= LOAD_BYTES || chunks.size() == LOAD_CHUNKS || from == entries.size()) {
+        database.writeAll(chunks, deadline).forEach(TableOperations.Result::orThrow);
+        chunks.clear();
+        pendingBytes = 0;
       }
     }
   }
 
-  private Tables.Answer<Boolean> loadPiece(
+  private TableOperations.Result<Boolean> loadChunk(
       Connection connection, TableRevision planned, int space, List<Entry> entries)
       throws SQLException {
     TableRow row = catalog.current(planned.table());
     CommitOutcome.Stale stale = planned.fence(row == null ? null : row.table());
     if (stale != null) {
-      return Tables.Answer.refused(stale.exception());
+      return TableOperations.Result.rejected(stale.exception());
     }
     Relation relation = row.relation(space);
     for (Entry entry : entries) {
       Rows.put(connection, relation, entry.key(), entry.writeId(), entry.value());
     }
-    return Tables.Answer.of(true);
+    return TableOperations.Result.of(true);
   }
 
   @Override
@@ -253,7 +253,7 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
     return database.read(c -> ranges.measure(c, table, space), deadline);
   }
 
-  /** Limits that belong to the instance and not to the database that is open now. */
+  /** Returns the instance's limits, which also apply while no database is open. */
   public static Limits limits(Permits slots) {
     int free = slots.free();
     return new Limits(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES, slots.total(), free, slots.total(), free);
@@ -278,11 +278,6 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
   public List<Gauge> gauges() {
     return database.inMemory()
         ? List.of()
-        : List.of(
-            new Gauge(
-                "log_bytes",
-                database.logBytes(),
-                "size of the write-ahead log; it grows with what is written while a snapshot is"
-                    + " open"));
+        : List.of(new Gauge("log_bytes", database.logBytes(), "Write-ahead log size"));
   }
 }

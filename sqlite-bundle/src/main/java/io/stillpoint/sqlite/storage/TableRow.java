@@ -15,19 +15,18 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A table, and the number that its relations' names are made of.
+ * A table's row in the catalog.
  *
- * @param number never used again
+ * @param number the number used in the names of the table's relations; never reused
  */
 public record TableRow(long number, StoredTable table) {
   static final String SELECT =
       "SELECT number, id, account, name, revision, state, spaces, document FROM tables";
 
   /**
-   * Where a space's entries are.
+   * Returns the relation that stores a space.
    *
-   * @throws InternalException if the table has no such space: a caller that planned under this
-   *     revision knows its spaces
+   * @throws InternalException if the table has no such space, which is a bug in the caller
    */
   public Relation relation(int space) {
     if (!table.spaces().contains(space)) {
@@ -36,7 +35,7 @@ public record TableRow(long number, StoredTable table) {
     return relationOf(space);
   }
 
-  /** The table with this name as the database has it; null if there is none. */
+  /** Reads a table's row from the database by name. Returns null if there is none. */
   public static TableRow find(Connection connection, String account, String name)
       throws SQLException {
     PreparedStatement select = connection.prepare(SELECT + " WHERE account = ? AND name = ?");
@@ -47,7 +46,7 @@ public record TableRow(long number, StoredTable table) {
     }
   }
 
-  /** The table of a row that {@link #SELECT} reads. */
+  /** Maps a result row of {@link #SELECT}. */
   static TableRow of(ResultSet row) throws SQLException {
     return new TableRow(
         row.getLong(1),
@@ -57,11 +56,11 @@ public record TableRow(long number, StoredTable table) {
             row.getString(4),
             row.getLong(5),
             TableState.valueOf(row.getString(6)),
-            spaces(row.getString(7)),
+            parseSpaces(row.getString(7)),
             Bytes.wrap(row.getBytes(8))));
   }
 
-  private static Set<Integer> spaces(String text) {
+  private static Set<Integer> parseSpaces(String text) {
     Set<Integer> spaces = new TreeSet<>();
     for (String number : text.split(",", -1)) {
       spaces.add(Integer.valueOf(number));
@@ -69,7 +68,7 @@ public record TableRow(long number, StoredTable table) {
     return spaces;
   }
 
-  /** The distinct relations of all its spaces, as whole tables. */
+  /** Returns the distinct relations of all the table's spaces, without key prefixes. */
   public Set<Relation> relations() {
     Set<Relation> relations = new LinkedHashSet<>();
     table
@@ -79,7 +78,7 @@ public record TableRow(long number, StoredTable table) {
     return relations;
   }
 
-  /** Where a space's entries are or will be. */
+  /** Returns the relation for a space, whether or not the space exists yet. */
   Relation relationOf(int space) {
     if (space == Spaces.ITEMS) {
       return new Relation("i" + number, Relation.NO_PREFIX);

@@ -1,4 +1,2 @@
-/**
- * The storage contract on SQLite: the catalog, the spaces' relations, reads, batches, reclaiming.
- */
+/** Implements the storage contract on SQLite: catalog, reads, batches and background deletion. */
 package io.stillpoint.sqlite.storage;

@@ -1,6 +1,6 @@
 package io.stillpoint.sqlite.coordination;
 
-import static io.stillpoint.sqlite.Started.in;
+import static io.stillpoint.sqlite.SqliteFixture.inSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -14,7 +14,7 @@ import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.sqlite.Settings;
-import io.stillpoint.sqlite.Started;
+import io.stillpoint.sqlite.SqliteFixture;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -38,13 +38,13 @@ class CoordinationTest {
   private static final int ROUNDS = 20;
 
   @TempDir Path folder;
-  private Started started;
+  private SqliteFixture started;
   private VersionedKeyValueStore revisions;
   private Intents intents;
 
   @BeforeEach
   void start() {
-    started = Started.serving(Settings.file("t", folder.resolve("t.db")));
+    started = SqliteFixture.serving(Settings.file("t", folder.resolve("t.db")));
     revisions = started.instance.coordination().keyValues();
     intents = started.instance.coordination().intents();
   }
@@ -54,17 +54,15 @@ class CoordinationTest {
     started.close();
   }
 
-  /**
-   * One file has one server, so the race is of its threads; other processes are refused the file.
-   */
+  /** Races threads instead of processes, because only one process can open the file. */
   @Test
   @Tag("COORD-1")
-  void of_eight_writers_one_wins_each_round_and_the_ledger_has_each_win_once() throws Exception {
-    revisions.create("c", "k", Bytes.utf8("0"), in(10));
+  void recordsOneWinnerPerConcurrentUpdate() throws Exception {
+    revisions.create("c", "k", Bytes.utf8("0"), inSeconds(10));
     Set<Long> recorded = new HashSet<>();
     CyclicBarrier barrier = new CyclicBarrier(WRITERS);
     for (int round = 0; round < ROUNDS; round++) {
-      VersionedRow read = revisions.get("c", "k", in(10)).orElseThrow();
+      VersionedRow read = revisions.get("c", "k", inSeconds(10)).orElseThrow();
       List<Callable<Long>> writers = new ArrayList<>();
       for (int i = 0; i < WRITERS; i++) {
         Bytes value = Bytes.utf8(round + "/" + i);
@@ -72,7 +70,7 @@ class CoordinationTest {
             () -> {
               barrier.await(20, TimeUnit.SECONDS);
               try {
-                return revisions.update("c", "k", read.revision(), value, in(20)).revision();
+                return revisions.update("c", "k", read.revision(), value, inSeconds(20)).revision();
               } catch (StaleRevisionException e) {
                 return 0L;
               }
@@ -89,7 +87,7 @@ class CoordinationTest {
     }
     assertEquals(ROUNDS, recorded.size());
     started.close();
-    try (var reader = outsideReader();
+    try (var reader = openDirectly();
         var rows =
             reader
                 .createStatement()
@@ -100,7 +98,7 @@ class CoordinationTest {
     }
   }
 
-  private java.sql.Connection outsideReader() throws Exception {
+  private java.sql.Connection openDirectly() throws Exception {
     String file = folder.resolve("t.db").toString();
     return new JDBC4Connection("jdbc:sqlite:" + file, file, new java.util.Properties());
   }
@@ -120,42 +118,43 @@ class CoordinationTest {
 
   @Test
   @Tag("COORD-1")
-  void a_revision_is_never_used_again_also_not_after_a_delete_and_a_restart() {
-    VersionedRow first = revisions.create("c", "k", Bytes.utf8("1"), in(10));
+  void neverReusesRevisionAfterDeleteAndRestart() {
+    VersionedRow first = revisions.create("c", "k", Bytes.utf8("1"), inSeconds(10));
     assertThrows(
-        StaleRevisionException.class, () -> revisions.create("c", "k", Bytes.utf8("1"), in(10)));
-    revisions.delete("c", "k", first.revision(), in(10));
+        StaleRevisionException.class,
+        () -> revisions.create("c", "k", Bytes.utf8("1"), inSeconds(10)));
+    revisions.delete("c", "k", first.revision(), inSeconds(10));
     assertEquals(
         0,
         assertThrows(
                 StaleRevisionException.class,
-                () -> revisions.update("c", "k", first.revision(), Bytes.EMPTY, in(10)))
+                () -> revisions.update("c", "k", first.revision(), Bytes.EMPTY, inSeconds(10)))
             .currentRevision());
     started.close();
     start();
-    VersionedRow second = revisions.create("c", "k", Bytes.EMPTY, in(10));
+    VersionedRow second = revisions.create("c", "k", Bytes.EMPTY, inSeconds(10));
     assertTrue(second.revision() > first.revision() + 1);
-    assertEquals(second, revisions.get("c", "k", in(10)).orElseThrow());
+    assertEquals(second, revisions.get("c", "k", inSeconds(10)).orElseThrow());
   }
 
   @Test
-  void rows_are_listed_by_utf8_bytes_after_a_key() {
+  void listsRowsInUtf8OrderAfterKey() {
     // U+FF61 comes before U+1F600 as UTF-8, after it as UTF-16.
     List<String> keys = List.of("a", "b", "\uFF61", "\uD83D\uDE00");
     for (int i = keys.size() - 1; i >= 0; i--) {
-      revisions.create("c", keys.get(i), Bytes.EMPTY, in(10));
-      revisions.create("d", keys.get(i), Bytes.EMPTY, in(10));
+      revisions.create("c", keys.get(i), Bytes.EMPTY, inSeconds(10));
+      revisions.create("d", keys.get(i), Bytes.EMPTY, inSeconds(10));
     }
     assertEquals(
-        keys, revisions.list("c", "", 10, in(10)).stream().map(VersionedRow::key).toList());
+        keys, revisions.list("c", "", 10, inSeconds(10)).stream().map(VersionedRow::key).toList());
     assertEquals(
         keys.subList(1, 3),
-        revisions.list("c", "a", 2, in(10)).stream().map(VersionedRow::key).toList());
+        revisions.list("c", "a", 2, inSeconds(10)).stream().map(VersionedRow::key).toList());
   }
 
   @Test
   @Tag("COORD-3")
-  void a_scope_has_one_active_operation_and_a_key_names_one_for_ever() throws Exception {
+  void allowsOneActiveIntentPerScopeAndNeverReusesKey() throws Exception {
     CyclicBarrier barrier = new CyclicBarrier(WRITERS);
     List<Callable<BeginResult>> writers = new ArrayList<>();
     for (int i = 0; i < WRITERS; i++) {
@@ -163,7 +162,7 @@ class CoordinationTest {
       writers.add(
           () -> {
             barrier.await(20, TimeUnit.SECONDS);
-            return intents.begin(key, "scope", "kind", Bytes.utf8(key), in(20));
+            return intents.begin(key, "scope", "kind", Bytes.utf8(key), inSeconds(20));
           });
     }
     List<BeginResult> begun = run(writers);
@@ -175,29 +174,31 @@ class CoordinationTest {
     assertEquals(1, created.size());
     assertEquals(WRITERS - 1, begun.stream().filter(BeginResult.Busy.class::isInstance).count());
     String winner = created.get(0).intent().key();
-    assertEquals(List.of(created.get(0).intent()), intents.active(in(10)));
+    assertEquals(List.of(created.get(0).intent()), intents.active(inSeconds(10)));
     assertInstanceOf(
-        BeginResult.Created.class, intents.begin("other", "other scope", "k", Bytes.EMPTY, in(10)));
+        BeginResult.Created.class,
+        intents.begin("other", "other scope", "k", Bytes.EMPTY, inSeconds(10)));
 
-    assertTrue(intents.complete(winner, Bytes.utf8("done"), in(10)));
-    assertFalse(intents.complete(winner, Bytes.utf8("again"), in(10)));
+    assertTrue(intents.complete(winner, Bytes.utf8("done"), inSeconds(10)));
+    assertFalse(intents.complete(winner, Bytes.utf8("again"), inSeconds(10)));
     BeginResult.Existing existing =
         assertInstanceOf(
             BeginResult.Existing.class,
-            intents.begin(winner, "scope", "kind", Bytes.EMPTY, in(10)));
+            intents.begin(winner, "scope", "kind", Bytes.EMPTY, inSeconds(10)));
     assertFalse(existing.intent().active());
     assertEquals(Bytes.utf8("done"), existing.intent().result());
     assertInstanceOf(
-        BeginResult.Created.class, intents.begin("next", "scope", "kind", Bytes.EMPTY, in(10)));
+        BeginResult.Created.class,
+        intents.begin("next", "scope", "kind", Bytes.EMPTY, inSeconds(10)));
   }
 
-  /** The database itself refuses a second one, whatever the code that looks before does. */
+  /** The schema enforces the rule independently of the application's check. */
   @Test
   @Tag("COORD-3")
-  void the_index_refuses_a_second_active_operation() throws Exception {
-    intents.begin("a", "scope", "kind", Bytes.EMPTY, in(10));
+  void indexRejectsSecondActiveIntent() throws Exception {
+    intents.begin("a", "scope", "kind", Bytes.EMPTY, inSeconds(10));
     started.close();
-    try (var writer = outsideReader();
+    try (var writer = openDirectly();
         var statement = writer.createStatement()) {
       String second =
           "INSERT INTO intents (key, scope, kind, payload, active, result)"

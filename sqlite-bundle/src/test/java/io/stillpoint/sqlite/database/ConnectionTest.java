@@ -9,11 +9,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 
-/** Kept statements after a failure: the driver closes them without saying so. */
+/** Tests reuse of cached statements, which the driver silently closes after a failure. */
 class ConnectionTest {
   @Test
-  void a_rollback_ends_a_transaction_after_one_that_had_none_to_end() throws SQLException {
-    try (Connection connection = Connection.writer(null)) {
+  void rollsBackAfterFailedRollback() throws SQLException {
+    try (Connection connection = Connection.openWriter(null)) {
       assertFalse(connection.rollback());
       connection.execute("BEGIN");
       assertTrue(connection.rollback());
@@ -23,14 +23,14 @@ class ConnectionTest {
   }
 
   @Test
-  void a_statement_that_was_cut_short_can_be_run_again() throws SQLException {
-    try (Connection connection = Connection.writer(null)) {
+  void rerunsInterruptedStatement() throws SQLException {
+    try (Connection connection = Connection.openWriter(null)) {
       String sql =
           "WITH RECURSIVE n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 100000)"
               + " SELECT count(*) FROM n";
-      connection.whileRunning(() -> false);
+      connection.setProgressHandler(() -> false);
       assertThrows(SQLException.class, () -> connection.prepare(sql).executeQuery());
-      connection.whileRunning(() -> true);
+      connection.setProgressHandler(() -> true);
       try (ResultSet rows = connection.prepare(sql).executeQuery()) {
         assertEquals(100_000, rows.getInt(1));
       }

@@ -12,23 +12,23 @@ import org.junit.jupiter.api.io.TempDir;
 class FileOwnershipTest {
   @TempDir Path folder;
 
-  /** Two servers, each with a name and a lock file of its own, damaged one database. */
+  /** Each hard link gets its own lock file, so two servers could corrupt the database. */
   @Test
-  void a_file_with_a_second_name_is_refused_until_that_is_gone() throws Exception {
+  void rejectsFileWhileItHasHardLinks() throws Exception {
     Path database = Files.createFile(folder.resolve("a.db"));
     Path other = Files.createLink(folder.resolve("b.db"), database);
     DatabaseException refused =
-        assertThrows(DatabaseException.class, () -> FileOwnership.take(database));
+        assertThrows(DatabaseException.class, () -> FileOwnership.acquire(database));
     assertEquals(
         database
-            + " has 2 names (hard links), and a server at each would damage it. Remove the other"
-            + " names, or copy the file: cp '"
+            + " has 2 hard links; servers using different links would corrupt it. Remove the "
+            + "other links, or copy the file: cp '"
             + database
             + "' COPY.",
         refused.getMessage());
     assertFalse(Files.exists(folder.resolve("a.db.lock")));
     Files.delete(other);
-    FileOwnership.take(database).close();
-    FileOwnership.take(database).close();
+    FileOwnership.acquire(database).close();
+    FileOwnership.acquire(database).close();
   }
 }

@@ -17,9 +17,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Compares the two ways to lay a space out: a rowid table with a unique index on the key, and
- * WITHOUT ROWID. Prints the figures of docs/decisions/sqlite-layout.md. Run its main with the test
- * class path; arguments: entries of 450 bytes, rounds.
+ * Compares a rowid table with a unique key index against a WITHOUT ROWID table, and prints the
+ * figures for docs/decisions/sqlite-layout.md. Run it on the test class path. The arguments are the
+ * number of 450-byte entries and the number of rounds.
  */
 final class LayoutBench {
   private static final int GROUP = 64;
@@ -100,19 +100,19 @@ final class LayoutBench {
     return rates;
   }
 
-  /** Entries a second for each phase. */
+  /** Returns the entries per second of each phase. */
   private static Map<Phase, Double> run(Layout layout, int size, int count) throws Exception {
     Path folder = Files.createTempDirectory("layout");
     try {
       Path file = folder.resolve("t.db");
-      Connection writer = Connection.writer(file);
-      writer.enterWal();
+      Connection writer = Connection.openWriter(file);
+      writer.enableWal();
       writer.executeOnce("CREATE TABLE t " + layout.columns);
       Map<Phase, Double> rates = new EnumMap<>(Phase.class);
       rates.put(Phase.WRITE, write(writer, size, count, new Random(1), count));
       rates.put(Phase.OVERWRITE, write(writer, size, count, new Random(2), count / 2));
       Checkpointer.passive(writer);
-      Connection reader = Connection.reader(file);
+      Connection reader = Connection.openReader(file);
       rates.put(Phase.READ, read(reader, count));
       rates.put(Phase.SCAN, scan(reader, "SELECT k, w, v FROM t ORDER BY k", count));
       rates.put(Phase.HEADERS, scan(reader, "SELECT k, w, h FROM t ORDER BY k", count));
@@ -133,7 +133,7 @@ final class LayoutBench {
   }
 
   private static byte[] key(long number) {
-    // Scattered, as hash keys are.
+    // Scatter the keys, like real partition keys.
     return String.format(Locale.ROOT, "user#%016x%08d", number * 0x9E3779B97F4A7C15L, number)
         .getBytes(java.nio.charset.StandardCharsets.US_ASCII);
   }

@@ -13,23 +13,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.SQLiteErrorCode;
 
-/** Which errors of a long read are the database's. */
+/** Tests which errors of a long read are fatal to the database. */
 @Tag("LITE-5")
 class LongReadersTest {
   @TempDir Path folder;
 
   @Test
-  void a_copy_ends_the_database_only_if_that_is_damaged() throws Exception {
+  void copyFailsDatabaseOnlyOnCorruption() throws Exception {
     Path file = folder.resolve("t.db");
-    Connection.writer(file).close();
-    List<Integer> told = new ArrayList<>();
-    LongReaders readers = new LongReaders(file, text -> text, e -> told.add(Failures.code(e)));
+    Connection.openWriter(file).close();
+    List<Integer> reported = new ArrayList<>();
+    LongReaders readers =
+        new LongReaders(file, text -> text, e -> reported.add(SqliteErrors.code(e)));
     for (SQLiteErrorCode code :
         List.of(
             SQLiteErrorCode.SQLITE_FULL,
             SQLiteErrorCode.SQLITE_IOERR,
             SQLiteErrorCode.SQLITE_CORRUPT)) {
-      LongReader copier = readers.copier();
+      LongReader copier = readers.openForCopy();
       assertThrows(
           InternalException.class,
           () ->
@@ -39,6 +40,6 @@ class LongReadersTest {
                     throw new SQLException("on purpose", null, code.code);
                   }));
     }
-    assertEquals(List.of(SQLiteErrorCode.SQLITE_CORRUPT.code), told);
+    assertEquals(List.of(SQLiteErrorCode.SQLITE_CORRUPT.code), reported);
   }
 }

@@ -38,14 +38,14 @@ class MigrationsTest {
   }
 
   private Connection open() throws SQLException {
-    Connection connection = Connection.writer(folder.resolve("t.db"));
+    Connection connection = Connection.openWriter(folder.resolve("t.db"));
     connections.add(connection);
-    connection.enterWal();
+    connection.enableWal();
     return connection;
   }
 
   @Test
-  void four_runners_at_once_apply_each_version_once() throws Exception {
+  void concurrentRunnersApplyEachVersionOnce() throws Exception {
     CyclicBarrier barrier = new CyclicBarrier(4);
     List<Callable<Void>> runners = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
@@ -62,12 +62,12 @@ class MigrationsTest {
     }
     Connection connection = open();
     assertEquals(List.of(1, 2, 3), Migrations.applied(connection));
-    assertEquals(1, connection.number("SELECT count(*) FROM a"));
+    assertEquals(1, connection.queryLong("SELECT count(*) FROM a"));
   }
 
-  /** The control: the same race where the lock is taken by the first write, not before the look. */
+  /** Control: the same race fails if the version is read before the write lock is taken. */
   @Test
-  void without_the_lock_first_runners_fail() throws Exception {
+  void concurrentRunnersFailWithoutEarlyLock() throws Exception {
     Migrations.apply(open(), "t", List.of(ONE));
     CyclicBarrier barrier = new CyclicBarrier(4);
     List<Callable<Void>> runners = new ArrayList<>();
@@ -76,7 +76,7 @@ class MigrationsTest {
       runners.add(
           () -> {
             connection.execute("BEGIN");
-            long version = connection.number("SELECT max(version) FROM migrations");
+            long version = connection.queryLong("SELECT max(version) FROM migrations");
             barrier.await(20, TimeUnit.SECONDS);
             if (version < 2) {
               connection.executeOnce("CREATE TABLE b (x)");
@@ -108,19 +108,19 @@ class MigrationsTest {
   }
 
   @Test
-  void a_failed_migration_leaves_nothing_and_a_rerun_completes() throws Exception {
+  void rollsBackFailedMigrationAndAllowsRetry() throws Exception {
     Connection connection = open();
     Migration broken =
         new Migration(2, List.of("CREATE TABLE b (x)", "INSERT INTO none VALUES (1)"));
     assertThrows(SQLException.class, () -> Migrations.apply(connection, "t", List.of(ONE, broken)));
     assertEquals(List.of(1), Migrations.applied(connection));
-    assertEquals(0, connection.number("SELECT count(*) FROM sqlite_schema WHERE name = 'b'"));
+    assertEquals(0, connection.queryLong("SELECT count(*) FROM sqlite_schema WHERE name = 'b'"));
     Migrations.apply(connection, "t", List.of(ONE, TWO));
     assertEquals(List.of(1, 2), Migrations.applied(connection));
   }
 
   @Test
-  void an_older_format_is_brought_up_to_date() throws Exception {
+  void upgradesOlderFormat() throws Exception {
     Connection connection = open();
     Migrations.apply(connection, "t", List.of(ONE));
     Migrations.apply(connection, "t", List.of(ONE, TWO));
@@ -128,13 +128,13 @@ class MigrationsTest {
   }
 
   @Test
-  void a_newer_format_is_refused_by_name_and_not_touched() throws Exception {
+  void rejectsNewerFormatWithoutChangingIt() throws Exception {
     Connection connection = open();
     Migrations.apply(connection, "t", List.of(ONE, TWO, THREE));
     DatabaseException refused =
         assertThrows(
             DatabaseException.class, () -> Migrations.apply(connection, "t.db", List.of(ONE, TWO)));
-    assertTrue(refused.isLasting());
+    assertTrue(refused.isPermanent());
     assertEquals(
         "t.db has format 3; this version of Stillpoint reads up to format 2:"
             + " start the newer version that wrote it.",

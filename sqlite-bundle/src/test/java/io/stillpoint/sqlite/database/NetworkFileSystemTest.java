@@ -13,31 +13,31 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A database on another machine's file system is warned about, and opened all the same. */
+/** Tests that a database on a network file system opens with a warning. */
 @Tag("LITE-5")
 class NetworkFileSystemTest {
   @TempDir Path folder;
   private final List<String> warnings = new ArrayList<>();
 
-  private Path own(NetworkFileSystem.Types types) throws Exception {
+  private Path acquire(NetworkFileSystem.TypeResolver types) throws Exception {
     try (DatabaseFile file = new DatabaseFile(folder.resolve("new/t.db"), types, warnings::add)) {
-      Path real = file.own();
-      assertEquals(real, file.own(), "owning it again is the same");
+      Path real = file.acquire();
+      assertEquals(real, file.acquire(), "acquiring twice is idempotent");
       return real;
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"nfs", "nfs4", "NFS4", "cifs", "smb3", "9p", "ceph", "fuse.sshfs"})
-  void aNetworkFileSystemIsNamedOnce(String type) throws Exception {
+  void warnsOnceAboutNetworkFileSystem(String type) throws Exception {
     List<Path> asked = new ArrayList<>();
     Path real =
-        own(
+        acquire(
             on -> {
               asked.add(on);
               return type;
             });
-    assertEquals(List.of(real.getParent()), asked, "of the folder that the file is in");
+    assertEquals(List.of(real.getParent()), asked, "the file's folder is checked");
     assertEquals(1, warnings.size(), warnings::toString);
     assertTrue(
         warnings.get(0).startsWith(real + " is on a network file system"), warnings::toString);
@@ -45,14 +45,14 @@ class NetworkFileSystemTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"ext4", "xfs", "btrfs", "zfs", "tmpfs", "overlay", "fuseblk", "apfs"})
-  void aDiskIsNot(String type) throws Exception {
-    own(on -> type);
+  void acceptsLocalFileSystemSilently(String type) throws Exception {
+    acquire(on -> type);
     assertEquals(List.of(), warnings);
   }
 
   @Test
-  void aTypeThatCannotBeToldIsNot() throws Exception {
-    own(
+  void acceptsUnknownFileSystemSilently() throws Exception {
+    acquire(
         on -> {
           throw new IOException("no mount table");
         });
@@ -60,7 +60,7 @@ class NetworkFileSystemTest {
   }
 
   @Test
-  void theMountTableTellsOfThisMachine() throws Exception {
-    assertTrue(!NetworkFileSystem.MOUNTED.of(folder).isEmpty(), "a type");
+  void readsTypeFromMountTable() throws Exception {
+    assertTrue(!NetworkFileSystem.MOUNTED.of(folder).isEmpty(), "the type must not be empty");
   }
 }

@@ -1,6 +1,6 @@
 package io.stillpoint.sqlite.database;
 
-import static io.stillpoint.sqlite.Started.in;
+import static io.stillpoint.sqlite.SqliteFixture.inSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -27,19 +27,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Group commit: who shares a transaction, who is undone, and when the answer comes. */
+/** Tests group commit: grouping, failure isolation and the timing of acknowledgments. */
 class WriterTest {
   @TempDir Path folder;
 
   private final ExecutorService callers = Executors.newCachedThreadPool();
   private final AtomicInteger commits = new AtomicInteger();
   private final AtomicInteger undone = new AtomicInteger();
-  private final ReentrantLock turn = new ReentrantLock();
+  private final ReentrantLock connectionLock = new ReentrantLock();
 
   /** The writer's clock. */
-  private final AtomicLong passed = new AtomicLong();
+  private final AtomicLong clock = new AtomicLong();
 
-  private final List<String> heldLong = Collections.synchronizedList(new ArrayList<>());
+  private final List<String> slowWrites = Collections.synchronizedList(new ArrayList<>());
   private volatile Runnable atCommit = () -> {};
   private volatile SQLException failure;
   private Path file;
@@ -50,60 +50,60 @@ class WriterTest {
   @BeforeEach
   void open() throws SQLException {
     file = folder.resolve("t.db");
-    connection = Connection.writer(file);
-    connection.enterWal();
+    connection = Connection.openWriter(file);
+    connection.enableWal();
     connection.executeOnce("CREATE TABLE t (k INTEGER PRIMARY KEY)");
-    reader = Connection.reader(file);
+    reader = Connection.openReader(file);
     writer =
         new Writer(
             "t",
             connection,
-            turn,
+            connectionLock,
             new Writer.Listener() {
               @Override
-              public void undone(Connection c) {
+              public void onOperationUndone(Connection c) {
                 undone.incrementAndGet();
               }
 
               @Override
-              public void committed() {
+              public void onCommit() {
                 commits.incrementAndGet();
                 atCommit.run();
               }
 
               @Override
-              public void rolledBack() {}
+              public void onRollback() {}
 
               @Override
-              public void heldLong(String what) {
-                heldLong.add(what);
+              public void onSlowWrite(String what) {
+                slowWrites.add(what);
               }
 
               @Override
-              public String sentence(SQLException cause) {
+              public String describe(SQLException cause) {
                 return cause.getMessage();
               }
 
               @Override
-              public void failed(SQLException cause) {
+              public void onFatalError(SQLException cause) {
                 failure = cause;
               }
             },
-            passed::get);
+            clock::get);
     writer.start();
   }
 
   @AfterEach
   void close() {
     writer.abort("the test ended");
-    assertTrue(writer.awaitEnd(Duration.ofSeconds(10)), "the writer ends");
+    assertTrue(writer.awaitTermination(Duration.ofSeconds(10)), "the writer ends");
     callers.shutdownNow();
     reader.close();
     connection.close();
   }
 
-  private <T> CompletableFuture<Written<T>> write(Writer.Operation<T> operation) {
-    return CompletableFuture.supplyAsync(() -> writer.write(operation, in(20)), callers);
+  private <T> CompletableFuture<WriteOutcome<T>> write(Writer.Operation<T> operation) {
+    return CompletableFuture.supplyAsync(() -> writer.write(operation, inSeconds(20)), callers);
   }
 
   private static Writer.Operation<Integer> insert(int... keys) {
@@ -125,11 +125,11 @@ class WriterTest {
     return keys;
   }
 
-  /** Holds the writer inside an operation until all the others are queued. */
-  private CompletableFuture<Written<Integer>> holdUntil(CountDownLatch queued)
+  /** Blocks the writer inside an operation until the latch is released. */
+  private CompletableFuture<WriteOutcome<Integer>> holdUntil(CountDownLatch queued)
       throws InterruptedException {
     CountDownLatch begun = new CountDownLatch(1);
-    CompletableFuture<Written<Integer>> held =
+    CompletableFuture<WriteOutcome<Integer>> held =
         write(
             c -> {
               begun.countDown();
@@ -145,8 +145,8 @@ class WriterTest {
   }
 
   private void awaitQueued(int count) {
-    Deadline deadline = in(20);
-    while (writer.queued() < count) {
+    Deadline deadline = inSeconds(20);
+    while (writer.queueSize() < count) {
       assertFalse(deadline.hasPassed(), "waited 20 s for " + count + " queued operations");
       Thread.onSpinWait();
     }
@@ -154,7 +154,7 @@ class WriterTest {
 
   @Test
   @Tag("LITE-6")
-  void one_refused_operation_does_not_undo_the_others_of_its_transaction() throws Exception {
+  void isolatesFailedOperationWithinGroup() throws Exception {
     CountDownLatch queued = new CountDownLatch(1);
     var held = holdUntil(queued);
     var first = write(insert(1, 2));
@@ -172,11 +172,11 @@ class WriterTest {
     awaitQueued(4);
     queued.countDown();
 
-    assertInstanceOf(Written.Done.class, held.get(20, TimeUnit.SECONDS));
-    assertInstanceOf(Written.Done.class, first.get(20, TimeUnit.SECONDS));
-    assertInstanceOf(Written.Failed.class, fails.get(20, TimeUnit.SECONDS));
-    assertInstanceOf(Written.Failed.class, throwing.get(20, TimeUnit.SECONDS));
-    assertInstanceOf(Written.Done.class, last.get(20, TimeUnit.SECONDS));
+    assertInstanceOf(WriteOutcome.Committed.class, held.get(20, TimeUnit.SECONDS));
+    assertInstanceOf(WriteOutcome.Committed.class, first.get(20, TimeUnit.SECONDS));
+    assertInstanceOf(WriteOutcome.Failed.class, fails.get(20, TimeUnit.SECONDS));
+    assertInstanceOf(WriteOutcome.Failed.class, throwing.get(20, TimeUnit.SECONDS));
+    assertInstanceOf(WriteOutcome.Committed.class, last.get(20, TimeUnit.SECONDS));
     assertEquals(List.of(1L, 2L, 3L, 6L), keys(reader));
     assertEquals(2, undone.get());
     assertTrue(commits.get() < 5, commits + " commits for 5 operations");
@@ -185,8 +185,8 @@ class WriterTest {
   @Test
   @Tag("LITE-6")
   @Tag("DDB-12")
-  void nothing_is_acknowledged_before_its_transaction_is_committed_and_synced() throws Exception {
-    assertEquals(2, connection.number("PRAGMA synchronous"), "2 is FULL: a sync at each commit");
+  void acknowledgesOnlyAfterSyncedCommit() throws Exception {
+    assertEquals(2, connection.queryLong("PRAGMA synchronous"), "2 is FULL: a sync at each commit");
     CountDownLatch committed = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     atCommit =
@@ -201,47 +201,47 @@ class WriterTest {
     var write = write(insert(1));
     assertTrue(committed.await(20, TimeUnit.SECONDS), "the commit");
     assertEquals(List.of(1L), keys(reader), "another connection sees it");
-    assertFalse(write.isDone(), "answered before the commit was taken note of");
+    assertFalse(write.isDone(), "acknowledged before the commit listener returned");
     go.countDown();
-    assertInstanceOf(Written.Done.class, write.get(20, TimeUnit.SECONDS));
+    assertInstanceOf(WriteOutcome.Committed.class, write.get(20, TimeUnit.SECONDS));
   }
 
   @Test
   @Tag("LITE-6")
-  void a_group_takes_no_more_once_20_ms_have_passed() throws Exception {
+  void limitsGroupByTime() throws Exception {
     Writer.Operation<Integer> slow =
         c -> {
-          passed.addAndGet(Duration.ofMillis(8).toNanos());
+          clock.addAndGet(Duration.ofMillis(8).toNanos());
           return 0;
         };
-    // 8, 16 and 24 ms after the group's begin: the third is the last that it takes.
-    assertEquals(List.of(3, 3, 1), groups(7, slow), "[LITE-6/group-time] operations each");
+    // Operations finish 8, 16 and 24 ms into the group, so the third is the last.
+    assertEquals(List.of(3, 3, 1), groups(7, slow), "[LITE-6/group-time] operations per group");
   }
 
   @Test
   @Tag("LITE-6")
-  void a_transaction_over_50_ms_is_told_and_no_other() {
+  void reportsOnlyTransactionsOver50Millis() {
     for (long millis : new long[] {50, 51}) {
       Writer.Operation<Integer> operation =
           c -> {
-            passed.addAndGet(Duration.ofMillis(millis).toNanos());
+            clock.addAndGet(Duration.ofMillis(millis).toNanos());
             return 0;
           };
-      assertInstanceOf(Written.Done.class, writer.write(operation, in(20)));
+      assertInstanceOf(WriteOutcome.Committed.class, writer.write(operation, inSeconds(20)));
     }
-    // The next is answered after the one before was told of.
-    assertInstanceOf(Written.Done.class, writer.write(c -> 0, in(20)));
+    // Once the next write is acknowledged, the previous one has been reported.
+    assertInstanceOf(WriteOutcome.Committed.class, writer.write(c -> 0, inSeconds(20)));
     assertEquals(
         List.of(
-            "a transaction of 1 operations and 0 bytes held the write lock for 51 ms, of them to"
-                + " sync 0 ms"),
-        heldLong,
+            "a transaction of 1 operations and 0 bytes held the write lock for 51 ms, "
+                + "including a sync of 0 ms"),
+        slowWrites,
         "[LITE-6/long-ones-told]");
   }
 
   @Test
   @Tag("LITE-6")
-  void a_group_takes_no_more_once_it_has_8_MB() throws Exception {
+  void limitsGroupByBytes() throws Exception {
     Writer.Operation<Integer> large =
         new Writer.Operation<>() {
           @Override
@@ -254,10 +254,10 @@ class WriterTest {
             return 3L << 20;
           }
         };
-    assertEquals(List.of(3, 3, 1), groups(7, large), "[LITE-6/group-bytes] operations each");
+    assertEquals(List.of(3, 3, 1), groups(7, large), "[LITE-6/group-bytes] operations per group");
   }
 
-  /** How many of these operations, queued together, each transaction takes. */
+  /** Queues an operation {@code count} times and returns the size of each resulting group. */
   private List<Integer> groups(int count, Writer.Operation<Integer> operation) throws Exception {
     CountDownLatch queued = new CountDownLatch(1);
     var held = holdUntil(queued);
@@ -270,7 +270,7 @@ class WriterTest {
             taken.add(now);
           }
         };
-    List<CompletableFuture<Written<Integer>>> all = new ArrayList<>();
+    List<CompletableFuture<WriteOutcome<Integer>>> all = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       all.add(
           writer
@@ -287,45 +287,45 @@ class WriterTest {
                       return operation.bytes();
                     }
                   },
-                  in(20))
+                  inSeconds(20))
               .toCompletableFuture());
     }
-    // The one that holds the writer is the last of its group.
-    passed.addAndGet(Duration.ofMillis(21).toNanos());
+    // Advance the clock so that the blocking operation ends its group.
+    clock.addAndGet(Duration.ofMillis(21).toNanos());
     queued.countDown();
-    assertInstanceOf(Written.Done.class, held.get(20, TimeUnit.SECONDS));
+    assertInstanceOf(WriteOutcome.Committed.class, held.get(20, TimeUnit.SECONDS));
     for (var one : all) {
-      assertInstanceOf(Written.Done.class, one.get(20, TimeUnit.SECONDS));
+      assertInstanceOf(WriteOutcome.Committed.class, one.get(20, TimeUnit.SECONDS));
     }
     return taken;
   }
 
   @Test
   @Tag("LITE-6")
-  void an_answer_finds_its_write_committed() throws Exception {
+  void acknowledgedWriteIsVisible() throws Exception {
     for (int i = 0; i < 200; i++) {
       int key = i;
-      assertInstanceOf(Written.Done.class, writer.write(insert(key), in(20)));
-      assertEquals(1, reader.number("SELECT count(*) FROM t WHERE k = " + key));
+      assertInstanceOf(WriteOutcome.Committed.class, writer.write(insert(key), inSeconds(20)));
+      assertEquals(1, reader.queryLong("SELECT count(*) FROM t WHERE k = " + key));
     }
   }
 
   @Test
-  void a_queued_operation_whose_time_is_over_never_runs() throws Exception {
+  void skipsExpiredOperation() throws Exception {
     CountDownLatch queued = new CountDownLatch(1);
     var held = holdUntil(queued);
-    Written<Integer> late = writer.write(insert(1), Deadline.after(Duration.ofMillis(30)));
-    assertInstanceOf(Written.NotApplied.class, late);
+    WriteOutcome<Integer> late = writer.write(insert(1), Deadline.after(Duration.ofMillis(30)));
+    assertInstanceOf(WriteOutcome.NotApplied.class, late);
     queued.countDown();
-    assertInstanceOf(Written.Done.class, held.get(20, TimeUnit.SECONDS));
-    assertInstanceOf(Written.Done.class, writer.write(insert(2), in(20)));
+    assertInstanceOf(WriteOutcome.Committed.class, held.get(20, TimeUnit.SECONDS));
+    assertInstanceOf(WriteOutcome.Committed.class, writer.write(insert(2), inSeconds(20)));
     assertEquals(List.of(2L), keys(reader));
   }
 
-  /** Nobody waits for these: the watch has to notice. */
+  /** No caller blocks on these operations, so only the periodic check can expire them. */
   @Test
   @Tag("DDB-12")
-  void the_watch_ends_what_is_queued_or_runs_past_its_deadline() throws Exception {
+  void expiresQueuedAndRunningOperations() throws Exception {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Deadline deadline = Deadline.after(Duration.ofMillis(200));
@@ -336,7 +336,7 @@ class WriterTest {
                   c.executeOnce("INSERT INTO t VALUES (1)");
                   begun.countDown();
                   try {
-                    assertTrue(go.await(20, TimeUnit.SECONDS), "the test lets it go on");
+                    assertTrue(go.await(20, TimeUnit.SECONDS), "the test releases the operation");
                   } catch (InterruptedException e) {
                     throw new AssertionError(e);
                   }
@@ -346,73 +346,78 @@ class WriterTest {
             .toCompletableFuture();
     assertTrue(begun.await(20, TimeUnit.SECONDS), "the operation begins");
     var waits = writer.submit(insert(2), deadline).toCompletableFuture();
-    writer.watch();
+    writer.enforceDeadlines();
     assertTrue(
-        deadline.hasPassed() || (!runs.isDone() && !waits.isDone()), "ended before its time");
-    Deadline limit = in(20);
+        deadline.hasPassed() || (!runs.isDone() && !waits.isDone()),
+        "completed before the deadline");
+    Deadline limit = inSeconds(20);
     while (!deadline.hasPassed()) {
       Thread.onSpinWait();
     }
-    writer.watch();
-    assertFalse(limit.hasPassed(), "the watch waits for nothing");
-    assertInstanceOf(Written.Unknown.class, runs.getNow(null));
-    assertInstanceOf(Written.NotApplied.class, waits.getNow(null));
+    writer.enforceDeadlines();
+    assertFalse(limit.hasPassed(), "the deadline check must not block");
+    assertInstanceOf(WriteOutcome.Unknown.class, runs.getNow(null));
+    assertInstanceOf(WriteOutcome.NotApplied.class, waits.getNow(null));
     go.countDown();
-    assertInstanceOf(Written.Done.class, writer.write(insert(3), in(20)));
+    assertInstanceOf(WriteOutcome.Committed.class, writer.write(insert(3), inSeconds(20)));
     assertEquals(List.of(1L, 3L), keys(reader));
   }
 
-  /** As while a snapshot of an in-memory database is copied, which takes the turn for long. */
+  /** Holds the connection lock, as copying an in-memory table for a snapshot does. */
   @Test
   @Tag("DDB-12")
-  void what_waits_for_its_transaction_ends_by_its_deadline_or_by_abort() throws Exception {
-    turn.lock();
+  void expiresOrAbortsOperationWaitingForLock() throws Exception {
+    connectionLock.lock();
     try {
       assertInstanceOf(
-          Written.NotApplied.class, endOfFirst(Duration.ofMillis(50), () -> writer.watch()));
+          WriteOutcome.NotApplied.class,
+          awaitFirstTask(Duration.ofMillis(50), () -> writer.enforceDeadlines()));
     } finally {
-      turn.unlock();
+      connectionLock.unlock();
     }
-    assertInstanceOf(Written.Done.class, writer.write(insert(2), in(20)));
-    turn.lock();
+    assertInstanceOf(WriteOutcome.Committed.class, writer.write(insert(2), inSeconds(20)));
+    connectionLock.lock();
     try {
       Runnable abort =
           () -> {
-            writer.abort("left service");
-            writer.giveUpRunning();
+            writer.abort("stopped");
+            writer.abandonInFlight();
           };
-      assertInstanceOf(Written.NotApplied.class, endOfFirst(Duration.ofSeconds(60), abort));
+      assertInstanceOf(
+          WriteOutcome.NotApplied.class, awaitFirstTask(Duration.ofSeconds(60), abort));
     } finally {
-      turn.unlock();
+      connectionLock.unlock();
     }
-    assertTrue(writer.awaitEnd(Duration.ofSeconds(10)), "the writer ends");
+    assertTrue(writer.awaitTermination(Duration.ofSeconds(10)), "the writer ends");
     assertEquals(List.of(2L), keys(reader));
   }
 
-  /** Queues an operation, lets the writer take it, then does something until it has ended. */
-  private Written<Integer> endOfFirst(Duration time, Runnable until) {
+  /**
+   * Queues an operation, waits for the writer to take it, and repeats an action until it completes.
+   */
+  private WriteOutcome<Integer> awaitFirstTask(Duration time, Runnable action) {
     var first = writer.submit(insert(1), Deadline.after(time)).toCompletableFuture();
-    Deadline limit = in(10);
-    while (writer.queued() > 0) {
+    Deadline limit = inSeconds(10);
+    while (writer.queueSize() > 0) {
       assertFalse(limit.hasPassed(), "the writer takes it");
       Thread.onSpinWait();
     }
     while (!first.isDone()) {
-      assertFalse(limit.hasPassed(), "nobody answered it");
-      until.run();
+      assertFalse(limit.hasPassed(), "the operation never completed");
+      action.run();
     }
     return first.join();
   }
 
   @Test
-  void abort_answers_what_is_queued_and_what_runs() throws Exception {
+  void abortCompletesQueuedAndRunningOperations() throws Exception {
     CountDownLatch running = new CountDownLatch(1);
     var runs =
         write(
             c -> {
               c.executeOnce("INSERT INTO t VALUES (1)");
               running.countDown();
-              return c.number(
+              return c.queryLong(
                   "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*)"
                       + " FROM n");
             });
@@ -421,15 +426,15 @@ class WriterTest {
     awaitQueued(1);
     long began = System.nanoTime();
     while (!runs.isDone() || !waits.isDone()) {
-      // An interrupt before the statement's first step has no effect: say it until it is heard.
-      writer.abort("left service");
+      // An interrupt before the statement's first step is lost, so repeat it.
+      writer.abort("stopped");
       assertTrue(System.nanoTime() - began < TimeUnit.SECONDS.toNanos(10), "abort ends the calls");
       Thread.onSpinWait();
     }
-    assertInstanceOf(Written.NotApplied.class, runs.get());
-    assertInstanceOf(Written.NotApplied.class, waits.get());
+    assertInstanceOf(WriteOutcome.NotApplied.class, runs.get());
+    assertInstanceOf(WriteOutcome.NotApplied.class, waits.get());
     assertEquals(List.of(), keys(reader));
-    assertInstanceOf(Written.NotApplied.class, writer.write(insert(3), in(1)));
+    assertInstanceOf(WriteOutcome.NotApplied.class, writer.write(insert(3), inSeconds(1)));
     assertEquals(null, failure);
   }
 }

@@ -1,6 +1,6 @@
 package io.stillpoint.sqlite.snapshot;
 
-import static io.stillpoint.sqlite.snapshot.Tables.ACCOUNT;
+import static io.stillpoint.sqlite.snapshot.TestTables.ACCOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,7 +12,7 @@ import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.sqlite.Settings;
-import io.stillpoint.sqlite.Started;
+import io.stillpoint.sqlite.SqliteFixture;
 import java.io.InterruptedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Online copies of a file database. */
+/** Tests online copies of a file database. */
 @Tag("LITE-5")
 @Timeout(120)
 class CopyTest {
@@ -48,8 +48,8 @@ class CopyTest {
     threads.shutdownNow();
   }
 
-  private Started start(String name) {
-    return Started.serving(Settings.file("t", folder.resolve(name)));
+  private SqliteFixture start(String name) {
+    return SqliteFixture.serving(Settings.file("t", folder.resolve(name)));
   }
 
   private List<String> names() throws Exception {
@@ -59,11 +59,11 @@ class CopyTest {
   }
 
   @Test
-  void a_copy_is_one_instant_while_writers_run_and_opens_as_a_database() throws Exception {
+  void copiesConsistentlyDuringWrites() throws Exception {
     AtomicBoolean stop = new AtomicBoolean();
-    try (Started started = start("t.db")) {
-      StoredTable table = Tables.active(started, "a");
-      Tables.load(started, table, 20_000, 400);
+    try (SqliteFixture started = start("t.db")) {
+      StoredTable table = TestTables.active(started, "a");
+      TestTables.load(started, table, 20_000, 400);
       CountDownLatch writing = new CountDownLatch(1);
       Future<Integer> writer =
           threads.submit(
@@ -71,12 +71,12 @@ class CopyTest {
                 int round = 0;
                 while (!stop.get()) {
                   round++;
-                  // Two items that any instant shows at one length.
-                  Tables.commit(
+                  // These two items have equal lengths in any consistent copy.
+                  TestTables.commit(
                       started,
                       table,
-                      Tables.put(table, 1, 500 + round),
-                      Tables.put(table, 19_999, 500 + round));
+                      TestTables.put(table, 1, 500 + round),
+                      TestTables.put(table, 19_999, 500 + round));
                   writing.countDown();
                 }
                 return round;
@@ -100,13 +100,14 @@ class CopyTest {
       rows.next();
       assertEquals("ok", rows.getString(1));
     }
-    try (Started copy = start("copy.db");
+    try (SqliteFixture copy = start("copy.db");
         TableSnapshot snapshot = copy.instance.snapshots().openTableSnapshot(ACCOUNT, "a")) {
-      List<Entry> entries = Tables.drain(snapshot.items());
-      assertEquals(20_000, Tables.lengths(entries).size());
+      List<Entry> entries = TestTables.drain(snapshot.items());
+      assertEquals(20_000, TestTables.lengths(entries).size());
       List<Integer> pair =
           entries.stream()
-              .filter(e -> e.key().equals(Tables.key(1)) || e.key().equals(Tables.key(19_999)))
+              .filter(
+                  e -> e.key().equals(TestTables.key(1)) || e.key().equals(TestTables.key(19_999)))
               .map(e -> e.value().length())
               .toList();
       assertEquals(pair.get(0), pair.get(1), "two items that are always written together");
@@ -115,13 +116,13 @@ class CopyTest {
 
   @Test
   @Tag("LITE-3")
-  void a_copy_holds_a_slot_like_a_snapshot() throws Exception {
+  void sharesSlotsWithSnapshots() throws Exception {
     Settings one = new Settings("t", folder.resolve("t.db"), java.time.Duration.ZERO, 64, 2);
-    try (Started started = Started.serving(one)) {
-      StoredTable table = Tables.active(started, "a");
-      Tables.load(started, table, 20_000, 400);
+    try (SqliteFixture started = SqliteFixture.serving(one)) {
+      StoredTable table = TestTables.active(started, "a");
+      TestTables.load(started, table, 20_000, 400);
       CountDownLatch copying = new CountDownLatch(1);
-      CountDownLatch goOn = new CountDownLatch(1);
+      CountDownLatch resume = new CountDownLatch(1);
       Future<Long> copy =
           threads.submit(
               () ->
@@ -132,7 +133,7 @@ class CopyTest {
                           folder.resolve("copy.db"),
                           bytes -> {
                             copying.countDown();
-                            await(goOn);
+                            await(resume);
                           }));
       assertTrue(copying.await(10, TimeUnit.SECONDS), "the copy reports progress");
       LimitExceededException refused =
@@ -142,7 +143,7 @@ class CopyTest {
       assertTrue(
           refused.getMessage().contains("the only slot is taken: 1 online copy"),
           refused.getMessage());
-      goOn.countDown();
+      resume.countDown();
       copy.get(30, TimeUnit.SECONDS);
       try (TableSnapshot snapshot = started.instance.snapshots().openTableSnapshot(ACCOUNT, "a")) {
         refused =
@@ -159,21 +160,21 @@ class CopyTest {
 
   private static void await(CountDownLatch latch) {
     try {
-      assertTrue(latch.await(30, TimeUnit.SECONDS), "the test lets the copy go on");
+      assertTrue(latch.await(30, TimeUnit.SECONDS), "the test releases the copy");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
   @Test
-  void a_copy_that_is_ended_or_refused_leaves_no_file_and_no_slot() throws Exception {
-    Started started = start("t.db");
-    StoredTable table = Tables.active(started, "a");
-    Tables.load(started, table, 20_000, 400);
-    Path there = Files.createFile(folder.resolve("there.db"));
+  void failedCopyRemovesFileAndReleasesSlot() throws Exception {
+    SqliteFixture started = start("t.db");
+    StoredTable table = TestTables.active(started, "a");
+    TestTables.load(started, table, 20_000, 400);
+    Path existing = Files.createFile(folder.resolve("there.db"));
     assertThrows(
         FileAlreadyExistsException.class,
-        () -> started.instance.copies().copyTo(there, bytes -> {}));
+        () -> started.instance.copies().copyTo(existing, bytes -> {}));
     Path taken = folder.resolve("taken.db");
     assertThrows(
         FileAlreadyExistsException.class,
@@ -181,8 +182,8 @@ class CopyTest {
             started
                 .instance
                 .copies()
-                .copyTo(taken, bytes -> there.toFile().renameTo(taken.toFile())),
-        "somebody else's file has got the name meanwhile");
+                .copyTo(taken, bytes -> existing.toFile().renameTo(taken.toFile())),
+        "another file appeared at the target during the copy");
     assertEquals(0, Files.size(taken));
     assertThrows(
         NoSuchFileException.class,

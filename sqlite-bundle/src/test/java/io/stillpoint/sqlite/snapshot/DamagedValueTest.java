@@ -20,35 +20,37 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.OpenTest;
 import io.stillpoint.sqlite.Settings;
-import io.stillpoint.sqlite.Started;
+import io.stillpoint.sqlite.SqliteFixture;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bytes that something else changed are an error that names the table, never an item. */
+/**
+ * Tests that a corrupt value causes an error that names the table and is never returned as an item.
+ */
 @Tag("OPS-9")
 class DamagedValueTest {
-  private static final EntryKey KEY = Started.key("secret");
+  private static final EntryKey KEY = SqliteFixture.key("secret");
 
   @TempDir Path folder;
 
   @Test
-  void a_changed_value_is_refused_by_reads_pages_and_snapshots() throws Exception {
+  void rejectsCorruptValueOnEveryReadPath() throws Exception {
     Settings settings = Settings.file("t", folder.resolve("t.db"));
     StoredTable table;
-    try (Started started = Started.serving(settings)) {
-      table = Tables.active(started, "a");
-      Entry entry = new Entry(KEY, WriteId.fresh(), Started.value(KEY, 300));
-      started.storage().load(table.at(), 0, List.of(entry), Started.in(10));
+    try (SqliteFixture started = SqliteFixture.serving(settings)) {
+      table = TestTables.active(started, "a");
+      Entry entry = new Entry(KEY, WriteId.fresh(), SqliteFixture.value(KEY, 300));
+      started.storage().load(table.at(), 0, List.of(entry), SqliteFixture.inSeconds(10));
       assertEquals(entry, started.read(table, KEY));
     }
-    // One byte, beyond the header.
+    // Change one byte after the header.
     OpenTest.run(
         settings.path(),
         "UPDATE i1 SET v = CAST(substr(v, 1, 100) || x'07' || substr(v, 102) AS BLOB)");
-    try (Started started = Started.serving(settings)) {
+    try (SqliteFixture started = SqliteFixture.serving(settings)) {
       InternalException refused =
           assertThrows(InternalException.class, () -> started.read(table, KEY));
       assertTrue(
@@ -57,26 +59,26 @@ class DamagedValueTest {
       assertFalse(refused.getMessage().contains("secret"), refused.getMessage());
       assertThrows(InternalException.class, () -> page(started, table));
       try (TableSnapshot snapshot =
-              started.instance.snapshots().openTableSnapshot(Tables.ACCOUNT, "a");
+              started.instance.snapshots().openTableSnapshot(TestTables.ACCOUNT, "a");
           EntryCursor items = snapshot.items()) {
         String message = assertThrows(StorageException.class, items::next).getMessage();
         assertTrue(message.contains("an entry of table 'a' is damaged"), message);
       }
     }
-    // As older versions wrote it: without a checksum.
+    // Remove the checksum, as in rows written by older versions.
     OpenTest.run(settings.path(), "UPDATE i1 SET h = substr(h, 1, 9)");
-    try (Started started = Started.serving(settings)) {
+    try (SqliteFixture started = SqliteFixture.serving(settings)) {
       assertNotNull(started.read(table, KEY));
       assertEquals(1, page(started, table).entries().size());
     }
   }
 
-  private static Page page(Started started, StoredTable table) {
+  private static Page page(SqliteFixture started, StoredTable table) {
     return started
         .storage()
         .range(
             new RangeRequest(
                 table.at(), 0, new KeyRange.OfSpace(null, null), 10, 10_000, Fetch.VALUES, true),
-            Started.in(10));
+            SqliteFixture.inSeconds(10));
   }
 }

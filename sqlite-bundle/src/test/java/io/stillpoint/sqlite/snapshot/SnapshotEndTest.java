@@ -1,8 +1,8 @@
 package io.stillpoint.sqlite.snapshot;
 
-import static io.stillpoint.sqlite.Started.in;
-import static io.stillpoint.sqlite.snapshot.Tables.ACCOUNT;
-import static io.stillpoint.sqlite.snapshot.Tables.drain;
+import static io.stillpoint.sqlite.SqliteFixture.inSeconds;
+import static io.stillpoint.sqlite.snapshot.TestTables.ACCOUNT;
+import static io.stillpoint.sqlite.snapshot.TestTables.drain;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -16,7 +16,7 @@ import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.sqlite.Settings;
-import io.stillpoint.sqlite.Started;
+import io.stillpoint.sqlite.SqliteFixture;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -37,12 +37,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How snapshots end, and what they then hold no more. */
+/** Tests that a snapshot releases its resources however it ends. */
 @Tag("SNAP-2")
 @Timeout(120)
 class SnapshotEndTest {
   @TempDir Path folder;
-  private final Watch watch = new Watch();
+  private final SnapshotProbe probe = new SnapshotProbe();
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   @AfterEach
@@ -54,22 +54,22 @@ class SnapshotEndTest {
     return folder.resolve("t.db");
   }
 
-  private Started start(boolean memory) {
-    return Started.serving(
-        memory ? Settings.memory("t") : Settings.file("t", file()), watch.parts(50));
+  private SqliteFixture start(boolean memory) {
+    return SqliteFixture.serving(
+        memory ? Settings.memory("t") : Settings.file("t", file()), probe.options(50));
   }
 
-  private static TableSnapshot open(Started started) {
+  private static TableSnapshot open(SqliteFixture started) {
     return started.instance.snapshots().openTableSnapshot(ACCOUNT, "a");
   }
 
-  private static int free(Started started) {
+  private static int free(SqliteFixture started) {
     return started.storage().limits().freePermits();
   }
 
-  private static StoredTable table(Started started, int items) {
-    StoredTable table = Tables.active(started, "a");
-    Tables.load(started, table, items, 20);
+  private static StoredTable table(SqliteFixture started, int items) {
+    StoredTable table = TestTables.active(started, "a");
+    TestTables.load(started, table, items, 20);
     return table;
   }
 
@@ -77,9 +77,8 @@ class SnapshotEndTest {
   @ValueSource(booleans = {false, true})
   @Tag("LITE-3")
   @Tag("SNAP-8")
-  void over_the_limit_an_open_is_refused_at_once_and_says_who_has_the_slots(boolean memory)
-      throws Exception {
-    try (Started started = start(memory)) {
+  void rejectsOpenOverLimitAndListsHolders(boolean memory) throws Exception {
+    try (SqliteFixture started = start(memory)) {
       table(started, 200);
       assertEquals(4, started.storage().limits().permits());
       assertEquals(4, started.storage().limits().slots());
@@ -112,13 +111,13 @@ class SnapshotEndTest {
   private enum Ending {
     DRAINED {
       @Override
-      void end(Started started, TableSnapshot snapshot) {
+      void end(SqliteFixture started, TableSnapshot snapshot) {
         assertEquals(200, drain(snapshot.items()).size());
       }
     },
     LAST_ITEM_OUT {
       @Override
-      void end(Started started, TableSnapshot snapshot) {
+      void end(SqliteFixture started, TableSnapshot snapshot) {
         EntryCursor items = snapshot.items();
         for (int i = 0; i < 200; i++) {
           assertNotNull(items.next());
@@ -127,14 +126,14 @@ class SnapshotEndTest {
     },
     NEVER_READ {
       @Override
-      void end(Started started, TableSnapshot snapshot) {
+      void end(SqliteFixture started, TableSnapshot snapshot) {
         snapshot.close();
         snapshot.close();
       }
     },
     ABANDONED_HALFWAY {
       @Override
-      void end(Started started, TableSnapshot snapshot) {
+      void end(SqliteFixture started, TableSnapshot snapshot) {
         EntryCursor items = snapshot.items();
         items.next();
         items.close();
@@ -145,7 +144,7 @@ class SnapshotEndTest {
     },
     ABORTED {
       @Override
-      void end(Started started, TableSnapshot snapshot) {
+      void end(SqliteFixture started, TableSnapshot snapshot) {
         EntryCursor items = snapshot.items();
         items.next();
         started.storage().abort();
@@ -156,7 +155,7 @@ class SnapshotEndTest {
     },
     STOPPED {
       @Override
-      void end(Started started, TableSnapshot snapshot) {
+      void end(SqliteFixture started, TableSnapshot snapshot) {
         EntryCursor items = snapshot.items();
         items.next();
         started.close();
@@ -165,40 +164,40 @@ class SnapshotEndTest {
       }
     };
 
-    abstract void end(Started started, TableSnapshot snapshot);
+    abstract void end(SqliteFixture started, TableSnapshot snapshot);
   }
 
   @ParameterizedTest
   @EnumSource(Ending.class)
   @Tag("LITE-3")
-  void every_end_gives_everything_back_in_a_file(Ending ending) throws Exception {
-    endsWith(false, ending);
+  void releasesResourcesOfFileSnapshot(Ending ending) throws Exception {
+    assertReleases(false, ending);
   }
 
   @ParameterizedTest
   @EnumSource(Ending.class)
   @Tag("LITE-4")
-  void every_end_gives_everything_back_in_memory(Ending ending) throws Exception {
-    endsWith(true, ending);
+  void releasesResourcesOfMemorySnapshot(Ending ending) throws Exception {
+    assertReleases(true, ending);
   }
 
-  /** The object is still held when the permits are counted and the log is cut. */
-  private void endsWith(boolean memory, Ending ending) throws Exception {
-    try (Started started = start(memory)) {
+  /** Checks the permits and the WAL while the snapshot object is still reachable. */
+  private void assertReleases(boolean memory, Ending ending) throws Exception {
+    try (SqliteFixture started = start(memory)) {
       table(started, 200);
       TableSnapshot snapshot = open(started);
       assertEquals(3, free(started));
       ending.end(started, snapshot);
       assertEquals(4, free(started));
       if (!memory && ending != Ending.STOPPED) {
-        assertEquals("0", truncate(), "busy of a TRUNCATE checkpoint: no transaction is left");
+        assertEquals("0", truncate(), "a leftover transaction would make the checkpoint busy");
       }
       snapshot.close();
       assertEquals(4, free(started));
     }
   }
 
-  /** What another program's TRUNCATE checkpoint says of busy. */
+  /** Returns the busy flag of a TRUNCATE checkpoint run on an independent connection. */
   private String truncate() throws Exception {
     try (var connection = DriverManager.getConnection("jdbc:sqlite:" + file());
         Statement statement = connection.createStatement()) {
@@ -213,8 +212,8 @@ class SnapshotEndTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("SNAP-3")
-  void an_entry_that_cannot_be_read_ends_the_stream_once(boolean anyOrder) throws Exception {
-    try (Started started = start(false)) {
+  void unreadableEntryFailsStreamOnce(boolean anyOrder) throws Exception {
+    try (SqliteFixture started = start(false)) {
       table(started, 200);
       try (var connection = DriverManager.getConnection("jdbc:sqlite:" + file());
           Statement statement = connection.createStatement()) {
@@ -224,7 +223,7 @@ class SnapshotEndTest {
       EntryCursor items = anyOrder ? snapshot.itemsInAnyOrder() : snapshot.items();
       InternalException failed = assertThrows(InternalException.class, () -> drain(items));
       assertTrue(failed.getMessage().contains("table a cannot be read"), failed.getMessage());
-      assertEquals(4, free(started), "free while the object is held");
+      assertEquals(4, free(started), "the permit is released without close()");
       assertNull(items.next());
       assertNull(items.next());
     }
@@ -233,17 +232,17 @@ class SnapshotEndTest {
   @ParameterizedTest
   @ValueSource(strings = {"close", "abort", "stop"})
   @Tag("SNAP-6")
-  void a_fetch_under_way_is_cut_short_from_another_thread(String how) throws Exception {
-    try (Started started = start(false)) {
+  void interruptsFetchFromAnotherThread(String how) throws Exception {
+    try (SqliteFixture started = start(false)) {
       table(started, 200);
       TableSnapshot snapshot = open(started);
       EntryCursor items = snapshot.items();
       items.next();
       CountDownLatch blocked = new CountDownLatch(1);
-      watch.blocked = blocked;
+      probe.blocked = blocked;
       Future<Integer> reading = threads.submit(() -> drain(items).size());
       assertTrue(blocked.await(10, TimeUnit.SECONDS), "a fetch was begun");
-      // The statement begins after the latch; an interrupt that comes before it would do nothing.
+      // The statement starts after the latch, and an earlier interrupt would be lost.
       awaitRunning(reading);
       long began = System.nanoTime();
       switch (how) {
@@ -251,10 +250,10 @@ class SnapshotEndTest {
         case "abort" -> started.storage().abort();
         default -> started.instance.close();
       }
-      ExecutionException cut =
+      ExecutionException failure =
           assertThrows(ExecutionException.class, () -> reading.get(10, TimeUnit.SECONDS));
       long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-      assertEquals(SnapshotExpiredException.class, cut.getCause().getClass());
+      assertEquals(SnapshotExpiredException.class, failure.getCause().getClass());
       assertTrue(millis < 1_000, how + " took " + millis + " ms; the bound is 1,000");
       assertEquals(4, free(started));
       assertNull(items.next());
@@ -271,28 +270,28 @@ class SnapshotEndTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void an_open_that_fails_or_is_stopped_gives_its_slot_back(boolean memory) throws Exception {
-    try (Started started = start(memory)) {
+  void failedOpenReleasesSlot(boolean memory) throws Exception {
+    try (SqliteFixture started = start(memory)) {
       table(started, 200);
       for (boolean after : new boolean[] {false, true}) {
         Runnable fails =
             () -> {
               throw new InternalException("planted");
             };
-        watch.afterDefinition = after ? () -> {} : fails;
-        watch.beforeItems = after ? fails : () -> {};
+        probe.afterDefinition = after ? () -> {} : fails;
+        probe.beforeItems = after ? fails : () -> {};
         assertThrows(InternalException.class, () -> open(started));
         assertEquals(4, free(started));
       }
-      watch.beforeItems = () -> started.storage().abort();
+      probe.beforeItems = () -> started.storage().abort();
       assertThrows(RuntimeException.class, () -> drain(open(started).items()));
       assertEquals(4, free(started));
     }
   }
 
   @Test
-  void a_database_that_is_stopped_leaves_no_log_behind() {
-    try (Started started = start(false)) {
+  void removesWalOnClose() {
+    try (SqliteFixture started = start(false)) {
       table(started, 200);
       open(started);
     }
@@ -303,8 +302,8 @@ class SnapshotEndTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void snapshots_come_and_go_under_load_and_leave_nothing(boolean memory) throws Exception {
-    try (Started started = start(memory)) {
+  void leaksNoPermitsUnderLoad(boolean memory) throws Exception {
+    try (SqliteFixture started = start(memory)) {
       StoredTable table = table(started, 300);
       List<Future<Integer>> readers = new ArrayList<>();
       for (int t = 0; t < 6; t++) {
@@ -324,7 +323,7 @@ class SnapshotEndTest {
                 }));
       }
       for (int i = 0; i < 300; i++) {
-        Tables.put(started, table, i, 30);
+        TestTables.put(started, table, i, 30);
       }
       int opened = 0;
       for (Future<Integer> reader : readers) {
@@ -332,7 +331,7 @@ class SnapshotEndTest {
       }
       assertTrue(opened >= 30, opened + " snapshots");
       assertEquals(4, free(started));
-      assertTrue(started.storage().describe(table.id(), in(10)).isPresent());
+      assertTrue(started.storage().describe(table.id(), inSeconds(10)).isPresent());
     }
   }
 }

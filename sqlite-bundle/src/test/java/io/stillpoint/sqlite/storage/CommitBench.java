@@ -1,8 +1,8 @@
 package io.stillpoint.sqlite.storage;
 
-import static io.stillpoint.sqlite.Started.in;
-import static io.stillpoint.sqlite.Started.key;
-import static io.stillpoint.sqlite.Started.value;
+import static io.stillpoint.sqlite.SqliteFixture.inSeconds;
+import static io.stillpoint.sqlite.SqliteFixture.key;
+import static io.stillpoint.sqlite.SqliteFixture.value;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Batch;
@@ -13,7 +13,7 @@ import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.Settings;
-import io.stillpoint.sqlite.Started;
+import io.stillpoint.sqlite.SqliteFixture;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.PreparedStatement;
@@ -28,9 +28,8 @@ import java.util.stream.Stream;
 import org.sqlite.jdbc4.JDBC4Connection;
 
 /**
- * Commits and reads of 32 callers through the storage, against a bare loop that commits groups of
- * 32 with the same durability. Run its main with the test class path; argument: seconds for each
- * run.
+ * Measures commits and reads by 32 callers, against a plain JDBC loop that commits groups of 32
+ * with the same durability. Run it on the test class path. The argument is the seconds per run.
  */
 final class CommitBench {
   private static final int CALLERS = 32;
@@ -42,14 +41,14 @@ final class CommitBench {
     double seconds = arguments.length > 0 ? Double.parseDouble(arguments[0]) : 3;
     for (int round = 0; round < 4; round++) {
       double bare = bare(seconds);
-      double[] ours = ours(seconds);
+      double[] backend = backend(seconds);
       System.out.printf(
           Locale.ROOT,
           "bare group commit %8.0f/s  commits %8.0f/s (%.2f)  reads %8.0f/s%n",
           bare,
-          ours[0],
-          ours[0] / bare,
-          ours[1]);
+          backend[0],
+          backend[0] / bare,
+          backend[1]);
     }
   }
 
@@ -87,9 +86,10 @@ final class CommitBench {
     }
   }
 
-  private static double[] ours(double seconds) throws Exception {
+  private static double[] backend(double seconds) throws Exception {
     Path folder = Files.createTempDirectory("ours");
-    try (Started started = Started.serving(Settings.file("t", folder.resolve("t.db")))) {
+    try (SqliteFixture started =
+        SqliteFixture.serving(Settings.file("t", folder.resolve("t.db")))) {
       StoredTable table = started.table("a");
       double commits =
           rate(
@@ -98,13 +98,13 @@ final class CommitBench {
                 EntryKey key = key("k" + (i * CALLERS + caller) * 7919 % 100_000);
                 Bytes value = value(key, SIZE);
                 CommitOutcome outcome =
-                    Started.commit(
+                    SqliteFixture.commit(
                         started.storage(),
                         new Batch(
                             WriteId.fresh(),
                             List.of(table.at()),
                             List.of(Change.put(table.id(), 0, key, Expectation.any(), value))),
-                        in(20));
+                        inSeconds(20));
                 if (!(outcome instanceof CommitOutcome.Applied)) {
                   throw new IllegalStateException(outcome.toString());
                 }

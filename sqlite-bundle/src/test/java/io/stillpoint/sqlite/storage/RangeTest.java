@@ -1,6 +1,6 @@
 package io.stillpoint.sqlite.storage;
 
-import static io.stillpoint.sqlite.Started.in;
+import static io.stillpoint.sqlite.SqliteFixture.inSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,7 +17,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.Settings;
-import io.stillpoint.sqlite.Started;
+import io.stillpoint.sqlite.SqliteFixture;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every range that can be asked for, against a sorted map of the same entries. */
+/** Compares random range reads with a sorted map of the same entries. */
 @Tag("DDB-8")
 class RangeTest {
   private static final long SEED = Long.getLong("stillpoint.seed", System.nanoTime());
@@ -40,23 +40,24 @@ class RangeTest {
   @TempDir Path folder;
   private final Random random = new Random(SEED);
   private final List<TreeMap<EntryKey, Entry>> model = new ArrayList<>();
-  private Started started;
+  private SqliteFixture started;
   private StorageEngine storage;
   private StoredTable table;
 
   @BeforeEach
   void fill() {
     System.out.println("RangeTest -Dstillpoint.seed=" + SEED);
-    started = Started.serving(Settings.file("t", folder.resolve("t.db")));
+    started = SqliteFixture.serving(Settings.file("t", folder.resolve("t.db")));
     storage = started.storage();
     table = started.table("a");
     for (int space : SPACES) {
       TreeMap<EntryKey, Entry> entries = new TreeMap<>();
       for (int i = 0; i < 300; i++) {
         EntryKey key = new EntryKey(part(1), part(0));
-        entries.put(key, new Entry(key, WriteId.fresh(), Started.value(key, random.nextInt(2000))));
+        entries.put(
+            key, new Entry(key, WriteId.fresh(), SqliteFixture.value(key, random.nextInt(2000))));
       }
-      storage.load(table.at(), space, List.copyOf(entries.values()), in(30));
+      storage.load(table.at(), space, List.copyOf(entries.values()), inSeconds(30));
       model.add(entries);
     }
   }
@@ -66,9 +67,11 @@ class RangeTest {
     started.close();
   }
 
-  /** Few bytes of few kinds, so that prefixes, zeros and 0xFF meet often. */
-  private Bytes part(int least) {
-    byte[] bytes = new byte[least + random.nextInt(4)];
+  /**
+   * Returns a short key from a small alphabet, so that shared prefixes, 0x00 and 0xFF are common.
+   */
+  private Bytes part(int minLength) {
+    byte[] bytes = new byte[minLength + random.nextInt(4)];
     byte[] alphabet = {0, 1, 'a', (byte) 0xFE, (byte) 0xFF};
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = alphabet[random.nextInt(alphabet.length)];
@@ -77,38 +80,38 @@ class RangeTest {
   }
 
   @Test
-  void partitions_in_both_directions() {
+  void readsPartitionInBothDirections() {
     for (int i = 0; i < 300; i++) {
-      int which = random.nextInt(SPACES.length);
+      int spaceIndex = random.nextInt(SPACES.length);
       Bytes partition = part(1);
       SortRange sorts = new SortRange(part(0), random.nextBoolean() ? null : part(0));
       boolean backwards = random.nextBoolean();
       List<Entry> expected =
-          model.get(which).values().stream()
+          model.get(spaceIndex).values().stream()
               .filter(e -> e.key().partition().equals(partition) && sorts.contains(e.key().sort()))
               .collect(Collectors.toCollection(ArrayList::new));
       if (backwards) {
         Collections.reverse(expected);
       }
-      check(which, new KeyRange.OfPartition(partition, sorts, backwards), expected);
+      check(spaceIndex, new KeyRange.OfPartition(partition, sorts, backwards), expected);
     }
   }
 
   @Test
-  void the_whole_space_from_any_key() {
+  void scansSpaceFromAnyKey() {
     for (int i = 0; i < 100; i++) {
-      int which = random.nextInt(SPACES.length);
+      int spaceIndex = random.nextInt(SPACES.length);
       EntryKey from = random.nextInt(5) == 0 ? null : new EntryKey(part(1), part(0));
       List<Entry> expected =
           from == null
-              ? List.copyOf(model.get(which).values())
-              : List.copyOf(model.get(which).tailMap(from, true).values());
-      check(which, new KeyRange.OfSpace(from, null), expected);
+              ? List.copyOf(model.get(spaceIndex).values())
+              : List.copyOf(model.get(spaceIndex).tailMap(from, true).values());
+      check(spaceIndex, new KeyRange.OfSpace(from, null), expected);
     }
   }
 
   @Test
-  void segments_split_a_space() {
+  void segmentsCoverSpaceExactlyOnce() {
     for (int total : new int[] {1, 2, 3, 7, 1000}) {
       List<Entry> all = new ArrayList<>();
       for (int number = 0; number < total; number++) {
@@ -126,7 +129,7 @@ class RangeTest {
   }
 
   @Test
-  void pages_of_bytes_hold_at_least_one_entry() {
+  void byteLimitedPageHasAtLeastOneEntry() {
     KeyRange all = new KeyRange.OfSpace(null, null);
     Page one = page(0, all, 1000, 1, Fetch.VALUES);
     assertEquals(1, one.entries().size());
@@ -146,19 +149,19 @@ class RangeTest {
         + entry.value().length();
   }
 
-  private void check(int which, KeyRange range, List<Entry> expected) {
-    Page whole = page(which, range, 100_000, 1L << 40, Fetch.VALUES);
+  private void check(int spaceIndex, KeyRange range, List<Entry> expected) {
+    Page whole = page(spaceIndex, range, 100_000, 1L << 40, Fetch.VALUES);
     assertEquals(expected, whole.entries());
     assertEquals(false, whole.more());
     int limit = 1 + random.nextInt(expected.size() + 2);
-    Page part = page(which, range, limit, 1L << 40, Fetch.VALUES);
+    Page part = page(spaceIndex, range, limit, 1L << 40, Fetch.VALUES);
     assertEquals(expected.subList(0, Math.min(limit, expected.size())), part.entries());
     assertEquals(expected.size() > limit, part.more());
-    Page keys = page(which, range, 100_000, 1L << 40, Fetch.KEYS);
+    Page keys = page(spaceIndex, range, 100_000, 1L << 40, Fetch.KEYS);
     assertEquals(
         expected.stream().map(e -> new Entry(e.key(), e.writeId(), Bytes.EMPTY)).toList(),
         keys.entries());
-    Page headers = page(which, range, 100_000, 1L << 40, Fetch.HEADERS);
+    Page headers = page(spaceIndex, range, 100_000, 1L << 40, Fetch.HEADERS);
     assertEquals(
         expected.stream()
             .map(e -> new Entry(e.key(), e.writeId(), e.value().slice(0, EntryHeader.LENGTH)))
@@ -166,9 +169,9 @@ class RangeTest {
         headers.entries());
   }
 
-  private Page page(int which, KeyRange range, int maxEntries, long maxBytes, Fetch fetch) {
+  private Page page(int spaceIndex, KeyRange range, int maxEntries, long maxBytes, Fetch fetch) {
     return storage.range(
-        new RangeRequest(table.at(), SPACES[which], range, maxEntries, maxBytes, fetch, true),
-        in(10));
+        new RangeRequest(table.at(), SPACES[spaceIndex], range, maxEntries, maxBytes, fetch, true),
+        inSeconds(10));
   }
 }

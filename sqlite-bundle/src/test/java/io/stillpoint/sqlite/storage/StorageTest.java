@@ -1,8 +1,8 @@
 package io.stillpoint.sqlite.storage;
 
-import static io.stillpoint.sqlite.Started.in;
-import static io.stillpoint.sqlite.Started.key;
-import static io.stillpoint.sqlite.Started.value;
+import static io.stillpoint.sqlite.SqliteFixture.inSeconds;
+import static io.stillpoint.sqlite.SqliteFixture.key;
+import static io.stillpoint.sqlite.SqliteFixture.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -32,7 +32,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.Settings;
-import io.stillpoint.sqlite.Started;
+import io.stillpoint.sqlite.SqliteFixture;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.time.Duration;
@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tables, reads and batches, on a file and in memory. */
+/** Tests tables, reads and batches, for file and in-memory databases. */
 class StorageTest {
   private static final int ITEMS = 0;
   private static final int TTL = 1;
@@ -56,27 +56,28 @@ class StorageTest {
 
   @TempDir Path folder;
 
-  private Started start(boolean memory) {
-    return Started.serving(
+  private SqliteFixture start(boolean memory) {
+    return SqliteFixture.serving(
         memory ? Settings.memory("t") : Settings.file("t", folder.resolve("t.db")));
   }
 
   private static CommitOutcome commit(StorageEngine storage, StoredTable table, Change... changes) {
-    return Started.commit(
-        storage, new Batch(WriteId.fresh(), List.of(table.at()), List.of(changes)), in(10));
+    return SqliteFixture.commit(
+        storage, new Batch(WriteId.fresh(), List.of(table.at()), List.of(changes)), inSeconds(10));
   }
 
   private static Entry read(StorageEngine storage, StoredTable table, int space, EntryKey key) {
     return storage
-        .read(List.of(table.at()), List.of(new ReadKey(table.id(), space, key)), true, in(10))
+        .read(
+            List.of(table.at()), List.of(new ReadKey(table.id(), space, key)), true, inSeconds(10))
         .get(0);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("DDB-12")
-  void a_batch_is_applied_whole_or_not_at_all(boolean memory) {
-    try (Started started = start(memory)) {
+  void appliesBatchAtomically(boolean memory) {
+    try (SqliteFixture started = start(memory)) {
       StorageEngine storage = started.storage();
       StoredTable table = started.table("a");
       EntryKey one = key("one");
@@ -124,8 +125,8 @@ class StorageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void delete_and_recreate_does_not_look_unchanged(boolean memory) {
-    try (Started started = start(memory)) {
+  void detectsDeleteAndRecreate(boolean memory) {
+    try (SqliteFixture started = start(memory)) {
       StoredTable table = started.table("a");
       EntryKey key = key("k");
       Change put = Change.put(table.id(), ITEMS, key, Expectation.any(), value(key, 5));
@@ -144,17 +145,18 @@ class StorageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void nothing_takes_effect_under_an_older_revision(boolean memory) {
-    try (Started started = start(memory)) {
+  void rejectsStaleRevision(boolean memory) {
+    try (SqliteFixture started = start(memory)) {
       StorageEngine storage = started.storage();
       StoredTable before = started.table("a");
       EntryKey key = key("k");
       Change put = Change.put(before.id(), ITEMS, key, Expectation.any(), value(key, 5));
       commit(storage, before, put);
       StoredTable after =
-          storage.alter(before.id(), before.revision(), Bytes.utf8("{2}"), Set.of(INDEX), in(10));
+          storage.alter(
+              before.id(), before.revision(), Bytes.utf8("{2}"), Set.of(INDEX), inSeconds(10));
       assertTrue(after.revision() > before.revision());
-      assertEquals(after, storage.describe(before.id(), in(10)).orElseThrow());
+      assertEquals(after, storage.describe(before.id(), inSeconds(10)).orElseThrow());
 
       CommitOutcome.Stale stale =
           assertInstanceOf(CommitOutcome.Stale.class, commit(storage, before, put));
@@ -169,15 +171,17 @@ class StorageTest {
                   before.at(),
                   ITEMS,
                   List.of(new Entry(key, WriteId.fresh(), Bytes.EMPTY)),
-                  in(10)));
+                  inSeconds(10)));
       assertThrows(
           StaleRevisionException.class,
-          () -> storage.alter(before.id(), before.revision(), Bytes.utf8("{3}"), Set.of(), in(10)));
+          () ->
+              storage.alter(
+                  before.id(), before.revision(), Bytes.utf8("{3}"), Set.of(), inSeconds(10)));
 
       commit(
           storage, after, Change.put(after.id(), INDEX, key, Expectation.absent(), value(key, 1)));
       StoredTable dropped =
-          storage.alter(after.id(), after.revision(), Bytes.utf8("{3}"), Set.of(), in(10));
+          storage.alter(after.id(), after.revision(), Bytes.utf8("{3}"), Set.of(), inSeconds(10));
       assertFalse(dropped.spaces().contains(INDEX));
       assertNotNull(read(storage, dropped, ITEMS, key));
     }
@@ -185,24 +189,25 @@ class StorageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void a_name_belongs_to_one_table_and_a_create_can_be_repeated(boolean memory) {
-    try (Started started = start(memory)) {
+  void createsIdempotentlyWithUniqueName(boolean memory) {
+    try (SqliteFixture started = start(memory)) {
       StorageEngine storage = started.storage();
       NewTable wanted = new NewTable(TableId.random(), "1", "b", Set.of(INDEX), Bytes.utf8("{}"));
-      StoredTable created = storage.create(wanted, in(10));
-      assertEquals(created, storage.create(wanted, in(10)));
+      StoredTable created = storage.create(wanted, inSeconds(10));
+      assertEquals(created, storage.create(wanted, inSeconds(10)));
       assertThrows(
           TableInUseException.class,
           () ->
               storage.create(
-                  new NewTable(TableId.random(), "1", "b", Set.of(), Bytes.utf8("{}")), in(10)));
+                  new NewTable(TableId.random(), "1", "b", Set.of(), Bytes.utf8("{}")),
+                  inSeconds(10)));
       StoredTable other =
           storage.create(
-              new NewTable(TableId.random(), "1", "a", Set.of(), Bytes.utf8("{}")), in(10));
-      assertEquals(List.of(other, created), storage.tables(in(10)));
+              new NewTable(TableId.random(), "1", "a", Set.of(), Bytes.utf8("{}")), inSeconds(10));
+      assertEquals(List.of(other, created), storage.tables(inSeconds(10)));
 
-      assertTrue(storage.delete(created.id(), in(10)).isEmpty());
-      assertThrows(TableNotFoundException.class, () -> storage.delete(created.id(), in(10)));
+      assertTrue(storage.delete(created.id(), inSeconds(10)).isEmpty());
+      assertThrows(TableNotFoundException.class, () -> storage.delete(created.id(), inSeconds(10)));
       assertThrows(StaleRevisionException.class, () -> read(storage, created, ITEMS, key("k")));
       assertEquals(
           0,
@@ -215,24 +220,25 @@ class StorageTest {
               .revision());
       StoredTable again =
           storage.create(
-              new NewTable(TableId.random(), "1", "b", Set.of(INDEX), Bytes.utf8("{}")), in(10));
+              new NewTable(TableId.random(), "1", "b", Set.of(INDEX), Bytes.utf8("{}")),
+              inSeconds(10));
       assertNull(read(storage, again, ITEMS, key("k")));
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void an_instance_joins_one_cluster_for_its_life(boolean memory) {
-    try (Started started = start(memory)) {
-      assertEquals("one", started.storage().join("one", in(10)));
-      assertEquals("one", started.storage().join("two", in(10)));
+  void joinsOnlyFirstCluster(boolean memory) {
+    try (SqliteFixture started = start(memory)) {
+      assertEquals("one", started.storage().join("one", inSeconds(10)));
+      assertEquals("one", started.storage().join("two", inSeconds(10)));
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void a_load_keeps_write_ids_and_is_measured(boolean memory) {
-    try (Started started = start(memory)) {
+  void loadPreservesWriteIdsAndSizes(boolean memory) {
+    try (SqliteFixture started = start(memory)) {
       StorageEngine storage = started.storage();
       StoredTable table = started.table("a");
       List<Entry> entries = new ArrayList<>();
@@ -240,18 +246,18 @@ class StorageTest {
         EntryKey key = key("k" + i);
         entries.add(new Entry(key, WriteId.fresh(), value(key, 100)));
       }
-      storage.load(table.at(), ITEMS, entries, in(30));
+      storage.load(table.at(), ITEMS, entries, inSeconds(30));
       assertEquals(entries.get(777), read(storage, table, ITEMS, key("k777")));
-      assertEquals(new SpaceSize(1000, 100_000), storage.measure(table.at(), ITEMS, in(10)));
-      assertEquals(new SpaceSize(0, 0), storage.measure(table.at(), TTL, in(10)));
+      assertEquals(new SpaceSize(1000, 100_000), storage.measure(table.at(), ITEMS, inSeconds(10)));
+      assertEquals(new SpaceSize(0, 0), storage.measure(table.at(), TTL, inSeconds(10)));
     }
   }
 
-  /** Sizes of so many are estimated: half of these have 100 bytes and half 300. */
+  /** Uses enough entries to trigger sampling. Half have 100 bytes and half 300. */
   @Test
-  void many_entries_are_counted_and_their_sizes_estimated() {
+  void estimatesSizeOfLargeSpace() {
     int count = 30_000;
-    try (Started started = start(true)) {
+    try (SqliteFixture started = start(true)) {
       StorageEngine storage = started.storage();
       StoredTable table = started.table("a");
       List<Entry> entries = new ArrayList<>();
@@ -259,8 +265,8 @@ class StorageTest {
         EntryKey key = key("k" + i);
         entries.add(new Entry(key, WriteId.fresh(), value(key, i < count / 2 ? 100 : 300)));
       }
-      storage.load(table.at(), ITEMS, entries, in(30));
-      SpaceSize size = storage.measure(table.at(), ITEMS, in(10));
+      storage.load(table.at(), ITEMS, entries, inSeconds(30));
+      SpaceSize size = storage.measure(table.at(), ITEMS, inSeconds(10));
       assertEquals(count, size.entries());
       assertEquals(200.0 * count, (double) size.bytes(), 5.0 * count);
     }
@@ -268,13 +274,13 @@ class StorageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void several_keys_of_several_tables_are_read_at_once(boolean memory) {
-    try (Started started = start(memory)) {
+  void readsAcrossTables(boolean memory) {
+    try (SqliteFixture started = start(memory)) {
       StorageEngine storage = started.storage();
       StoredTable a = started.table("a");
       StoredTable b = started.table("b");
       EntryKey key = key("k");
-      Started.commit(
+      SqliteFixture.commit(
           storage,
           new Batch(
               WriteId.fresh(),
@@ -282,7 +288,7 @@ class StorageTest {
               List.of(
                   Change.put(a.id(), ITEMS, key, Expectation.any(), value(key, 1)),
                   Change.put(b.id(), ITEMS, key, Expectation.any(), value(key, 2)))),
-          in(10));
+          inSeconds(10));
       List<Entry> entries =
           storage.read(
               List.of(a.at(), b.at()),
@@ -291,7 +297,7 @@ class StorageTest {
                   new ReadKey(a.id(), ITEMS, key("none")),
                   new ReadKey(a.id(), ITEMS, key)),
               true,
-              in(10));
+              inSeconds(10));
       assertEquals(value(key, 2), entries.get(0).value());
       assertNull(entries.get(1));
       assertEquals(value(key, 1), entries.get(2).value());
@@ -300,8 +306,8 @@ class StorageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void what_begins_after_its_deadline_or_after_abort_is_surely_not_applied(boolean memory) {
-    try (Started started = start(memory)) {
+  void rejectsCommitAfterDeadlineOrAbort(boolean memory) {
+    try (SqliteFixture started = start(memory)) {
       StorageEngine storage = started.storage();
       StoredTable table = started.table("a");
       EntryKey key = key("k");
@@ -312,18 +318,19 @@ class StorageTest {
               List.of(Change.put(table.id(), ITEMS, key, Expectation.any(), value(key, 1))));
       assertInstanceOf(
           CommitOutcome.Transient.class,
-          Started.commit(storage, batch, Deadline.after(Duration.ofSeconds(-1))));
+          SqliteFixture.commit(storage, batch, Deadline.after(Duration.ofSeconds(-1))));
       assertNull(read(storage, table, ITEMS, key));
       storage.abort();
-      assertInstanceOf(CommitOutcome.Transient.class, Started.commit(storage, batch, in(10)));
+      assertInstanceOf(
+          CommitOutcome.Transient.class, SqliteFixture.commit(storage, batch, inSeconds(10)));
       assertThrows(TransientException.class, () -> read(storage, table, ITEMS, key));
     }
   }
 
   @Test
   @Tag("DDB-12")
-  void a_commit_does_not_keep_its_caller() throws Exception {
-    try (Started started = start(false);
+  void commitDoesNotBlockCaller() throws Exception {
+    try (SqliteFixture started = start(false);
         var other = DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("t.db"));
         var statement = other.createStatement()) {
       assertFalse(started.storage().commitMayBlock());
@@ -334,9 +341,9 @@ class StorageTest {
       CompletableFuture<CommitOutcome> end =
           started
               .storage()
-              .commit(new Batch(WriteId.fresh(), List.of(table.at()), List.of(put)), in(10))
+              .commit(new Batch(WriteId.fresh(), List.of(table.at()), List.of(put)), inSeconds(10))
               .toCompletableFuture();
-      assertFalse(end.isDone(), "nobody can write while another connection does");
+      assertFalse(end.isDone(), "the other connection holds the write lock");
       statement.execute("ROLLBACK");
       assertInstanceOf(CommitOutcome.Applied.class, end.get(10, TimeUnit.SECONDS));
     }
@@ -344,8 +351,8 @@ class StorageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void a_batch_over_the_limits_is_refused(boolean memory) {
-    try (Started started = start(memory)) {
+  void rejectsOversizedBatch(boolean memory) {
+    try (SqliteFixture started = start(memory)) {
       StoredTable table = started.table("a");
       List<Change> changes = new ArrayList<>();
       for (int i = 0; i <= started.storage().limits().maxBatchEntries(); i++) {

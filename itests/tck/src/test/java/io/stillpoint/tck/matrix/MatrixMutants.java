@@ -69,7 +69,7 @@ public final class MatrixMutants {
     return store == Store.SQLITE
         ? sqlite(name)
             .edit(
-                "coordination/SqliteRevisions.java",
+                "coordination/SqliteKeyValueStore.java",
                 "if (revision != expected ||",
                 "if (revision < 0 ||")
         : postgres(name)
@@ -91,7 +91,7 @@ public final class MatrixMutants {
                 "if (stale != null) {\n      return Tables.Answer.refused(stale.exception());",
                 "if (row == null) {\n      return Tables.Answer.refused(stale.exception());")
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "row.table().altered(expected,",
                 "row.table().altered(row.table().revision(),")
         : postgres(name)
@@ -100,7 +100,7 @@ public final class MatrixMutants {
                 "&& revision == planned.revision()",
                 "&& revision >= planned.revision()")
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "table.altered(expected,",
                 "table.altered(table.revision(),");
   }
@@ -146,7 +146,7 @@ public final class MatrixMutants {
 
   static Mutant noOwnerLock() {
     return postgres("the owner row lock")
-        .edit("coordination/Tokens.java", "\" FOR NO KEY UPDATE\"", "\"\"");
+        .edit("coordination/FencingTokens.java", "\" FOR NO KEY UPDATE\"", "\"\"");
   }
 
   static Mutant noTokenCheck(Store store) {
@@ -159,7 +159,7 @@ public final class MatrixMutants {
                 "if (value == null) {")
         : postgres(name)
             .edit(
-                "coordination/Tokens.java",
+                "coordination/FencingTokens.java",
                 "\" FROM owners WHERE resource = ? AND token = ? AND epoch = \" + EPOCH",
                 "\" FROM owners WHERE resource = ? AND ? <> '' AND epoch = \" + EPOCH");
   }
@@ -207,12 +207,12 @@ public final class MatrixMutants {
     return store == Store.SQLITE
         ? sqlite(name)
             .edit(
-                "coordination/Tokens.java",
+                "coordination/FencingTokens.java",
                 "token.epoch() == SqliteEpoch.current(connection).number()",
                 "token.epoch() > 0")
         : postgres(name)
             .edit(
-                "coordination/Tokens.java",
+                "coordination/FencingTokens.java",
                 "\" FROM owners WHERE resource = ? AND token = ? AND epoch = \" + EPOCH",
                 "\" FROM owners WHERE resource = ? AND token = ?\"");
   }

@@ -5,7 +5,7 @@ import java.util.List;
 /** Broken batches, fences and ranges. */
 final class BatchMutants {
   private static final String FILE = "SqliteFileContractTest$";
-  private static final String SYNC = "SqliteSyncTest#aCommitIsSyncedBeforeItIsAcknowledged";
+  private static final String SYNC = "SqliteSyncTest#syncsCommitBeforeAcknowledging";
   private static final String COMMITS = FILE + "Commits#";
   private static final String RANGE = FILE + "Ranges#aPartitionsRangeIsWhatItsBoundsSay";
   private static final String PAGES = FILE + "Ranges#pagesOfASpaceTogetherAreTheSpace";
@@ -43,7 +43,7 @@ final class BatchMutants {
                 "database/Connection.java", "PRAGMA synchronous=FULL", "PRAGMA synchronous=NORMAL"),
         Mutant.of(
                 "a log that the writer never copies",
-                "SqliteLogTest#theLogStaysShortUnderLoad",
+                "SqliteLogTest#keepsWalShortUnderLoad",
                 "LITE-6/log-stays-short")
             .edit("database/Writer.java", "log.left() >= LOG_BYTES && ", "false && "),
         Mutant.of(
@@ -59,11 +59,11 @@ final class BatchMutants {
                 FILE + "Reads#aStaleRevisionIsRefusedAndNamesTheCurrentOne",
                 "DDB-5/read-fence")
             .edit(
-                "storage/Reads.java",
+                "storage/PointReads.java",
                 "if (row.table().revision() != table.revision()) {",
                 "if (row.table().revision() < 0) {")
             .edit(
-                "storage/Reads.java",
+                "storage/PointReads.java",
                 "if (rows.getLong(1) != table.revision() || ",
                 "if (rows.getLong(1) < 0 || "),
         Mutant.of(
@@ -71,7 +71,7 @@ final class BatchMutants {
                 FILE + "Reads#aStaleRevisionIsRefusedAndNamesTheCurrentOne",
                 "DDB-5/read-fence")
             .edit(
-                "storage/Reads.java",
+                "storage/PointReads.java",
                 "if (row.table().revision() != table.revision()) {",
                 "if (row.table().revision() < 0) {")
             .survivesBecause(
@@ -81,7 +81,7 @@ final class BatchMutants {
                 FILE + "Catalogs#alterRefusesAStaleRevisionAndChangesNothing",
                 "COORD-1/alter")
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "row.table().altered(expected, ",
                 "row.table().altered(Math.max(expected, row.table().revision()), "),
         Mutant.of(
@@ -89,7 +89,7 @@ final class BatchMutants {
                 FILE + "Catalogs#aDeletionRefusesAStaleRevisionAndChangesNothing",
                 "COORD-1/delete")
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "deleting(planned.revision())",
                 "deleting(table.revision())"),
         Mutant.of(
@@ -97,7 +97,7 @@ final class BatchMutants {
                 FILE + "Catalogs#aBatchUnderAnOlderRevisionIsStaleAndWritesNothing",
                 "DDB-5/fence")
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "    Set<Relation> before = row.relations();",
                 "    altered = new StoredTable(id, altered.account(), altered.name(), expected,"
                     + " altered.state(), altered.spaces(), document);\n"
@@ -199,7 +199,7 @@ final class BatchMutants {
                 FILE + "Concurrent#aReadIsOfOneInstant",
                 "DDB-11/one-instant")
             .edit(
-                "storage/Reads.java",
+                "storage/PointReads.java",
                 "T read = body.run();",
                 "connection.rollback();\n    T read = body.run();\n"
                     + "    connection.execute(\"BEGIN\");"),
@@ -208,7 +208,7 @@ final class BatchMutants {
                 FILE + "RevisionRows#aRevisionIsNeverUsedAgain",
                 "COORD-1/never-again")
             .edit(
-                "coordination/SqliteRevisions.java",
+                "coordination/SqliteKeyValueStore.java",
                 "long next = appendToLedger(connection, collection, key, action);",
                 "long next = expected + 1;"),
         Mutant.of(
@@ -221,28 +221,34 @@ final class BatchMutants {
                 "if (holder != null && holder.key().isEmpty()) {")
             .edit("database/Migrations.java", "CREATE UNIQUE INDEX", "CREATE INDEX"),
         Mutant.of("a range without its first bound", RANGE, "DDB-3/range")
-            .edit("storage/Ranges.java", "\" WHERE k >= ?\"", "\" WHERE k > ?\""),
+            .edit("storage/RangeReads.java", "\" WHERE k >= ?\"", "\" WHERE k > ?\""),
         Mutant.of("a range with its second bound", RANGE, "DDB-3/range")
             .edit(
-                "storage/Ranges.java",
+                "storage/RangeReads.java",
                 "where.append(\" AND k < ?\");",
                 "where.append(\" AND k <= ?\");"),
         Mutant.of("backwards read forwards", RANGE, "DDB-3/range")
-            .edit("storage/Ranges.java", "\" ORDER BY k DESC LIMIT ?\"", "\" ORDER BY k LIMIT ?\""),
+            .edit(
+                "storage/RangeReads.java",
+                "\" ORDER BY k DESC LIMIT ?\"",
+                "\" ORDER BY k LIMIT ?\""),
         Mutant.of("a page that does not know of more", PAGES, "DDB-3/pages")
-            .edit("storage/Ranges.java", "request.maxEntries() + 1L", "request.maxEntries()"),
+            .edit("storage/RangeReads.java", "request.maxEntries() + 1L", "request.maxEntries()"),
         Mutant.of("a page of one entry more", PAGES, "DDB-3/page-entries")
             .edit(
-                "storage/Ranges.java",
+                "storage/RangeReads.java",
                 "if (entries.size() == request.maxEntries() || bytes",
                 "if (entries.size() == request.maxEntries() + 1 || bytes")
-            .edit("storage/Ranges.java", "request.maxEntries() + 1L", "request.maxEntries() + 2L"),
+            .edit(
+                "storage/RangeReads.java",
+                "request.maxEntries() + 1L",
+                "request.maxEntries() + 2L"),
         Mutant.of(
                 "a page ends before the entry that reaches its bytes",
                 FILE + "Ranges#aPageEndsAfterTheEntryThatReachesItsBytes",
                 "DDB-3/page-bytes")
             .edit(
-                "storage/Ranges.java",
+                "storage/RangeReads.java",
                 "|| bytes >= request.maxBytes()",
                 "|| bytes + rows.getBytes(1).length >= request.maxBytes()"));
   }

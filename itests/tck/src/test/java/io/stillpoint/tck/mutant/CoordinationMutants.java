@@ -156,7 +156,7 @@ final class CoordinationMutants {
                 TEST + "Owners#theTokenOfAJobIsFencedByTheNextClaim",
                 "COORD-4/job-released")
             .edit(
-                "coordination/Tokens.java",
+                "coordination/FencingTokens.java",
                 "SELECT token FROM jobs WHERE id = ? AND state = 'CLAIMED'",
                 "SELECT token FROM jobs WHERE id = ?"),
         Mutant.of("the naive claim", DRAIN, "COORD-5/claimed-once")
@@ -237,7 +237,7 @@ final class CoordinationMutants {
                 "next = 1;"),
         Mutant.of("the epoch is not compared", REOPENED, "COORD-7/owner-fenced")
             .edit(
-                "coordination/Tokens.java",
+                "coordination/FencingTokens.java",
                 "token.epoch() == SqliteEpoch.current(connection).number()",
                 "token.epoch() > 0"),
         Mutant.of(
@@ -250,11 +250,11 @@ final class CoordinationMutants {
                 TEST + "Recoveries#aRestoredFolderRefusesTokensOfTheSameEpochAndGeneration",
                 "COORD-7/same-epoch-fenced")
             .edit(
-                "coordination/Tokens.java",
+                "coordination/FencingTokens.java",
                 "SELECT token FROM owners",
                 "SELECT CAST(generation AS TEXT) FROM owners")
             .edit(
-                "coordination/Tokens.java",
+                "coordination/FencingTokens.java",
                 "row.getString(1).equals(token.id())",
                 "(row.getString(1).equals(token.id())"
                     + " || row.getString(1).equals(Long.toString(token.generation())))"));

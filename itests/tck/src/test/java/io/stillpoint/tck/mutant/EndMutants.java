@@ -57,7 +57,7 @@ final class EndMutants {
                 "permit kept by an open that was refused",
                 FILE + "Refusals#aMissingTable",
                 "SNAP-8/refused-open-keeps-nothing")
-            .edit("snapshot/StandardInstants.java", "reader.end(\"it was not opened\");", "")
+            .edit("snapshot/StandardReadViewFactory.java", "reader.end(\"it was not opened\");", "")
             .edit("snapshot/SqliteSnapshots.java", "slot.run();", ""),
         Mutant.of(
                 "permit given back by the instant alone when an open is refused",

@@ -5,7 +5,7 @@ import java.util.List;
 /** Transactions of the server's own that hold the write lock too long. */
 final class LockTimeMutants {
   private static final String WRITER = "io.stillpoint.sqlite.database.WriterTest#";
-  private static final String SIZES = "io.stillpoint.sqlite.storage.PieceSizeTest#";
+  private static final String SIZES = "io.stillpoint.sqlite.storage.AdaptiveBatchSizeTest#";
 
   private LockTimeMutants() {}
 
@@ -39,7 +39,7 @@ final class LockTimeMutants {
                 "if (ended < began) {"),
         Mutant.of(
                 "a bulk load in one transaction",
-                "SqliteLogTest#aBulkLoadWritesInPieces",
+                "SqliteLogTest#writesBulkLoadInChunks",
                 "LITE-6/load-in-pieces")
             .edit("storage/SqliteStorage.java", " && together < LOAD_BYTES", "")
             .edit(
@@ -48,12 +48,12 @@ final class LockTimeMutants {
                 ""),
         Mutant.of(
                 "pieces of a megabyte that are of sixteen",
-                "SqliteLogTest#aBulkLoadWritesInPieces",
+                "SqliteLogTest#writesBulkLoadInChunks",
                 "LITE-6/load-in-pieces")
             .edit("storage/SqliteStorage.java", "LOAD_BYTES = 1L << 20", "LOAD_BYTES = 16L << 20"),
         Mutant.of(
                 "a table that is cleared in one transaction",
-                "SqliteLogTest#aDeletedTableIsClearedInPieces",
+                "SqliteLogTest#deletesTableInSmallBatches",
                 "LITE-6/cleared-in-pieces")
             .edit(
                 "storage/Reclaimer.java",
@@ -61,15 +61,18 @@ final class LockTimeMutants {
                 "delete.setInt(1, Integer.MAX_VALUE);"),
         Mutant.of(
                 "pieces of a tenth of a second",
-                SIZES + "eachPieceIsShortAndTheyGrowWhereTheyCan",
+                SIZES + "growsBatchWithinTimeLimit",
                 "LITE-6/piece-time")
-            .edit("storage/PieceSize.java", "Duration.ofMillis(15)", "Duration.ofMillis(150)"),
+            .edit(
+                "storage/AdaptiveBatchSize.java",
+                "Duration.ofMillis(15)",
+                "Duration.ofMillis(150)"),
         Mutant.of(
                 "a piece that is never made smaller",
-                SIZES + "oneSlowPieceMakesTheNextSmall",
+                SIZES + "shrinksAfterSlowBatch",
                 "LITE-6/piece-after-a-slow-one")
             .edit(
-                "storage/PieceSize.java",
+                "storage/AdaptiveBatchSize.java",
                 ": (int) Math.max(1, rows * (TARGET_NANOS / 2) / nanos);",
                 ": rows;"));
   }

@@ -16,7 +16,7 @@ final class OwnerMutants {
                 DELETIONS + "deletingItAgainAnswersTheSameAndChangesNothing",
                 "DROP-6/again")
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "TableRow row = catalog.current(planned.table());\n    if (row == null) {",
                 "TableRow row = catalog.current(planned.table());\n"
                     + "    if (row == null || row.table().state() == TableState.DELETING) {"),
@@ -25,7 +25,7 @@ final class OwnerMutants {
                 DELETIONS + "deletingItAgainAnswersTheSameAndChangesNothing",
                 "DROP-6/again")
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "return Answer.of(Optional.of(table));",
                 "return Answer.of(Optional.empty());"),
         Mutant.of(

@@ -87,7 +87,7 @@ final class PostgresBatchMutants {
                 FENCE + "alterWaitsForAWriterThatHasSeenTheOldRevision",
                 WAITS)
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "session.execute(\"LOCK TABLE \" + items + \" IN SHARE ROW EXCLUSIVE MODE\");",
                 ""),
         Mutant.ofPostgres(
@@ -95,7 +95,7 @@ final class PostgresBatchMutants {
                 FENCE + "alterWaitsForAWriterThatHasSeenTheOldRevision",
                 WAITS)
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "IN SHARE ROW EXCLUSIVE MODE",
                 "IN SHARE UPDATE EXCLUSIVE MODE"),
         Mutant.ofPostgres(
@@ -187,7 +187,7 @@ final class PostgresBatchMutants {
                 "a page that does not end at its bytes",
                 CONTRACT + "Ranges#aPageEndsAfterTheEntryThatReachesItsBytes",
                 "DDB-3/page-bytes")
-            .edit("storage/Ranges.java", " || bytes >= request.maxBytes()", ""),
+            .edit("storage/RangeReads.java", " || bytes >= request.maxBytes()", ""),
         Mutant.ofPostgres("an order by the prefix alone", LONG, "PG-10/order")
             .edit("storage/KeyBounds.java", "\"p DESC, t DESC\" : \"p, t\"", "\"p DESC\" : \"p\""),
         Mutant.ofPostgres("keys of one prefix that are one", LONG, "PG-10/unique")
@@ -221,7 +221,7 @@ final class PostgresBatchMutants {
                 DATABASE + "aConnectionThatEndsInACommittingStatementIsUnknown",
                 "DDB-12/unknown")
             .edit(
-                "database/Failures.java",
+                "database/SqliteErrors.java",
                 "return isConnectionLost(e)\n        || state(e).isEmpty()",
                 "return state(e).isEmpty()"),
         Mutant.ofPostgres(

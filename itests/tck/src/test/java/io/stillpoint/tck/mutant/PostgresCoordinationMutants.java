@@ -9,7 +9,7 @@ final class PostgresCoordinationMutants {
   private static final String EPOCHS = "io.stillpoint.postgres.database.EpochTest#";
   private static final String PROCESSES = "io.stillpoint.tck.process.ProcessesTest#";
   private static final String JOBS = "coordination/PostgresJobs.java";
-  private static final String TOKENS = "coordination/Tokens.java";
+  private static final String TOKENS = "coordination/FencingTokens.java";
   private static final String OWNERSHIP = "coordination/PostgresOwnership.java";
   private static final String PUBLICATIONS = "coordination/PostgresPublications.java";
   private static final String SOURCES = "coordination/SourceLocks.java";

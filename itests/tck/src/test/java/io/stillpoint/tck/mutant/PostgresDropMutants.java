@@ -40,7 +40,7 @@ final class PostgresDropMutants {
                 DELETE + "aReaderOfAnIndexThatComesAfterTheProbeDefersTheDelete",
                 "PG-6/late-reader")
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "if (Drops.tryDrop(session, relations) == Drops.Result.DROPPED) {",
                 "if (Drops.tryDrop(session, relations) != Drops.Result.FAILED) {"),
         Mutant.ofPostgres(
@@ -70,7 +70,7 @@ final class PostgresDropMutants {
                 PACKAGE + "BoundariesTest#theWayAddsNothing",
                 "DROP-3/no-orphan")
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "Drops.tryDrop(session, relations)",
                 "Drops.tryDrop(session, relations.subList(0, 1))"),
         Mutant.ofPostgres("an end that wakes nobody", POLLER + "theLastPageWakesIt", "DROP-8/woken")
@@ -164,7 +164,7 @@ final class PostgresDropMutants {
                 VACUUM + "aDefinitionIsChangedMeanwhileAndWritersGoOn",
                 "DDB-5/autovacuum")
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "\"SET LOCAL lock_timeout = \" + Holder.yieldMillis(session)",
                 "SHORT_WAIT"),
         Mutant.ofPostgres(
@@ -172,7 +172,7 @@ final class PostgresDropMutants {
                 VACUUM + "aDefinitionIsChangedMeanwhileAndWritersGoOn",
                 "DDB-5/writers")
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "IN SHARE UPDATE EXCLUSIVE MODE",
                 "IN SHARE ROW EXCLUSIVE MODE"),
         Mutant.ofPostgres(
@@ -199,7 +199,7 @@ final class PostgresDropMutants {
                 DELETE + "aReaderOfAnIndexAloneDefersTheDelete",
                 "DROP-1/index-reader")
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "!Holder.isRead(session, relations)",
                 "!Holder.isRead(session, relations.subList(0, 1))"),
         Mutant.ofPostgres(
@@ -220,7 +220,7 @@ final class PostgresDropMutants {
                 POLLER + "aDeferredDropIsDueAtOnce",
                 "DROP-10/due")
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "Catalog.reclaim(session, id, relations, delayMillis);",
                 "Catalog.reclaim(session, id, relations, delayMillis + 60_000);"),
         Mutant.ofPostgres(
@@ -231,14 +231,14 @@ final class PostgresDropMutants {
         Mutant.ofPostgres(
                 "40P01 unclassified", WAITS + "aDeadlocksVictimIsDeferred", "DROP-2/deadlock")
             .edit(
-                "database/Failures.java",
+                "database/SqliteErrors.java",
                 "private static final String DEADLOCK = \"40P01\";",
                 "private static final String DEADLOCK = \"40P99\";")
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
                 "57014 unclassified", WAITS + "aStatementsTimeDefers", "DROP-2/statement-timeout")
             .edit(
-                "database/Failures.java",
+                "database/SqliteErrors.java",
                 "DEADLOCK.equals(state(e)) || QUERY_CANCELED.equals(state(e));",
                 "DEADLOCK.equals(state(e));")
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
@@ -247,7 +247,9 @@ final class PostgresDropMutants {
                 WAITS + "whoKeepsWritersOutIsWaitedForASecond",
                 "DROP-2/share")
             .edit(
-                "database/Failures.java", "return isLockTimeout(e) || DEADLOCK", "return DEADLOCK")
+                "database/SqliteErrors.java",
+                "return isLockTimeout(e) || DEADLOCK",
+                "return DEADLOCK")
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
                 "every drop failure counted as deferred",

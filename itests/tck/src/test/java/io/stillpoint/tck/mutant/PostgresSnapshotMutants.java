@@ -30,15 +30,15 @@ final class PostgresSnapshotMutants {
   private static Mutant offsetPages(Mutant mutant) {
     return mutant
         .edit(
-            "snapshot/Pages.java",
+            "snapshot/PageQuery.java",
             "  private ResultSet rows;",
             "  private int from;\n  private ResultSet rows;")
         .edit(
-            "snapshot/Pages.java",
+            "snapshot/PageQuery.java",
             "session.prepare(space.rows())",
             "session.prepare(space.rows() + \" OFFSET \" + from + \" LIMIT \" + (most + 1))")
         .edit(
-            "snapshot/Pages.java",
+            "snapshot/PageQuery.java",
             "    return new ArrayDeque<>(page);",
             "    from += page.size();\n    read(space);\n    return new ArrayDeque<>(page);");
   }
@@ -81,7 +81,7 @@ final class PostgresSnapshotMutants {
                 "CONF-2/second-write")
             .edit("catalog/DefinitionLock.java", PINNED, PAUSED_BEFORE)
             .edit(
-                "storage/Tables.java",
+                "storage/TableOperations.java",
                 "session.execute(SHORT_WAIT);\n    StoredTable",
                 "session.execute(\"SELECT pg_sleep(2.5)\");\n    StoredTable"),
         Mutant.ofPostgres(
@@ -176,12 +176,15 @@ final class PostgresSnapshotMutants {
                 "one page that is the whole table",
                 CONTRACT + "OneInstant#itemsAreOfTheInstantOfTheOpen",
                 "CONF-1/paged")
-            .edit("snapshot/Pages.java", "page.size() < most && ", ""),
+            .edit("snapshot/PageQuery.java", "page.size() < most && ", ""),
         Mutant.ofPostgres(
                 "the index's order for keys that it has in part",
                 "io.stillpoint.postgres.snapshot.LongKeySnapshotTest#theyComeInTheirOrder",
                 "PG-10/snapshot")
-            .edit("snapshot/Pages.java", "if (space.isOutOfOrder(rows)) {", "if (space == null) {"),
+            .edit(
+                "snapshot/PageQuery.java",
+                "if (space.isOutOfOrder(rows)) {",
+                "if (space == null) {"),
         Mutant.ofPostgres(
                 "an order that is claimed without an index",
                 ONE + "withoutTheIndexItStreamsUnorderedAndComplete",
@@ -242,7 +245,7 @@ final class PostgresSnapshotMutants {
                 "a dropped index that keeps its relation",
                 DELETE + "anIndexThatIsDroppedLeavesNoRelation",
                 "DDB-5/index-gone")
-            .edit("storage/Tables.java", "Catalog.reclaim(session, id, dropped, 0);", ""),
+            .edit("storage/TableOperations.java", "Catalog.reclaim(session, id, dropped, 0);", ""),
         Mutant.ofPostgres(
                 "a deferred table whose row stays",
                 DELETE + "aTableThatIsReadIsDeletingUntilItsReaderIsDone",

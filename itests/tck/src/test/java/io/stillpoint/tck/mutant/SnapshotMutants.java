@@ -10,7 +10,7 @@ final class SnapshotMutants {
   private static final String FILE = "SqliteFileSnapshotTest$";
   private static final String INSTANT = FILE + "OneInstant#itemsAreOfTheInstantOfTheOpen";
   private static final String ALTERED = FILE + "PausedOpens#afterTheDefinitionWasRead";
-  private static final String PAGES = "snapshot/InstantPages.java";
+  private static final String PAGES = "snapshot/SqlitePageReader.java";
   private static final String LAST = "last = page.last();";
   private static final String READ = "return reader.run(what, query);";
   private static final String OWN_TRANSACTION =
@@ -21,22 +21,22 @@ final class SnapshotMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.of("a transaction of its own for each page", INSTANT, "CONF-1/version")
-            .edit("snapshot/FileInstant.java", READ, OWN_TRANSACTION),
+            .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION),
         Mutant.of(
                 "the same, met by a deletion", FILE + "Endings#theTableIsDeleted", "CONF-6/delete")
-            .edit("snapshot/FileInstant.java", READ, OWN_TRANSACTION),
+            .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION),
         Mutant.of("OFFSET pages, each of its own instant", INSTANT, "CONF-1/version")
-            .edit("snapshot/FileInstant.java", READ, OWN_TRANSACTION)
+            .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION)
             .edit(
-                "snapshot/Pages.java",
+                "snapshot/PageQuery.java",
                 "order.bind(select, 1, relation, after);",
                 "order.bind(select, 1, relation, null);")
             .edit(
-                "snapshot/Pages.java",
+                "snapshot/PageQuery.java",
                 "connection.prepare(sql(after != null));",
                 "connection.prepare(sql(false) + \" OFFSET \" + offset(after));")
             .edit(
-                "snapshot/Pages.java",
+                "snapshot/PageQuery.java",
                 "  private String sql(boolean begun) {",
                 """
                   private static int pages;
@@ -76,7 +76,7 @@ final class SnapshotMutants {
                     + LAST),
         Mutant.of("k >= in the keyset", FILE + "KeyShapes#hashOfStrings", "CONF-3/each-once")
             .edit(
-                "snapshot/Order.java",
+                "snapshot/PageOrder.java",
                 "return begun ? \"k > ?\" : \"k >= ?\";",
                 "return \"k >= ?\";"),
         Mutant.of(
@@ -84,14 +84,14 @@ final class SnapshotMutants {
                 FILE + "KeyShapes#rangeOfBytes",
                 "CONF-3/each-once")
             .edit(
-                "snapshot/Order.java",
+                "snapshot/PageOrder.java",
                 "return begun ? \"k > ?\" : \"k >= ?\";",
                 "return \"k >= ?\";"),
         Mutant.of("rowid >= in the keyset", FILE + "KeyShapes#rangeOfBytes", "CONF-3/any-order")
-            .edit("snapshot/Order.java", "return \"rowid > ?\";", "return \"rowid >= ?\";"),
+            .edit("snapshot/PageOrder.java", "return \"rowid > ?\";", "return \"rowid >= ?\";"),
         Mutant.of("a page ends one entry early", FILE + "KeyShapes#hashOfBytes", "CONF-3/all-items")
             .edit(
-                "snapshot/Pages.java",
+                "snapshot/PageQuery.java",
                 "return new Page(entries, last, true);",
                 "return new Page(entries, new Order.Place(Bytes.wrap(Rows.bytes(rows, 2)),"
                     + " rows.getLong(1)), true);"),
@@ -122,7 +122,7 @@ final class SnapshotMutants {
             .edit("snapshot/SqliteSnapshots.java", "row, keyOrdered,", "row, false,"),
         Mutant.of("definition in a transaction of its own", ALTERED, "CONF-2/second-write")
             .edit(
-                "snapshot/FileInstant.java",
+                "snapshot/FileReadView.java",
                 "return TableRow.find(connection, account, name);",
                 """
                 TableRow row = TableRow.find(connection, account, name);
@@ -135,7 +135,7 @@ final class SnapshotMutants {
                 FILE + "PausedOpens#beforeTheItemsAreRead",
                 "CONF-2/second-write")
             .edit(
-                "snapshot/FileInstant.java",
+                "snapshot/FileReadView.java",
                 "settle(TableRow row) {",
                 "settle(TableRow row) {"
                     + "reader.run(\"x\", c -> { c.rollback(); c.execute(\"BEGIN\"); return null; });"),
@@ -156,7 +156,7 @@ final class SnapshotMutants {
                     + "      TableRow row = instant.find(account, name);"),
         Mutant.of("an open that holds writers up", ALTERED, "CONF-2/resumed-by")
             .edit(
-                "snapshot/StandardInstants.java",
+                "snapshot/StandardReadViewFactory.java",
                 "return run(new FileInstant(reader), reader, open);",
                 "return database.change(c -> run(new FileInstant(reader), reader, open),"
                     + " Deadline.after(COPY_BOUND));"),
@@ -186,10 +186,10 @@ final class SnapshotMutants {
                 "super(row.table().withSpaces(java.util.Set.of(0, 16, 18)),"),
         Mutant.of(
                 "an open that waits for the writer",
-                "SqliteSyncTest#anOpenWaitsForNobodysSync",
+                "SqliteSyncTest#opensSnapshotWhileSyncIsBlocked",
                 "CONF-2/held-commit")
             .edit(
-                "snapshot/StandardInstants.java",
+                "snapshot/StandardReadViewFactory.java",
                 "LongReader reader = database.longReaders().open();",
                 "Object turn = database.change(c -> 0, Deadline.after(COPY_BOUND));\n"
                     + "    LongReader reader = database.longReaders().open();"));

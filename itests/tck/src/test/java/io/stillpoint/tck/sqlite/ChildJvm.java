@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A Java process on the tests' class path, a mutant's changed classes before it. */
+/** Runs a Java process on the test class path, preceded by the current mutant's classes, if any. */
 final class ChildJvm {
-  private static final long SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   private ChildJvm() {}
 
-  /** Where classes are found, as the option has it. */
+  /** Returns the value for the {@code -cp} option. */
   static String classPath() {
     String changed = MutantLoader.changedClasses();
     return (changed == null ? "" : changed + File.pathSeparator)
@@ -24,22 +24,21 @@ final class ChildJvm {
   }
 
   /**
-   * Runs a class to its end.
+   * Runs a main class to completion and returns its standard output.
    *
-   * @return what it printed
-   * @throws AssertionError if it does not end well, or not within a minute
+   * @throws AssertionError if it fails or does not exit within a minute
    */
   static String run(Class<?> main, Map<String, String> environment, String... arguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    Integer patience = Integer.getInteger("stillpoint.tck.writerSeconds");
-    if (patience != null) {
-      command.add("-Dstillpoint.tck.writerSeconds=" + patience);
+    Integer writerSeconds = Integer.getInteger("stillpoint.tck.writerSeconds");
+    if (writerSeconds != null) {
+      command.add("-Dstillpoint.tck.writerSeconds=" + writerSeconds);
     }
     String results = System.getProperty("stillpoint.tck.results");
     if (results != null && MutantLoader.changedClasses() == null) {
-      // What a process of its own makes of a contract counts too.
+      // Include the child's contract results in the report.
       command.add("-Dstillpoint.tck.results=" + results);
     }
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
@@ -51,8 +50,8 @@ final class ChildJvm {
     Process child = builder.start();
     try {
       String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (!child.waitFor(SECONDS, TimeUnit.SECONDS) || child.exitValue() != 0) {
-        throw new AssertionError(main.getName() + " did not end well; it said: " + output);
+      if (!child.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) || child.exitValue() != 0) {
+        throw new AssertionError(main.getName() + " failed with output: " + output);
       }
       return output.strip();
     } finally {

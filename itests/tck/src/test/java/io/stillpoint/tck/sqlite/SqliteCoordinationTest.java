@@ -10,7 +10,7 @@ import io.stillpoint.tck.storage.BackendUnderTest;
 import java.io.IOException;
 import org.junit.jupiter.api.Nested;
 
-/** The coordination contract on SQLite in a file. */
+/** Runs the coordination contracts on a file database. */
 class SqliteCoordinationTest implements BackendSource {
   @Override
   public BackendUnderTest backend() throws IOException {

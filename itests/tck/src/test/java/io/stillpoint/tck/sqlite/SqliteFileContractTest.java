@@ -16,7 +16,7 @@ import io.stillpoint.tck.storage.RevisionsContract;
 import java.io.IOException;
 import org.junit.jupiter.api.Nested;
 
-/** The storage contract on SQLite in a file. */
+/** Runs the storage contracts on a file database. */
 class SqliteFileContractTest implements BackendSource {
   @Override
   public BackendUnderTest backend() throws IOException {

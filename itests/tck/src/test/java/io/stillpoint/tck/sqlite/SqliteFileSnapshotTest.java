@@ -12,7 +12,7 @@ import io.stillpoint.tck.storage.BackendUnderTest;
 import java.io.IOException;
 import org.junit.jupiter.api.Nested;
 
-/** The snapshot contract on SQLite in a file; {@link SqliteSyncTest} has its held commits. */
+/** Runs the snapshot contracts on a file database. {@link SqliteSyncTest} covers held commits. */
 class SqliteFileSnapshotTest implements BackendSource {
   @Override
   public BackendUnderTest backend() throws IOException {

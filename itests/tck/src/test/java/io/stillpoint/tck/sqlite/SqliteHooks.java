@@ -2,10 +2,10 @@ package io.stillpoint.tck.sqlite;
 
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.database.LongReader;
-import io.stillpoint.sqlite.snapshot.Instant;
-import io.stillpoint.sqlite.snapshot.Instants;
 import io.stillpoint.sqlite.snapshot.PageBounds;
-import io.stillpoint.sqlite.snapshot.SnapshotParts;
+import io.stillpoint.sqlite.snapshot.ReadView;
+import io.stillpoint.sqlite.snapshot.ReadViewFactory;
+import io.stillpoint.sqlite.snapshot.SnapshotOptions;
 import io.stillpoint.sqlite.storage.TableRow;
 import io.stillpoint.tck.snapshot.PausePoint;
 import io.stillpoint.tck.snapshot.SnapshotHooks;
@@ -13,7 +13,7 @@ import io.stillpoint.tck.snapshot.StandardHooks;
 import java.sql.SQLException;
 import java.util.EnumSet;
 
-/** Puts the kit's hooks around where one instance's snapshots read. */
+/** Connects the TCK's snapshot hooks to an instance's read views. */
 final class SqliteHooks {
   private final StandardHooks hooks =
       new StandardHooks(
@@ -25,56 +25,56 @@ final class SqliteHooks {
     return hooks;
   }
 
-  /** What the instance under test is started with. */
-  SnapshotParts parts() {
-    return new SnapshotParts(
-        new Watched(Instants.standard()),
+  /** Returns the options with which to start the instance under test. */
+  SnapshotOptions options() {
+    return new SnapshotOptions(
+        new HookedFactory(ReadViewFactory.standard()),
         () -> new PageBounds(hooks.fetchSize(), PageBounds.STANDARD.bytes()));
   }
 
-  private final class Watched implements Instants {
-    private final Instants standard;
+  private final class HookedFactory implements ReadViewFactory {
+    private final ReadViewFactory standard;
 
-    Watched(Instants standard) {
+    HookedFactory(ReadViewFactory standard) {
       this.standard = standard;
     }
 
     @Override
-    public <T> T at(Database database, Body<T> open) {
-      return standard.at(database, instant -> open.run(new WatchedInstant(instant)));
+    public <T> T withView(Database database, Callback<T> open) {
+      return standard.withView(database, view -> open.run(new HookedView(view)));
     }
   }
 
-  private final class WatchedInstant implements Instant {
-    private final Instant instant;
+  private final class HookedView implements ReadView {
+    private final ReadView view;
 
-    WatchedInstant(Instant instant) {
-      this.instant = instant;
+    HookedView(ReadView view) {
+      this.view = view;
     }
 
     @Override
     public TableRow find(String account, String name) throws SQLException {
-      TableRow row = instant.find(account, name);
+      TableRow row = view.find(account, name);
       hooks.reached(PausePoint.AFTER_DEFINITION);
       return row;
     }
 
     @Override
-    public void settle(TableRow row) throws SQLException {
+    public void capture(TableRow row) throws SQLException {
       hooks.reached(PausePoint.BEFORE_ITEMS);
-      instant.settle(row);
+      view.capture(row);
     }
 
     @Override
-    public <T> T read(String what, Database.Query<T> query) {
-      return instant.read(what, query);
+    public <T> T read(String subject, Database.Query<T> query) {
+      return view.read(subject, query);
     }
 
     @Override
-    public <T> T fetch(String what, Database.Query<T> query) {
+    public <T> T fetch(String subject, Database.Query<T> query) {
       T page =
-          instant.fetch(
-              what,
+          view.fetch(
+              subject,
               connection -> {
                 if (hooks.fails()) {
                   connection.executeOnce("SELECT v FROM a_table_that_is_not_there");
@@ -87,7 +87,7 @@ final class SqliteHooks {
 
     @Override
     public LongReader reader() {
-      return instant.reader();
+      return view.reader();
     }
   }
 }

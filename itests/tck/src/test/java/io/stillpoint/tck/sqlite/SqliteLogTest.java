@@ -21,17 +21,19 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The write-ahead log is copied into the database while writers go on, or it would only grow. */
+/**
+ * Tests that the write-ahead log stays short under load and that bulk work uses short transactions.
+ */
 @Tag("LITE-6")
 class SqliteLogTest extends ContractTest implements BackendSource {
   private static final int VALUE = 100_000;
   private static final int PUTS = 400;
 
-  /** More than twice what is written between two copies, far less than what is written in all. */
-  private static final long SHORT = 12L << 20;
+  /** Over twice the checkpoint interval, but far below the total written. */
+  private static final long MAX_WAL_BYTES = 12L << 20;
 
-  /** More than a piece of 1 MB with the pages above it, less than the whole load of 3 MB. */
-  private static final long PIECE = 3 << 19;
+  /** Above one 1 MB chunk plus B-tree overhead, but below the whole 3 MB load. */
+  private static final long MAX_TRANSACTION_BYTES = 3 << 19;
 
   private SqliteUnderTest file;
 
@@ -42,11 +44,11 @@ class SqliteLogTest extends ContractTest implements BackendSource {
   }
 
   @Test
-  void theLogStaysShortUnderLoad() {
+  void keepsWalShortUnderLoad() {
     TableRevision table = createTable("t").at();
     long longest = 0;
     for (int i = 0; i < PUTS; i++) {
-      // Other values each time: SQLite writes no page that stays as it is.
+      // Vary the values: SQLite does not write unchanged pages.
       put(table, key("p", "s" + i % 50), (i / 50 + "x").repeat(VALUE / 2));
       longest = Math.max(longest, logBytes());
     }
@@ -54,7 +56,7 @@ class SqliteLogTest extends ContractTest implements BackendSource {
   }
 
   @Test
-  void theLogStaysShortUnderABulkLoad() {
+  void keepsWalShortDuringBulkLoad() {
     TableRevision table = createTable("t").at();
     String value = "x".repeat(VALUE);
     long longest = 0;
@@ -70,9 +72,9 @@ class SqliteLogTest extends ContractTest implements BackendSource {
     requireShort(longest);
   }
 
-  /** As the log has it: each transaction ends with a frame that says so. */
+  /** Measures transaction sizes from the commit frames in the WAL. */
   @Test
-  void aBulkLoadWritesInPieces() throws IOException {
+  void writesBulkLoadInChunks() throws IOException {
     TableRevision table = createTable("t").at();
     String value = "x".repeat(VALUE);
     List<Entry> entries = new ArrayList<>();
@@ -83,31 +85,31 @@ class SqliteLogTest extends ContractTest implements BackendSource {
     long largest = Collections.max(transactions(file.log()));
     ContractAssertions.require(
         "LITE-6/load-in-pieces",
-        "a bulk load holds the write lock for a piece at a time",
-        largest <= PIECE,
+        "a bulk load holds the write lock for one chunk at a time",
+        largest <= MAX_TRANSACTION_BYTES,
         () -> largest + " bytes in one transaction of a load of 30 values of " + VALUE);
   }
 
-  /** The first piece is of 16 rows, and none of more than twice as many as the one before. */
+  /** The first batch has 16 rows, and each later one at most doubles. */
   @Test
-  void aDeletedTableIsClearedInPieces() throws IOException {
+  void deletesTableInSmallBatches() throws IOException {
     int rows = 2000;
     int least = 0;
     for (int left = rows, piece = 16; left > 0; left -= piece, piece *= 2) {
       least++;
     }
     int wanted = least;
-    int forTheRest = transactionsOfADelete(0);
-    int seen = transactionsOfADelete(rows) - forTheRest;
+    int overhead = countDeleteTransactions(0);
+    int seen = countDeleteTransactions(rows) - overhead;
     ContractAssertions.require(
         "LITE-6/cleared-in-pieces",
-        "clearing a deleted table away holds the write lock for a piece at a time",
+        "deleting a table holds the write lock for one batch at a time",
         seen >= wanted,
         () -> seen + " transactions, not " + wanted + " or more, for " + rows + " rows");
   }
 
-  /** How many it takes until a table with so many rows is gone. */
-  private int transactionsOfADelete(int rows) throws IOException {
+  /** Returns the number of transactions needed to delete a table of the given size. */
+  private int countDeleteTransactions(int rows) throws IOException {
     TableRevision table = createTable("rows" + rows).at();
     List<Entry> entries = new ArrayList<>();
     for (int i = 0; i < rows; i++) {
@@ -124,7 +126,9 @@ class SqliteLogTest extends ContractTest implements BackendSource {
     return transactions(file.log()).size() - before;
   }
 
-  /** See "WAL-Index Format" and "The WAL File Format" in SQLite's documentation of its files. */
+  /**
+   * Returns the size of each transaction in a WAL (SQLite documentation, "The WAL File Format").
+   */
   private static List<Long> transactions(Path log) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(log));
     int frame = 24 + bytes.getInt(8);
@@ -145,7 +149,7 @@ class SqliteLogTest extends ContractTest implements BackendSource {
     ContractAssertions.require(
         "LITE-6/log-stays-short",
         "a checkpoint keeps up with the writers",
-        longest <= SHORT,
+        longest <= MAX_WAL_BYTES,
         () -> longest + " bytes of log after " + (long) PUTS * VALUE + " bytes of values");
   }
 

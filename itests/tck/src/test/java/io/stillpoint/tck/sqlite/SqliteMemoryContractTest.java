@@ -14,7 +14,7 @@ import io.stillpoint.tck.storage.ReadContract;
 import io.stillpoint.tck.storage.RevisionsContract;
 import org.junit.jupiter.api.Nested;
 
-/** The storage contract on SQLite in memory. */
+/** Runs the storage contracts on an in-memory database. */
 class SqliteMemoryContractTest implements BackendSource {
   @Override
   public BackendUnderTest backend() {

@@ -7,7 +7,7 @@ import io.stillpoint.tck.storage.BackendSource;
 import io.stillpoint.tck.storage.BackendUnderTest;
 import org.junit.jupiter.api.Nested;
 
-/** The coordination contract on SQLite in memory, which is never opened again. */
+/** Runs the coordination contracts on an in-memory database, which cannot be reopened. */
 class SqliteMemoryCoordinationTest implements BackendSource {
   @Override
   public BackendUnderTest backend() {

@@ -11,7 +11,7 @@ import io.stillpoint.tck.storage.BackendSource;
 import io.stillpoint.tck.storage.BackendUnderTest;
 import org.junit.jupiter.api.Nested;
 
-/** The snapshot contract on SQLite in memory. */
+/** Runs the snapshot contracts on an in-memory database. */
 class SqliteMemorySnapshotTest implements BackendSource {
   @Override
   public BackendUnderTest backend() {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Second owners of a database file. */
+/** Tries to open an owned database file from another class loader or process. */
 record SqliteRivals(Path file) implements BackendUnderTest.Rivals {
   @Override
   public String inAnotherLoader() throws Exception {
@@ -37,7 +37,7 @@ record SqliteRivals(Path file) implements BackendUnderTest.Rivals {
     return ChildJvm.run(Attempt.class, Map.of(), file.toString());
   }
 
-  /** One attempt, in whatever loader or process its class is. */
+  /** One attempt, made in whichever class loader or process loads this class. */
   public static final class Attempt {
     private Attempt() {}
 
@@ -45,15 +45,15 @@ record SqliteRivals(Path file) implements BackendUnderTest.Rivals {
       System.out.println(at(arguments[0]));
     }
 
-    /** Opens the file and closes it; why it cannot be opened, or empty. */
+    /** Opens and closes the file. Returns the error message, or an empty string on success. */
     public static String at(String file) throws Exception {
-      CompletableFuture<String> refusal = new CompletableFuture<>();
+      CompletableFuture<String> error = new CompletableFuture<>();
       SqliteInstance instance =
           SqliteInstance.start(
               Settings.file("rival", Path.of(file)),
-              (status, reason) -> refusal.complete(status == InstanceStatus.SERVING ? "" : reason));
+              (status, reason) -> error.complete(status == InstanceStatus.SERVING ? "" : reason));
       try {
-        return refusal.get(20, TimeUnit.SECONDS);
+        return error.get(20, TimeUnit.SECONDS);
       } finally {
         instance.close();
       }

@@ -3,7 +3,6 @@ package io.stillpoint.tck.sqlite;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stillpoint.tck.snapshot.ContractAssertions;
-import io.stillpoint.tck.snapshot.HeldCommitContract;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,13 +14,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nothing is acknowledged before it is synced, judged by the order of system calls: a killed
- * process cannot show it, since the page cache survives.
+ * Tests that commits are synced before they are acknowledged, by blocking the sync system calls.
+ * Killing a process cannot show this, because the page cache survives.
  */
 @Tag("LITE-6")
 @Timeout(120)
 class SqliteSyncTest {
-  /** Holds every sync while the file named by HOLD_SYNC is there, and then makes HELD_SYNC. */
+  /**
+   * A preload library that blocks syncs while the file $HOLD_SYNC exists, and then creates
+   * $HELD_SYNC.
+   */
   private static final String HOLDING_SYNC =
       """
       #define _GNU_SOURCE
@@ -44,31 +46,31 @@ class SqliteSyncTest {
   @TempDir Path folder;
 
   @Test
-  void aCommitIsSyncedBeforeItIsAcknowledged() throws Exception {
+  void syncsCommitBeforeAcknowledging() throws Exception {
     ContractAssertions.requireEqual(
         "LITE-6/synced-first",
         "nothing is acknowledged before it is synced",
-        HeldSync.SYNCED_FIRST,
-        whereSyncsCanBeHeld(HeldSync.class));
+        BlockedSyncProcess.SYNCED_FIRST,
+        runWithSyncLibrary(BlockedSyncProcess.class));
   }
 
-  /** {@link HeldCommitContract}, whose failure's own words come through. */
+  /** Runs the held-commit contract in a child process and passes on its failure message. */
   @Test
   @Tag("CONF-2")
-  void anOpenWaitsForNobodysSync() throws Exception {
+  void opensSnapshotWhileSyncIsBlocked() throws Exception {
     ContractAssertions.requireEqual(
         "CONF-2/held-sync",
-        "the contract of held commits is kept while syncs are held",
-        HeldOpen.KEPT,
-        whereSyncsCanBeHeld(HeldOpen.class));
+        "the held-commit contract passes while syncs are blocked",
+        HeldCommitProcess.PASSED,
+        runWithSyncLibrary(HeldCommitProcess.class));
   }
 
-  private String whereSyncsCanBeHeld(Class<?> main) throws Exception {
+  private String runWithSyncLibrary(Class<?> main) throws Exception {
     Path source = folder.resolve("holding.c");
     Path library = folder.resolve("holding.so");
     Files.writeString(source, HOLDING_SYNC);
     assumeTrue(
-        runs("cc", "-shared", "-fPIC", "-o", library.toString(), source.toString(), "-ldl"),
+        succeeds("cc", "-shared", "-fPIC", "-o", library.toString(), source.toString(), "-ldl"),
         "not run: needs a C compiler as cc");
     String hold = folder.resolve("hold").toString();
     String held = folder.resolve("held").toString();
@@ -79,7 +81,7 @@ class SqliteSyncTest {
         held);
   }
 
-  private static boolean runs(String... command) {
+  private static boolean succeeds(String... command) {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       process.getInputStream().transferTo(java.io.OutputStream.nullOutputStream());

@@ -24,14 +24,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.sqlite.SQLiteJDBCLoader;
 
-/** SQLite, in a file of a folder of its own or in memory. */
+/** Provides the TCK with a SQLite instance, in a temporary folder or in memory. */
 final class SqliteUnderTest implements BackendUnderTest {
-  /** A file's snapshots hold no lock, and see nothing of what comes later. */
+  /** Snapshots of a file database block no writers and survive table and index deletion. */
   private static final SnapshotBehavior IN_A_FILE =
       new SnapshotBehavior(
           true, true, true, Set.of(), Ending.COMPLETE, Ending.COMPLETE, Ending.ONE_ERROR);
 
-  /** In memory, an open has the one connection until it has copied the table. */
+  /** In memory, opening a snapshot blocks writers until the table is copied. */
   private static final SnapshotBehavior IN_MEMORY =
       new SnapshotBehavior(
           true,
@@ -68,11 +68,15 @@ final class SqliteUnderTest implements BackendUnderTest {
 
   @Override
   public Optional<Instance> openWithDelayedDeletes(Duration delay) throws IOException {
-    Settings usual = settings();
+    Settings defaults = settings();
     return Optional.of(
         open(
             new Settings(
-                usual.instance(), usual.path(), delay, usual.concurrency(), usual.readers())));
+                defaults.instance(),
+                defaults.path(),
+                delay,
+                defaults.concurrency(),
+                defaults.readers())));
   }
 
   private Settings settings() {
@@ -92,17 +96,17 @@ final class SqliteUnderTest implements BackendUnderTest {
                 serving.completeExceptionally(new IOException(reason));
               }
             },
-            hooks.parts());
+            hooks.options());
     try {
       serving.get(30, TimeUnit.SECONDS);
     } catch (Exception e) {
       instance.close();
-      throw new IOException("SQLite does not serve, or not within 30 s", e);
+      throw new IOException("SQLite failed to start within 30 s", e);
     }
     return new OpenInstance(instance, hooks);
   }
 
-  /** The write-ahead log of one in a file. */
+  /** Returns the path of a file database's write-ahead log. */
   Path log() {
     return folder.resolve("tck.db-wal");
   }
@@ -141,7 +145,7 @@ final class SqliteUnderTest implements BackendUnderTest {
     }
   }
 
-  /** Copies of the files, with no process on them. */
+  /** Backs up and restores by copying files while the database is closed. */
   private record FileRestores(Path folder) implements Restores {
     @Override
     public void keep() throws IOException {

@@ -9,10 +9,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Every sync of this process is held, where {@link SqliteSyncTest}'s library was loaded before it.
+ * Blocks every sync of this process, provided that {@link SqliteSyncTest}'s library is preloaded.
  *
- * @param hold holds syncs while it is there
- * @param held is made by a sync that is held
+ * @param hold the file whose presence blocks syncs
+ * @param held the file that a blocked sync creates
  */
 record SyncHold(Path hold, Path held) implements CommitHold {
   static Optional<CommitHold> begin() {
@@ -30,11 +30,11 @@ record SyncHold(Path hold, Path held) implements CommitHold {
   }
 
   @Override
-  public void awaitHeld(Duration most) {
-    long end = System.nanoTime() + most.toNanos();
+  public void awaitHeld(Duration timeout) {
+    long end = System.nanoTime() + timeout.toNanos();
     while (!Files.exists(held)) {
       if (System.nanoTime() - end > 0) {
-        throw new AssertionError("no sync was held within " + most);
+        throw new AssertionError("no sync was held within " + timeout);
       }
       Thread.onSpinWait();
     }

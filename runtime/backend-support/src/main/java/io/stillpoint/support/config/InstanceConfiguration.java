@@ -7,42 +7,39 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Reads a configuration as it is in a file of {@code etc/}, where every value is text, and knows
- * afterwards which keys nobody asked for: most likely misspelt ones (OPS-5).
+ * Parses the values of a configuration file in {@code etc/}, and tracks which keys were read so
+ * that misspelled keys can be reported (OPS-5).
  *
- * <p>Declarative Services' own conversion would turn text that is no number into 0 or into an error
- * that names no key. Not thread-safe.
+ * <p>The conversion built into Declarative Services is not used: it turns a malformed number into
+ * 0, or into an error that does not name the key. Not thread-safe.
  */
 public final class InstanceConfiguration {
-  /** What the framework adds to a configuration: OSGi Compendium, chapters 104 and 112. */
-  private static final List<String> OF_THE_FRAMEWORK =
+  /** Prefixes of the keys that the framework adds (OSGi Compendium, chapters 104 and 112). */
+  private static final List<String> FRAMEWORK_PREFIXES =
       List.of("service.", "component.", "osgi.", "felix.", ".");
 
   private final Map<String, ?> values;
-  private final TreeSet<String> asked = new TreeSet<>();
+  private final TreeSet<String> readKeys = new TreeSet<>();
 
-  /**
-   * @param values as Declarative Services gives them
-   */
+  /** Wraps the configuration map that Declarative Services passes to a component. */
   public InstanceConfiguration(Map<String, ?> values) {
     this.values = values;
   }
 
   /**
-   * The instance's name, without which there is nothing to register: a component lets the error
-   * through, and the server tells its operator.
+   * Returns the instance name.
    *
-   * @throws IllegalArgumentException naming the key and the allowed form
+   * @throws IllegalArgumentException if the name is missing or invalid. A component should let this
+   *     propagate; the server reports it to the operator.
    */
   public String instance() {
     return requireName(text("instance", ""));
   }
 
   /**
-   * An instance's name, checked.
+   * Validates and returns an instance name.
    *
-   * @param name null is refused too
-   * @throws IllegalArgumentException naming the key and the allowed form
+   * @throws IllegalArgumentException if the name is null or invalid
    */
   public static String requireName(String name) {
     if (name == null || !name.matches("[A-Za-z0-9_-]{1,64}")) {
@@ -52,28 +49,23 @@ public final class InstanceConfiguration {
     return name;
   }
 
-  /**
-   * A text without spaces around it.
-   *
-   * @param unset stands for a value that is absent or empty
-   */
-  public String text(String key, String unset) {
-    asked.add(key);
+  /** Returns a value without surrounding whitespace, or the default if it is absent or empty. */
+  public String text(String key, String defaultValue) {
+    readKeys.add(key);
     Object value = values.get(key);
     String text = value == null ? "" : value.toString().strip();
-    return text.isEmpty() ? unset : text;
+    return text.isEmpty() ? defaultValue : text;
   }
 
   /**
-   * A whole number.
+   * Returns an integer, or the default if the key is absent or empty.
    *
-   * @param unset stands for a value that is absent or empty
-   * @throws IllegalArgumentException naming key, value and the allowed form
+   * @throws IllegalArgumentException if the value is not an integer
    */
-  public int number(String key, int unset) {
+  public int number(String key, int defaultValue) {
     String text = text(key, "");
     if (text.isEmpty()) {
-      return unset;
+      return defaultValue;
     }
     try {
       return Integer.parseInt(text);
@@ -92,9 +84,9 @@ public final class InstanceConfiguration {
   }
 
   /**
-   * Yes or no; no if it is absent or empty.
+   * Returns a boolean, or false if the key is absent or empty.
    *
-   * @throws IllegalArgumentException naming key, value and the allowed form
+   * @throws IllegalArgumentException if the value is neither {@code true} nor {@code false}
    */
   public boolean flag(String key) {
     String text = text(key, "");
@@ -105,24 +97,24 @@ public final class InstanceConfiguration {
     };
   }
 
-  /** What to tell the operator of keys that nobody has asked for; empty if there are none. */
+  /** Returns a warning that lists the keys not read so far, or empty if all were read. */
   public Optional<String> unknownKeys() {
-    List<String> unknown = unknown(values, asked);
+    List<String> unknown = unknown(values, readKeys);
     return unknown.isEmpty()
         ? Optional.empty()
         : Optional.of(
             String.join(", ", unknown)
                 + (unknown.size() == 1 ? " is" : " are")
                 + " not known and ignored. The keys are "
-                + String.join(", ", asked)
+                + String.join(", ", readKeys)
                 + ".");
   }
 
-  /** The keys of a configuration that are neither among the known nor the framework's, sorted. */
+  /** Returns the keys that are neither in {@code known} nor added by the framework, sorted. */
   public static List<String> unknown(Map<String, ?> configuration, Iterable<String> known) {
     TreeSet<String> unknown = new TreeSet<>(configuration.keySet());
     known.forEach(unknown::remove);
-    unknown.removeIf(key -> OF_THE_FRAMEWORK.stream().anyMatch(key::startsWith));
+    unknown.removeIf(key -> FRAMEWORK_PREFIXES.stream().anyMatch(key::startsWith));
     return List.copyOf(unknown);
   }
 }

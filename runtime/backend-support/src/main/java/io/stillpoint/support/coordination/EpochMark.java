@@ -14,26 +14,23 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * The highest epoch that was ever issued for a database, in a file outside it, which a restore of
- * the database alone does not rewind (COORD-7). For backends; one user at a time.
+ * Records the highest recovery epoch ever issued for a database. The marker is a file outside the
+ * database, so restoring the database does not rewind it (COORD-7). Not thread-safe.
  */
 public final class EpochMark {
-  private static final Pattern FORM = Pattern.compile("epoch [1-9][0-9]{0,17}\n");
+  private static final Pattern FORMAT = Pattern.compile("epoch [1-9][0-9]{0,17}\n");
 
   private final Path file;
 
-  /**
-   * @param file need not be there yet, nor its folder
-   */
+  /** Creates a marker. Neither the file nor its folder needs to exist yet. */
   public EpochMark(Path file) {
     this.file = Objects.requireNonNull(file, "file").toAbsolutePath();
   }
 
   /**
-   * Reads it; 0 if there is none yet.
+   * Returns the recorded epoch, or 0 if the file does not exist. Error messages include the remedy.
    *
-   * @throws StreamCorruptedException if it is damaged: a guess could issue an epoch twice. It and
-   *     any other error say in a sentence what to do
+   * @throws StreamCorruptedException if the file is malformed; guessing could issue an epoch twice
    */
   public long read() throws IOException {
     String text;
@@ -44,23 +41,23 @@ public final class EpochMark {
     } catch (IOException e) {
       throw new IOException(file + " cannot be read: check its owner and mode, and its disk.", e);
     }
-    if (!FORM.matcher(text).matches()) {
+    if (!FORMAT.matcher(text).matches()) {
       throw new StreamCorruptedException(
           file
-              + " is damaged: write 'epoch N' and a line end into it, with an N greater than any"
-              + " that was in it before.");
+              + " is damaged: write 'epoch N' and a newline to it, with N greater than any "
+              + "previous value.");
     }
     return Long.parseLong(text.substring("epoch ".length(), text.length() - 1));
   }
 
-  /** Replaces it; it is on the disk when this returns. */
+  /** Replaces the recorded epoch atomically and durably. */
   public void write(long epoch) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
     try {
       Files.createDirectories(file.getParent());
       try (FileChannel channel =
           FileChannel.open(
-              fresh,
+              temporary,
               StandardOpenOption.CREATE,
               StandardOpenOption.TRUNCATE_EXISTING,
               StandardOpenOption.WRITE)) {
@@ -71,7 +68,8 @@ public final class EpochMark {
         }
         channel.force(true);
       }
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Files.move(
+          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
       try (FileChannel folder = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
         folder.force(true);
       }

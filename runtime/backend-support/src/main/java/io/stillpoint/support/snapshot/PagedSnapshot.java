@@ -13,40 +13,40 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * What snapshots do alike on every backend that reads pages: one cursor is open at a time, the
- * items' is the last, the fetch of its last page ends the snapshot, as does one that fails, and
- * what cuts a cursor short is told once. The backend reads the pages, and gives back what the
- * snapshot held.
+ * Implements the cursor rules of {@link TableSnapshot} for a backend that reads in pages. A
+ * subclass supplies the pages and releases the snapshot's resources.
+ *
+ * <p>One cursor is open at a time, and the item cursor comes last. The snapshot ends when the last
+ * page of items is fetched or any fetch fails. A cursor throws its first error once and then
+ * returns null.
  */
 public abstract class PagedSnapshot implements TableSnapshot {
   /**
-   * Some entries in a row.
+   * Consecutive entries of a space.
    *
-   * @param entries taken from by the cursor; empty only if no other page follows
-   * @param last whether no other page follows, for certain
+   * @param entries a mutable queue that the cursor consumes; may be empty only on the last page
+   * @param last true only if no further entries exist
    */
   public record Page(Queue<Entry> entries, boolean last) {}
 
-  /** Reads one space from its beginning to its end. One thread, but for {@link #close}. */
+  /** Reads one space from start to end. Only {@link #close} may be called concurrently. */
   public interface PageReader {
     /**
-     * The next page. Blocks.
+     * Fetches the next page. Blocks.
      *
-     * @throws StorageException if the space cannot be read further; the snapshot ends with it
+     * @throws StorageException if the fetch fails, which ends the snapshot
      */
     Page next();
 
-    /**
-     * Ends reading, before or after the last page, where the snapshot goes on. Any thread, once.
-     */
+    /** Releases this reader while the snapshot stays open. Called at most once, from any thread. */
     default void close() {}
   }
 
-  /** How a snapshot's reader ended it. */
+  /** How the consumer ended a snapshot. */
   public enum End {
-    /** The last page of items was fetched; the cursor still hands them out. */
+    /** The last page of items was fetched. The cursor still returns the buffered entries. */
     DRAINED,
-    /** It was closed, or a page could not be read. */
+    /** The snapshot was closed, or a fetch failed. */
     CLOSED
   }
 
@@ -55,7 +55,7 @@ public abstract class PagedSnapshot implements TableSnapshot {
   private final boolean keyOrdered;
   private final SnapshotMarker marker;
   private Cursor current;
-  private boolean itemsGiven;
+  private boolean itemsOpened;
 
   /** Creates a snapshot of {@code stored}, the catalog record as of the snapshot. */
   protected PagedSnapshot(StoredTable stored, boolean keyOrdered, SnapshotMarker marker) {
@@ -66,21 +66,21 @@ public abstract class PagedSnapshot implements TableSnapshot {
   }
 
   /**
-   * Begins to read a space that the table had.
+   * Opens a reader for one of the table's spaces.
    *
-   * @param anyOrder whether entries may come in the order that is read fastest, instead of by key
+   * @param anyOrder whether the fastest order may be used instead of key order
    */
-  protected abstract PageReader reader(int space, boolean anyOrder);
+  protected abstract PageReader openReader(int space, boolean anyOrder);
 
-  /** Why the snapshot has ended, for whoever reads on; null while it is open. */
-  protected abstract String ended();
+  /** Returns why the snapshot ended, or null while it is open. */
+  protected abstract String endReason();
 
   /**
-   * Gives back all that the snapshot holds before it returns. Any thread, also again and again.
+   * Releases all of the snapshot's resources before returning. Must be idempotent and thread-safe.
    *
-   * @param why for {@link #ended}, where the first reason counts
+   * @param reason the value for {@link #endReason}; the first reason wins
    */
-  protected abstract void end(End how, String why);
+  protected abstract void end(End how, String reason);
 
   @Override
   public final StoredTable table() {
@@ -115,16 +115,16 @@ public abstract class PagedSnapshot implements TableSnapshot {
   private synchronized EntryCursor open(int space, boolean anyOrder) {
     if (!stored.spaces().contains(space)) {
       throw new TableNotFoundException(
-          "There was no space " + space + " of " + table + " at the snapshot's instant.");
+          "Space " + space + " of " + table + " did not exist when the snapshot was taken.");
     }
-    if (itemsGiven) {
-      throw new IllegalStateException("the items' stream was given out already; it is the last");
+    if (itemsOpened) {
+      throw new IllegalStateException("No cursor can be opened after the item cursor");
     }
     if (current != null && current.isOpen()) {
-      throw new IllegalStateException("a cursor is open; close it before the next");
+      throw new IllegalStateException("Close the open cursor before opening another");
     }
-    current = new Cursor(reader(space, anyOrder), space == Spaces.ITEMS);
-    itemsGiven = space == Spaces.ITEMS;
+    current = new Cursor(openReader(space, anyOrder), space == Spaces.ITEMS);
+    itemsOpened = space == Spaces.ITEMS;
     return current;
   }
 
@@ -136,27 +136,27 @@ public abstract class PagedSnapshot implements TableSnapshot {
   private final class Cursor implements EntryCursor {
     private final PageReader reader;
 
-    /** Whether its end is the snapshot's. */
-    private final boolean ofItems;
+    /** Whether this is the item cursor, whose end also ends the snapshot. */
+    private final boolean isItemCursor;
 
     private Queue<Entry> page = new ArrayDeque<>();
-    private boolean told;
+    private boolean errorThrown;
     private volatile boolean drained;
     private volatile boolean closed;
 
-    Cursor(PageReader reader, boolean ofItems) {
+    Cursor(PageReader reader, boolean isItemCursor) {
       this.reader = reader;
-      this.ofItems = ofItems;
+      this.isItemCursor = isItemCursor;
     }
 
-    /** Whether entries may still be read from the database. */
+    /** Returns whether this cursor may still fetch pages. */
     boolean isOpen() {
       return !drained && !closed;
     }
 
     @Override
     public Entry next() {
-      if (told) {
+      if (errorThrown) {
         return null;
       }
       try {
@@ -169,7 +169,7 @@ public abstract class PagedSnapshot implements TableSnapshot {
           throw closedEarly();
         }
       } catch (StorageException e) {
-        told = true;
+        errorThrown = true;
         page = new ArrayDeque<>();
         throw e;
       }
@@ -177,9 +177,9 @@ public abstract class PagedSnapshot implements TableSnapshot {
     }
 
     private void requireOpen() {
-      String ended = ended();
-      if (ended != null) {
-        throw new SnapshotExpiredException(ended);
+      String endReason = endReason();
+      if (endReason != null) {
+        throw new SnapshotExpiredException(endReason);
       }
       if (closed) {
         throw closedEarly();
@@ -202,7 +202,7 @@ public abstract class PagedSnapshot implements TableSnapshot {
       page = next.entries();
       if (next.last()) {
         drained = true;
-        if (ofItems) {
+        if (isItemCursor) {
           end(End.DRAINED, "the snapshot of " + table + " was read to its end");
         } else {
           reader.close();
@@ -212,11 +212,11 @@ public abstract class PagedSnapshot implements TableSnapshot {
 
     @Override
     public void close() {
-      boolean reads = isOpen();
+      boolean wasOpen = isOpen();
       closed = true;
-      if (ofItems) {
+      if (isItemCursor) {
         PagedSnapshot.this.close();
-      } else if (reads) {
+      } else if (wasOpen) {
         reader.close();
       }
     }

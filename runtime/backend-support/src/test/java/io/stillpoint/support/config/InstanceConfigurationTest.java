@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("OPS-5")
 class InstanceConfigurationTest {
   @Test
-  void valuesAreTextAndAbsentOnesHaveADefault() {
+  void parsesValuesAndAppliesDefaults() {
     InstanceConfiguration values =
         new InstanceConfiguration(Map.of("host", " db ", "port", "5433", "memory", "true"));
     assertEquals("db", values.text("host", "localhost"));
@@ -23,7 +23,7 @@ class InstanceConfigurationTest {
   }
 
   @Test
-  void anInstanceHasAName() {
+  void requiresInstanceName() {
     assertEquals("one", new InstanceConfiguration(Map.of("instance", " one")).instance());
     assertEquals(
         "instance='': use 1 to 64 letters, digits, '-' and '_'",
@@ -34,7 +34,7 @@ class InstanceConfigurationTest {
   }
 
   @Test
-  void aValueOfAnotherFormIsRefusedByItsKey() {
+  void namesKeyOfMalformedValue() {
     InstanceConfiguration values =
         new InstanceConfiguration(Map.of("port", "high", "memory", "yes"));
     assertEquals(
@@ -46,7 +46,7 @@ class InstanceConfigurationTest {
   }
 
   @Test
-  void whatNobodyAskedForIsNamedButNotTheFrameworksKeys() {
+  void reportsUnreadKeysExceptFrameworkKeys() {
     InstanceConfiguration values =
         new InstanceConfiguration(
             Map.of("prot", 1, "service.pid", "x", "component.id", 2, "felix.fileinstall.f", "y"));

@@ -21,42 +21,42 @@ class PagedSnapshotTest {
       StoredTable.created(
           new NewTable(TableId.random(), "000000000000", "Music", Spaces.FIXED, Bytes.EMPTY));
 
-  /** A backend's whose pages cannot be read. */
-  private static final class Broken extends PagedSnapshot {
+  /** A snapshot whose page fetches always fail. */
+  private static final class FailingSnapshot extends PagedSnapshot {
     private final InternalException error;
     private String ended;
 
-    Broken(InternalException error) {
+    FailingSnapshot(InternalException error) {
       super(TABLE, true, new SnapshotMarker("test", "1"));
       this.error = error;
     }
 
     @Override
-    protected PageReader reader(int space, boolean anyOrder) {
+    protected PageReader openReader(int space, boolean anyOrder) {
       return () -> {
         throw error;
       };
     }
 
     @Override
-    protected String ended() {
+    protected String endReason() {
       return ended;
     }
 
     @Override
-    protected void end(End how, String why) {
-      ended = ended == null ? why : ended;
+    protected void end(End how, String reason) {
+      ended = ended == null ? reason : ended;
     }
   }
 
   @Test
   @Tag("SNAP-3")
-  void a_page_that_cannot_be_read_ends_the_snapshot_and_is_told_once() {
+  void failedFetchEndsSnapshotAndThrowsOnce() {
     InternalException error = new InternalException("a damaged page");
-    Broken snapshot = new Broken(error);
+    FailingSnapshot snapshot = new FailingSnapshot(error);
     EntryCursor cursor = snapshot.entries(Spaces.TOKENS);
     assertSame(error, assertThrows(InternalException.class, cursor::next));
-    assertEquals("a page of table Music could not be read", snapshot.ended());
+    assertEquals("a page of table Music could not be read", snapshot.endReason());
     assertNull(cursor.next());
   }
 }

@@ -1,0 +1,68 @@
+package io.stillpoint.tck.sqlite;
+
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+
+import io.stillpoint.tck.snapshot.HeldCommitContract;
+import io.stillpoint.tck.storage.BackendSource;
+import io.stillpoint.tck.storage.BackendUnderTest;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.stream.Collectors;
+import org.junit.platform.launcher.core.LauncherConfig;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
+
+/** Runs the held-commit contract in a process whose syncs can be blocked, and prints a summary. */
+final class HeldCommitProcess {
+  static final String PASSED = "1 passed, 0 failed";
+
+  private HeldCommitProcess() {}
+
+  /**
+   * Hidden from normal test discovery, because it would be skipped without the preloaded library.
+   */
+  static class HeldCommits extends HeldCommitContract implements BackendSource {
+    @Override
+    public BackendUnderTest backend() throws IOException {
+      return SqliteUnderTest.file();
+    }
+  }
+
+  public static void main(String[] arguments) {
+    PrintStream stdout = System.out;
+    // Capture the contract's output, so that a "not observable" notice fails the parent test.
+    StringBuilder printed = new StringBuilder();
+    System.setOut(
+        new PrintStream(
+            new java.io.OutputStream() {
+              @Override
+              public void write(int b) {
+                printed.append((char) b);
+              }
+            },
+            true));
+    SummaryGeneratingListener listener = new SummaryGeneratingListener();
+    LauncherFactory.create(
+            LauncherConfig.builder()
+                .enableLauncherSessionListenerAutoRegistration(false)
+                .enableTestExecutionListenerAutoRegistration(false)
+                .build())
+        .execute(
+            LauncherDiscoveryRequestBuilder.request()
+                .selectors(selectClass(HeldCommits.class))
+                .build(),
+            listener);
+    TestExecutionSummary summary = listener.getSummary();
+    stdout.println(
+        summary.getTestsSucceededCount()
+            + " passed, "
+            + summary.getTotalFailureCount()
+            + " failed"
+            + (printed.isEmpty() ? "" : "; " + printed)
+            + summary.getFailures().stream()
+                .map(failure -> ": " + failure.getException().getMessage())
+                .collect(Collectors.joining()));
+  }
+}

@@ -1,0 +1,111 @@
+package io.stillpoint.sqlite.snapshot;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.sqlite.database.Connection;
+import io.stillpoint.sqlite.storage.Relation;
+import io.stillpoint.sqlite.storage.Rows;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/**
+ * Queries one space page by page, using keyset pagination.
+ *
+ * @param table the table name, for error messages
+ */
+record PageQuery(String table, Relation relation, PageOrder order) {
+  /**
+   * A page of entries.
+   *
+   * @param last the position to resume after; null if the space is empty
+   * @param more whether more entries follow
+   */
+  record Page(Queue<Entry> entries, PageOrder.Position last, boolean more) {}
+
+  /**
+   * Reads a page with one statement. It selects one extra row to learn whether more follow.
+   *
+   * @param after null for the first page
+   */
+  Page read(Connection connection, PageOrder.Position after, PageBounds bounds)
+      throws SQLException {
+    PreparedStatement select = connection.prepare(sql(after != null));
+    order.bind(select, 1, relation, after);
+    int index = 2;
+    if (order == PageOrder.ROWID && relation.upperBound() != null) {
+      select.setBytes(index++, relation.lowerBound());
+    }
+    if (relation.upperBound() != null) {
+      select.setBytes(index++, relation.upperBound());
+    }
+    select.setLong(index, bounds.entries() + 1L);
+    Queue<Entry> entries = new ArrayDeque<>();
+    long bytes = 0;
+    PageOrder.Position last = after;
+    try (ResultSet rows = select.executeQuery()) {
+      while (rows.next()) {
+        if (entries.size() == bounds.entries() || bytes >= bounds.bytes()) {
+          return new Page(entries, last, true);
+        }
+        byte[] key = Rows.bytes(rows, 2);
+        Bytes value = Rows.value(rows, 4, table);
+        last = new PageOrder.Position(Bytes.wrap(key), rows.getLong(1));
+        entries.add(new Entry(relation.entryKey(key), WriteId.of(Rows.bytes(rows, 3)), value));
+        bytes += key.length + value.length();
+      }
+    }
+    return new Page(entries, last, false);
+  }
+
+  private String sql(boolean resuming) {
+    StringBuilder sql =
+        new StringBuilder("SELECT rowid, k, w, h, v FROM ")
+            .append(relation.name())
+            .append(" WHERE ")
+            .append(order.where(resuming));
+    if (relation.upperBound() != null) {
+      sql.append(order == PageOrder.ROWID ? " AND k >= ? AND k < ?" : " AND k < ?");
+    }
+    return sql.append(" ORDER BY ").append(order.column()).append(" LIMIT ?").toString();
+  }
+
+  /**
+   * Returns whether {@code k} has a unique, binary, ascending index that the query planner uses.
+   * Without one, reading in key order would sort the relation for every page (SNAP-5).
+   */
+  static boolean isKeyOrdered(Connection connection, Relation relation) throws SQLException {
+    boolean indexed = false;
+    PreparedStatement indexes =
+        connection.prepare(
+            "SELECT count(*), min(c.name = 'k' AND c.coll = 'BINARY' AND NOT c.\"desc\")"
+                + " FROM pragma_index_list(?) i, pragma_index_xinfo(i.name) c"
+                + " WHERE i.\"unique\" AND NOT i.partial AND c.key GROUP BY i.name");
+    indexes.setString(1, relation.name());
+    try (ResultSet rows = indexes.executeQuery()) {
+      while (rows.next()) {
+        indexed |= rows.getInt(1) == 1 && rows.getInt(2) == 1;
+      }
+    }
+    return indexed && !needsSort(connection, relation);
+  }
+
+  private static boolean needsSort(Connection connection, Relation relation) throws SQLException {
+    PreparedStatement plan =
+        connection.prepare(
+            "EXPLAIN QUERY PLAN SELECT rowid, k, w, v FROM "
+                + relation.name()
+                + " WHERE k > x'00' ORDER BY k LIMIT 1");
+    try (ResultSet rows = plan.executeQuery()) {
+      while (rows.next()) {
+        if (rows.getString(4).contains("TEMP B-TREE")) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+}

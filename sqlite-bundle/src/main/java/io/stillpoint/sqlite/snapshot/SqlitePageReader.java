@@ -1,0 +1,30 @@
+package io.stillpoint.sqlite.snapshot;
+
+import io.stillpoint.support.snapshot.PagedSnapshot;
+
+/** Reads consecutive pages of one space from a read view. */
+final class SqlitePageReader implements PagedSnapshot.PageReader {
+  private final ReadView view;
+  private final PageQuery query;
+  private final PageBounds bounds;
+
+  /** Identifies the table in error messages. */
+  private final String table;
+
+  /** The end of the previous page; null before the first. */
+  private PageOrder.Position last;
+
+  SqlitePageReader(ReadView view, PageQuery query, PageBounds bounds, String table) {
+    this.view = view;
+    this.query = query;
+    this.bounds = bounds;
+    this.table = table;
+  }
+
+  @Override
+  public PagedSnapshot.Page next() {
+    PageQuery.Page page = view.fetch(table, connection -> query.read(connection, last, bounds));
+    last = page.last();
+    return new PagedSnapshot.Page(page.entries(), !page.more());
+  }
+}

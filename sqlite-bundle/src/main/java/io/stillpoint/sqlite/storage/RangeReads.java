@@ -1,0 +1,149 @@
+package io.stillpoint.sqlite.storage;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.sqlite.database.Connection;
+import java.nio.ByteBuffer;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads key ranges and measures spaces, each in one transaction that checks the table revision. */
+final class RangeReads {
+  private final PointReads reads;
+
+  RangeReads(PointReads reads) {
+    this.reads = reads;
+  }
+
+  Page page(Connection connection, RangeRequest request) throws SQLException {
+    return reads.withRevisionCheck(
+        connection, List.of(request.table()), () -> scan(connection, request));
+  }
+
+  private Page scan(Connection connection, RangeRequest request) throws SQLException {
+    TableRow row = reads.row(request.table());
+    Relation relation = row.relation(request.space());
+    Bounds bounds = Bounds.of(relation, request.range());
+    PreparedStatement select = connection.prepare(bounds.sql(relation, request.fetch()));
+    bounds.bind(select, request.maxEntries() + 1L);
+    List<Entry> entries = new ArrayList<>();
+    long bytes = 0;
+    try (ResultSet rows = select.executeQuery()) {
+      while (rows.next()) {
+        if (entries.size() == request.maxEntries() || bytes >= request.maxBytes()) {
+          return new Page(entries, true);
+        }
+        EntryKey key = relation.entryKey(rows.getBytes(1));
+        Bytes value =
+            switch (request.fetch()) {
+              case KEYS -> Bytes.EMPTY;
+              case HEADERS -> Rows.header(rows, 3);
+              case VALUES -> Rows.value(rows, 3, row.table().name());
+            };
+        entries.add(new Entry(key, WriteId.of(rows.getBytes(2)), value));
+        bytes += (long) key.partition().length() + key.sort().length() + value.length();
+      }
+    }
+    return new Page(entries, false);
+  }
+
+  /** Returns a space's entry count and size; see {@link SpaceSizeEstimator}. */
+  SpaceSize measure(Connection connection, TableRevision table, int space) throws SQLException {
+    return reads.withRevisionCheck(
+        connection,
+        List.of(table),
+        () -> SpaceSizeEstimator.estimate(connection, reads.row(table).relation(space)));
+  }
+
+  /** Translates a key range into SQL conditions. */
+  private static final class Bounds {
+    /** Inclusive. */
+    private final byte[] from;
+
+    /** Exclusive; null if unbounded. */
+    private final byte[] to;
+
+    private final boolean backwards;
+
+    /** The parallel scan segment to filter by, or null. */
+    private final KeyRange.Segment segment;
+
+    private Bounds(byte[] from, byte[] to, boolean backwards, KeyRange.Segment segment) {
+      this.from = from;
+      this.to = to;
+      this.backwards = backwards;
+      this.segment = segment;
+    }
+
+    static Bounds of(Relation relation, KeyRange range) {
+      byte[] to = range.end() == null ? relation.upperBound() : relation.key(range.end());
+      return new Bounds(relation.key(range.first()), to, range.backwards(), range.segment());
+    }
+
+    String where() {
+      StringBuilder where = new StringBuilder(" WHERE k >= ?");
+      if (to != null) {
+        where.append(" AND k < ?");
+      }
+      if (segment != null) {
+        String hash = "substr(h, " + (EntryHeader.HASH_OFFSET + 1) + ", 4)";
+        where.append(" AND ").append(hash).append(" >= ?");
+        if (segment.endHash() < 1L << 32) {
+          where.append(" AND ").append(hash).append(" < ?");
+        }
+      }
+      return where.toString();
+    }
+
+    String sql(Relation relation, Fetch fetch) {
+      String columns =
+          switch (fetch) {
+            case KEYS -> "k, w";
+            case HEADERS -> "k, w, h";
+            case VALUES -> "k, w, h, v";
+          };
+      return "SELECT "
+          + columns
+          + " FROM "
+          + relation.name()
+          + where()
+          + (backwards ? " ORDER BY k DESC LIMIT ?" : " ORDER BY k LIMIT ?");
+    }
+
+    /** Binds the bounds and returns the index of the next parameter. */
+    int bindKeys(PreparedStatement select) throws SQLException {
+      int index = 1;
+      select.setBytes(index++, from);
+      if (to != null) {
+        select.setBytes(index++, to);
+      }
+      if (segment != null) {
+        select.setBytes(index++, hash(segment.firstHash()));
+        if (segment.endHash() < 1L << 32) {
+          select.setBytes(index++, hash(segment.endHash()));
+        }
+      }
+      return index;
+    }
+
+    void bind(PreparedStatement select, long limit) throws SQLException {
+      select.setLong(bindKeys(select), limit);
+    }
+
+    private static byte[] hash(long unsigned) {
+      return ByteBuffer.allocate(4).putInt((int) unsigned).array();
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.stillpoint.sqlite;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.stillpoint.support.config.InstanceConfiguration;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SettingsParserTest {
+  private static Settings settings(Map<String, ?> values) {
+    return SettingsParser.parse(new InstanceConfiguration(values), Path.of("/server"));
+  }
+
+  @Test
+  void appliesDefaults() {
+    assertEquals(
+        Settings.file("local", Path.of("/data/local.db")),
+        settings(Map.of("instance", "local", "path", "/data/local.db")));
+    assertEquals(
+        new Settings("m", null, Duration.ZERO, 1, 8),
+        settings(
+            Map.of("instance", "m", "memory", "true", "controlPlaneDelay", "0", "concurrency", 1)));
+  }
+
+  @Test
+  void resolvesRelativePathAgainstDataFolder() {
+    assertEquals(
+        Settings.file("local", Path.of("/server/data/local.db")),
+        settings(Map.of("instance", "local", "path", "data/local.db")));
+    assertEquals(
+        "path=local.db: use an absolute path, since this server has no data folder",
+        assertThrows(
+                IllegalArgumentException.class,
+                () ->
+                    SettingsParser.parse(
+                        new InstanceConfiguration(Map.of("instance", "i", "path", "local.db")),
+                        null))
+            .getMessage());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "instance|a b|instance='a b': use 1 to 64 letters, digits, '-' and '_'",
+        "memory|yes|memory=yes: use true or false",
+        "memory|true|instance 'i': give either path=FILE or memory=true, not both",
+        "path|''|instance 'i': give either path=FILE or memory=true, not neither",
+        "controlPlaneDelay|fast|controlPlaneDelay=fast: use a whole number",
+        "controlPlaneDelay|-1|controlPlaneDelay=-1: use 0 to 3600000 milliseconds",
+        "concurrency|0|concurrency=0: use 1 to 1024 calls",
+        "concurrency|99999999999|concurrency=99999999999: use a whole number",
+        "readers|65|readers=65: use 1 to 64 connections",
+      })
+  void rejectsInvalidValue(String key, String value, String message) {
+    Map<String, Object> configuration = new HashMap<>(Map.of("instance", "i", "path", "t.db"));
+    configuration.put(key, value);
+    assertEquals(
+        message,
+        assertThrows(IllegalArgumentException.class, () -> settings(configuration)).getMessage());
+  }
+}
