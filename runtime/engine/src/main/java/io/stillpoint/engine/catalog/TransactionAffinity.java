@@ -1,5 +1,6 @@
 package io.stillpoint.engine.catalog;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -54,7 +54,12 @@ public final class TransactionAffinity {
 
   private final NameRegistry registry;
   private final InstantSource clock;
-  private final Map<Set<TableId>, Long> recordedDays = new ConcurrentHashMap<>();
+  private final Map<Set<TableId>, Long> recordedDays =
+      Caffeine.newBuilder()
+          .maximumSize(MAX_CACHED_SETS)
+          .executor(Runnable::run)
+          .<Set<TableId>, Long>build()
+          .asMap();
   private volatile Deadline cooldown = Deadline.after(Duration.ZERO);
 
   public TransactionAffinity(NameRegistry registry, InstantSource clock) {
@@ -87,9 +92,7 @@ public final class TransactionAffinity {
       for (String other : ids.subList(1, ids.size())) {
         write(lease.service().keyValues(), ids.get(0) + "/" + other, today, deadline);
       }
-      if (recordedDays.size() >= MAX_CACHED_SETS) {
-        recordedDays.clear();
-      }
+
       recordedDays.put(Set.copyOf(tables), today);
     } catch (StorageException | ServiceException e) {
       cooldown = Deadline.after(FAILURE_COOLDOWN);

@@ -118,6 +118,7 @@ final class SwapJobHandler implements JobHandler {
     }
     TableSwap sourceSwap = source.get().swap();
     if (sourceSwap != null && !sourceSwap.serves()) {
+      // The recorded source is inactive: either a restore rewound it or the cutover has committed.
       boolean sameSwap = sourceSwap.id().equals(record.id());
       if (sameSwap ? isLost(record, sourceSwap) : record.cutovers() > 0) {
         SwapCleanup cleanup = new SwapCleanup(context, record, applier);
@@ -169,6 +170,7 @@ final class SwapJobHandler implements JobHandler {
     return checkpoint();
   }
 
+  /** Performs the next action toward cutover: capture, create the target, load or catch up. */
   private Step move(SwapRecord record, LocatedTable source) {
     TableSwap sourceSwap = source.swap();
     boolean sameSwap = sourceSwap != null && sourceSwap.id().equals(record.id());

@@ -251,7 +251,7 @@ class JobRunnerTest {
         () -> runner.status().stream().anyMatch(status -> status.problem().equals("away")));
     await("a/1 is done", () -> isDone("a/1"));
     requireEqual(
-        "COORD-5/goes-on",
+        "COORD-5/resumes",
         "a released job resumes from its last checkpoint",
         List.of(0, 1, 2, 2, 3, 4),
         steps);
@@ -380,7 +380,7 @@ class JobRunnerTest {
     second.proceed.countDown();
     await("the second runner has completed the job", () -> isDone("a/1"));
     requireEqual(
-        "COORD-5/goes-on",
+        "COORD-5/resumes",
         "the new owner resumes from the last checkpoint",
         List.of(2, 3, 4),
         second.steps);
@@ -415,7 +415,7 @@ class JobRunnerTest {
     setHomeStatus("SERVING");
     await("the first runner has dropped the job", () -> disconnected.status().isEmpty());
     requireEqual(
-        "COORD-4/not-given-back",
+        "COORD-4/failed-release",
         "after a failed release, a runner detects a takeover before its next step",
         List.of(0, 1, 2),
         steps);

@@ -61,7 +61,7 @@ class SharedHomeTest {
         TestEngine other = server()) {
       one.create(CREATE);
       other.awaitStatus("Ours", "ACTIVE");
-      one.delay(backend.storage(), Duration.ofSeconds(2));
+      one.setTransitionDelay(backend.storage(), Duration.ofSeconds(2));
       one.delete("Ours");
       assertEquals(
           "DELETING", status(other), "[RT-11/deleting-everywhere] every server reports DELETING");
@@ -166,9 +166,7 @@ class SharedHomeTest {
           "the other server has completed a pass",
           () -> other.control.stats().passes() > before && !other.control.stats().working());
       assertEquals(
-          List.of(),
-          backendTables(),
-          "[RT-11/left-to-its-server] a recent intent is not taken over");
+          List.of(), backendTables(), "[RT-11/takeover-delay] a recent intent is not taken over");
       proceed.countDown();
       creation.get(20, TimeUnit.SECONDS);
       other.awaitStatus("Ours", "ACTIVE");
@@ -226,11 +224,11 @@ class SharedHomeTest {
           "the slow server has completed another pass",
           () -> slow.control.stats().passes() > before && !slow.control.stats().working());
       assertEquals(
-          List.of(), backendTables(), "[RT-11/not-back] the deleted table is not recreated");
+          List.of(), backendTables(), "[RT-11/stays-deleted] the deleted table is not recreated");
       assertEquals(
           "{\"TableNames\":[]}",
           slow.list("{}"),
-          "[RT-11/not-back] the name is not registered again");
+          "[RT-11/stays-deleted] the name is not registered again");
     }
   }
 

@@ -132,7 +132,7 @@ class TableLifecycleTest {
       assertEquals(
           "{\"TableNames\":[]}",
           engine.list("{}"),
-          "[RT-11/given-up] an abandoned creation registers no name");
+          "[RT-11/abandoned] an abandoned creation registers no name");
       engine.create(CREATE);
       engine.awaitStatus("Half", "ACTIVE");
     }
@@ -234,7 +234,7 @@ class TableLifecycleTest {
   void schedulesOneTransitionPerTable() {
     ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1);
     try (TestEngine engine = TestEngine.on(backend)) {
-      engine.delay(backend.storage(), Duration.ofHours(1));
+      engine.setTransitionDelay(backend.storage(), Duration.ofHours(1));
       engine.create(CREATE);
       TransitionScheduler transitions =
           new TransitionScheduler(

@@ -31,7 +31,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The control plane without a framework, on a backend that outlives it. */
+/** Runs the control plane and table operations without OSGi, on backends that the test owns. */
 public final class TestEngine implements AutoCloseable {
   public static final String ACCOUNT = "000000000000";
   public static final Duration TAKEOVER_DELAY = IntentTakeoverPolicy.DEFAULT_DELAY;
@@ -39,7 +39,7 @@ public final class TestEngine implements AutoCloseable {
   /** Tables whose name begins with Far are on the instance 'far'. */
   private static final EngineSettings SETTINGS = EngineSettings.of(Map.of("place.Far*", "far"));
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   public final BackendDirectory backends = new BackendDirectory();
   public final NameRegistry registry = NameRegistry.on(backends, () -> "local");
@@ -47,22 +47,23 @@ public final class TestEngine implements AutoCloseable {
   public final ControlPlane control;
   public final TableOperations operations;
 
-  /** Whether the backend's instances say that other servers may have them too. */
+  /** Whether instances are registered as shared with other servers. */
   private final boolean shared;
 
-  public TestEngine(Consumer<TableLifecycle.Step> reached) {
-    this(reached, BackfillJobs.LEASE);
+  public TestEngine(Consumer<TableLifecycle.Step> onStep) {
+    this(onStep, BackfillJobs.LEASE);
   }
 
-  /**
-   * @param lease how long an engine that says nothing keeps a job
-   */
-  public TestEngine(Consumer<TableLifecycle.Step> reached, Duration lease) {
-    this(reached, lease, IntentTakeoverPolicy.DEFAULT_DELAY, false);
+  /** Creates an engine with the given job lease. */
+  public TestEngine(Consumer<TableLifecycle.Step> onStep, Duration lease) {
+    this(onStep, lease, IntentTakeoverPolicy.DEFAULT_DELAY, false);
   }
 
   private TestEngine(
-      Consumer<TableLifecycle.Step> reached, Duration lease, Duration patience, boolean shared) {
+      Consumer<TableLifecycle.Step> onStep,
+      Duration lease,
+      Duration takeoverDelay,
+      boolean shared) {
     this.shared = shared;
     Clock clock = Clock.systemUTC();
     control =
@@ -71,41 +72,39 @@ public final class TestEngine implements AutoCloseable {
             registry,
             tables,
             clock,
-            new TableLifecycle(backends, registry, tables, clock, reached, patience),
+            new TableLifecycle(backends, registry, tables, clock, onStep, takeoverDelay),
             lease);
     operations =
         new TableOperations(backends, registry, tables, control, new SettingsSource(SETTINGS));
   }
 
-  /** An engine that has a backend as its home, and waits until that serves. */
+  /** Starts an engine with the backend as its home instance, and waits for admission. */
   public static TestEngine on(TestBackend backend) {
     return on(backend, step -> {});
   }
 
-  public static TestEngine on(TestBackend backend, Consumer<TableLifecycle.Step> reached) {
-    return on(backend.storage(), backend.coordination(), reached);
+  public static TestEngine on(TestBackend backend, Consumer<TableLifecycle.Step> onStep) {
+    return on(backend.storage(), backend.coordination(), onStep);
   }
 
   public static TestEngine on(
-      StorageEngine storage,
-      CoordinationStore coordination,
-      Consumer<TableLifecycle.Step> reached) {
-    TestEngine engine = new TestEngine(reached);
+      StorageEngine storage, CoordinationStore coordination, Consumer<TableLifecycle.Step> onStep) {
+    TestEngine engine = new TestEngine(onStep);
     engine.serve(storage, coordination);
     return engine;
   }
 
   /**
-   * One of several engines on a backend, as servers have a PostgreSQL.
+   * Starts one of several engines that share a backend, as servers share a PostgreSQL database.
    *
-   * @param patience how long what another began is left to it
+   * @param takeoverDelay how long to wait before resuming another engine's intent
    */
   public static TestEngine sharing(
       StorageEngine storage,
       CoordinationStore coordination,
-      Consumer<TableLifecycle.Step> reached,
-      Duration patience) {
-    TestEngine engine = new TestEngine(reached, BackfillJobs.LEASE, patience, true);
+      Consumer<TableLifecycle.Step> onStep,
+      Duration takeoverDelay) {
+    TestEngine engine = new TestEngine(onStep, BackfillJobs.LEASE, takeoverDelay, true);
     engine.serve(storage, coordination);
     return engine;
   }
@@ -148,24 +147,26 @@ public final class TestEngine implements AutoCloseable {
     return properties;
   }
 
-  /** Changes how long transitions that begin from now on take. */
-  public void delay(StorageEngine backend, Duration delay) {
+  /** Sets the duration of future table status transitions. */
+  public void setTransitionDelay(StorageEngine backend, Duration delay) {
     Map<String, Object> properties = properties("local");
     properties.put(BackendProperties.CONTROL_PLANE_DELAY, delay.toMillis());
     backends.services().updateStorage(backend, properties);
   }
 
   public Json.Obj create(String request) {
-    return answer(operations.createTable(ACCOUNT, CreateTable.from(parse(request)), deadline()));
+    return parseResponse(
+        operations.createTable(ACCOUNT, CreateTable.from(parse(request)), deadline()));
   }
 
   public Json.Obj update(String request) {
-    return answer(operations.updateTable(ACCOUNT, UpdateTable.from(parse(request)), deadline()));
+    return parseResponse(
+        operations.updateTable(ACCOUNT, UpdateTable.from(parse(request)), deadline()));
   }
 
   public Json.Obj describe(String table) {
     return (Json.Obj)
-        answer(
+        parseResponse(
                 operations.describeTable(
                     ACCOUNT,
                     DescribeTable.from(parse("{\"TableName\":\"" + table + "\"}")),
@@ -173,13 +174,13 @@ public final class TestEngine implements AutoCloseable {
             .get("Table");
   }
 
-  /** The table as item operations find it. */
+  /** Returns the handle that item operations would use. */
   public TableHandle open(String table) {
     return tables.open(ACCOUNT, table, deadline());
   }
 
   public Json.Obj delete(String table) {
-    return answer(
+    return parseResponse(
         operations.deleteTable(
             ACCOUNT, DeleteTable.from(parse("{\"TableName\":\"" + table + "\"}")), deadline()));
   }
@@ -188,7 +189,6 @@ public final class TestEngine implements AutoCloseable {
     return operations.listTables(ACCOUNT, ListTables.from(parse(request)), deadline()).utf8();
   }
 
-  /** Waits until a table is in a state. */
   public void awaitStatus(String table, String status) {
     await(table + " is " + status, () -> text(describe(table), "TableStatus").equals(status));
   }
@@ -202,14 +202,14 @@ public final class TestEngine implements AutoCloseable {
   }
 
   public static <T> T await(String what, Supplier<T> found) {
-    Deadline deadline = Deadline.after(PATIENCE);
+    Deadline deadline = Deadline.after(TIMEOUT);
     while (true) {
       T value = found.get();
       if (value != null) {
         return value;
       }
       if (deadline.hasPassed()) {
-        throw new AssertionError("waited " + PATIENCE + " in vain until " + what);
+        throw new AssertionError("waited " + TIMEOUT + " in vain until " + what);
       }
       LockSupport.parkNanos(1_000_000);
     }
@@ -219,15 +219,15 @@ public final class TestEngine implements AutoCloseable {
     return Parsed.json(Bytes.utf8(json));
   }
 
-  private static Json.Obj answer(Bytes json) {
+  private static Json.Obj parseResponse(Bytes json) {
     return Parsed.json(json);
   }
 
   public static Deadline deadline() {
-    return Deadline.after(PATIENCE);
+    return Deadline.after(TIMEOUT);
   }
 
-  /** As the end of the process: nothing is finished. */
+  /** Stops the engine without finishing its work. */
   @Override
   public void close() {
     control.close();

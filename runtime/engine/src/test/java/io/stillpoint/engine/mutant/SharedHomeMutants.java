@@ -4,8 +4,7 @@ import io.stillpoint.tck.mutant.Mutant;
 import java.util.List;
 
 /**
- * Servers that meddle with what another server of their home instance does, or delete what changed
- * meanwhile.
+ * Mutants that mishandle another server's table intents, or delete a table without revalidating.
  */
 final class SharedHomeMutants {
   private static final String SHARED = "io.stillpoint.engine.lifecycle.SharedHomeTest#";
@@ -16,31 +15,31 @@ final class SharedHomeMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofEngine(
-                "what another server works on is settled at once",
+                "takes over another server's intent immediately",
                 SHARED + "doesNotTakeOverRecentIntent",
-                "RT-11/left-to-its-server")
+                "RT-11/takeover-delay")
             .edit(
                 "lifecycle/IntentTakeoverPolicy.java",
-                " || !home.isShared()",
-                " || home.isShared()"),
+                " || !registry.isShared()",
+                " || registry.isShared()"),
         Mutant.ofEngine(
-                "a deleted table is made again by a slow server",
+                "lets a slow server recreate a deleted table",
                 SHARED + "slowServerDoesNotRecreateDeletedTable",
-                "RT-11/not-back")
+                "RT-11/stays-deleted")
             .edit(
                 "lifecycle/TableCreation.java",
-                "if (isBack(intent, deadline)) {",
+                "if (wasDeleted(intent, deadline)) {",
                 "if (deadline.hasPassed()) {"),
         Mutant.ofEngine(
-                "a deleted table that was changed before is listed again by a slow server",
+                "lets a slow server register a table that was altered and then deleted",
                 SHARED + "slowServerDoesNotReregisterDeletedTable",
-                "RT-11/not-back")
+                "RT-11/stays-deleted")
             .edit(
                 "lifecycle/TableCreation.java",
-                "if (isBack(intent, deadline)) {",
-                "if (stored.revision() == 1 && isBack(intent, deadline)) {"),
+                "if (wasDeleted(intent, deadline)) {",
+                "if (stored.revision() == 1 && wasDeleted(intent, deadline)) {"),
         Mutant.ofEngine(
-                "only the server that deletes a table says so",
+                "reports DELETING only on the deleting server",
                 SHARED + "allServersSeeCreationAndDeletion",
                 "RT-11/deleting-everywhere")
             .edit(
@@ -48,7 +47,7 @@ final class SharedHomeMutants {
                 "return registry.isShared()",
                 "return deadline.hasPassed()"),
         Mutant.ofEngine(
-                "a table is deleted whatever it has become since the look at it",
+                "deletes a table without checking its revision",
                 DELETION + "keepsTableProtectedDuringDeletion",
                 "RT-11/protected")
             .edit(
@@ -56,12 +55,12 @@ final class SharedHomeMutants {
                 ".delete(new TableRevision(intent.table(), revision), deadline)",
                 ".delete(intent.table(), deadline)"),
         Mutant.ofEngine(
-                "a deletion that was cut off is gone on with without a look",
+                "resumes a deletion without revalidating it",
                 DELETION + "resumedDeletionKeepsTableInSwap",
                 "RT-11/kept")
             .edit(
                 "lifecycle/TableDeletion.java",
-                " && isKept(intent, deadline)",
+                " && mustKeepTable(intent, deadline)",
                 " && deadline.hasPassed()"));
   }
 }

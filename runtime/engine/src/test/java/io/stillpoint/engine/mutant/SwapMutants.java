@@ -3,107 +3,125 @@ package io.stillpoint.engine.mutant;
 import io.stillpoint.tck.mutant.Mutant;
 import java.util.List;
 
-/** Mutants that make a swap lose data, separate joined tables or serve the wrong copy. */
+/** Mutants that make a swap lose data, separate related tables or serve the wrong copy. */
 final class SwapMutants {
   private static final String TEST = "io.stillpoint.engine.swap.SwapTest#";
 
   private static final String GROUP = "io.stillpoint.engine.swap.GroupSwapTest#";
 
-  private static final String WOKEN = "io.stillpoint.engine.swap.StalledServerTest#";
+  private static final String STALLED = "io.stillpoint.engine.swap.StalledServerTest#";
 
   private SwapMutants() {}
 
   static List<Mutant> all() {
     return List.of(
         Mutant.ofEngine(
-                "the pause admits writes", TEST + "writerEndsOverlongPause", "RT-5/pause-admits")
+                "admits writes during the pause",
+                TEST + "writerEndsOverlongPause",
+                "RT-5/pause-admits")
             .edit(
                 "write/BatchWriter.java",
                 "if (write.table().definition().isPaused()) {",
                 "if (write.table().definition().isPaused() && writes.isEmpty()) {"),
         Mutant.ofEngine(
-                "the last dirty keys are not carried over",
+                "does not replicate the last dirty keys",
                 TEST + "preservesWriteJustBeforePause",
                 "RT-5/lost")
             .edit(
-                "swap/Switch.java",
-                "if (!round.finish(paused, copy, Deadline.after(CARRYING))) {",
+                "swap/Cutover.java",
+                "if (!pass.drain(paused, target, Deadline.after(DRAIN_BUDGET))) {",
                 "if (paused == null) {"),
         Mutant.ofEngine(
-                "a switch after its pause was ended", TEST + "writerEndsOverlongPause", "RT-5/lost")
+                "cuts over after a writer ended the pause",
+                TEST + "writerEndsOverlongPause",
+                "RT-5/lost")
             .edit(
-                "swap/Switch.java",
-                "left = alter(paused, moved);",
-                "left = alter(swapping.sides().describe(row.from(), row.table(),"
-                    + " Swapping.soon()).get(), moved);"),
-        Mutant.ofEngine("sums are not compared", TEST + "abortsOnChecksumMismatch", "RT-5/checksum")
+                "swap/Cutover.java",
+                "movedSource = alter(paused, moved);",
+                "movedSource = alter(context.locator().describe(record.source(), record.table(),"
+                    + " defaultDeadline()).get(), moved);"),
+        Mutant.ofEngine(
+                "does not compare checksums", TEST + "abortsOnChecksumMismatch", "RT-5/checksum")
             .edit(
                 "swap/Verification.java",
-                "if (!sum.getValue().isEqual(other)) {",
+                "if (!sum.getValue().matches(other)) {",
                 "if (other == null) {"),
         Mutant.ofEngine(
-                "tokens stay behind", TEST + "movesItemsIndexesAndTokensAndBack", "RT-5/alike")
-            .edit("swap/Loading.java", "spaces.add(Spaces.TOKENS);", ""),
+                "does not copy idempotency tokens",
+                TEST + "movesItemsIndexesAndTokensAndBack",
+                "RT-5/copies-equal")
+            .edit("swap/SwapContext.java", "spaces.add(Spaces.TOKENS);", ""),
         Mutant.ofEngine(
-                "tables that transactions join are parted",
+                "allows related tables to be separated",
                 GROUP + "movesRelatedTablesOnlyTogether",
-                "RT-5/parted")
+                "RT-5/colocated")
             .edit(
-                "swap/Parting.java",
-                "&& !after.get(table.table()).equals(row.end())",
+                "swap/ColocationPolicy.java",
+                "&& !after.get(table.table()).equals(record.finalInstance())",
                 "&& after.get(table.table()) == null"),
         Mutant.ofEngine(
-                "a table changes sides before those that go with it are ready",
+                "cuts over before related tables are ready",
                 GROUP + "delaysCutoverUntilRelatedTablesAreReady",
-                "RT-5/alone")
-            .edit("swap/Parting.java", "&& swap.ready() < row.ready()", "&& swap.table() == null"),
+                "RT-5/cutover-barrier")
+            .edit(
+                "swap/ColocationPolicy.java",
+                "&& swap.readyRound() < record.readyRound()",
+                "&& swap.table() == null"),
         Mutant.ofEngine(
-                "an abort that comes too late for one table parts it from the other",
+                "does not move a related table back after a late abort",
                 GROUP + "keepsTablesTogetherOnAbortBetweenCutovers",
-                "RT-5/parted")
-            .edit("swap/Moved.java", "row.wish() == Wish.ABORT &&", "row.wish() == null &&"),
-        Mutant.ofEngine(
-                "a late deletion of the side that was left",
-                WOKEN + "doesNotDeleteCopyThatServesAgain",
-                "RT-5/woken")
+                "RT-5/colocated")
             .edit(
-                "swap/CopySide.java",
-                "delete(side.stored().at(), Swapping",
-                "delete(side.stored().id(), Swapping"),
+                "swap/CutoverFinalizer.java",
+                "record.state() == State.ABORTING &&",
+                "record.state() == null &&"),
         Mutant.ofEngine(
-                "a late word that the table has changed sides",
-                WOKEN + "doesNotRegisterOutdatedCutover",
-                "RT-5/woken")
+                "deletes the old copy without checking its revision",
+                STALLED + "doesNotDeleteCopyThatServesAgain",
+                "RT-5/stalled")
             .edit(
-                "swap/Moved.java",
-                "if (!new CopySide(swapping).isThere(left)) {",
-                "if (left.swap() == null) {"),
+                "swap/TargetProvisioner.java",
+                "delete(table.stored().at(),",
+                "delete(table.stored().id(),"),
         Mutant.ofEngine(
-                "a late step for a swap that has ended",
-                WOKEN + "doesNotStartCaptureForEndedSwap",
-                "RT-5/woken")
-            .edit("swap/SwapWork.java", "    swapping.rows().requireUnchanged(row, soon());\n", ""),
+                "registers an outdated cutover",
+                STALLED + "doesNotRegisterOutdatedCutover",
+                "RT-5/stalled")
+            .edit(
+                "swap/CutoverFinalizer.java",
+                "if (!new TargetProvisioner(context).isUnchanged(source)) {",
+                "if (source.swap() == null) {"),
         Mutant.ofEngine(
-                "a deletion is taken for a loss",
+                "acts on an outdated swap record",
+                STALLED + "doesNotStartCaptureForEndedSwap",
+                "RT-5/stalled")
+            .edit(
+                "swap/SwapJobHandler.java",
+                "context.records().requireUnchanged(record, defaultDeadline());",
+                ""),
+        Mutant.ofEngine(
+                "treats a deleted table as lost",
                 TEST + "dropsOldCopyOfDeletedTableWhenInstanceReturns",
                 "RT-5/deleted")
             .edit(
-                "swap/SwapEnd.java", "if (registered.isPresent()) {", "if (row.revision() > 0) {"),
+                "swap/SwapCleanup.java",
+                "if (registered.isPresent()) {",
+                "if (record.revision() > 0) {"),
         Mutant.ofEngine(
-                "a source that is lost after the switch is taken for the table",
+                "ignores the serving target when the source is lost",
                 TEST + "completesWhenSourceIsLostAfterCutover",
                 "RT-5/lost-source")
-            .edit("swap/SwapEnd.java", "filter(this::serves)", "filter(side -> false)"),
+            .edit("swap/SwapCleanup.java", "filter(this::serves)", "filter(copy -> false)"),
         Mutant.ofEngine(
-                "a copy that was just made is taken for the side that was left",
+                "treats a new target as a complete old copy",
                 TEST + "reloadsRecreatedTargetAfterCrash",
-                "RT-5/part")
+                "RT-5/incomplete")
             .edit(
-                "swap/CopySide.java",
-                "Role.COPY, UNFILLED, from",
-                "Role.COPY, from.swap().generation(), from"),
+                "swap/TargetProvisioner.java",
+                "Role.COPY, INITIAL_GENERATION, source",
+                "Role.COPY, source.swap().generation(), source"),
         Mutant.ofEngine(
-                "an export from where the registry says that the table is",
+                "exports the registered copy instead of the serving copy",
                 TEST + "exportReadsServingCopy",
                 "RT-5/export")
             .edit(
@@ -112,28 +130,28 @@ final class SwapMutants {
                 "return swap == null || swap.id() != null;")
             .edit(
                 "admin/impl/SnapshotAdmin.java",
-                "placed.map(PlacedTable::instance).orElse(row.instance())",
+                "placed.map(LocatedTable::instance).orElse(row.instance())",
                 "row.instance()"),
         Mutant.ofEngine(
-                "a part of a table is recovered",
+                "recovers from an incomplete copy",
                 TEST + "rejectsRecoveryFromIncompleteCopy",
-                "RT-5/part-recovered")
+                "RT-5/incomplete-recovered")
             .edit(
-                "swap/Recovery.java",
-                "if (!swap.serves() && !CopySide",
-                "if (swap.serves() && !CopySide"),
+                "swap/SwapRecovery.java",
+                "if (!swap.serves() && !TargetProvisioner",
+                "if (swap.serves() && !TargetProvisioner"),
         Mutant.ofEngine(
-                "a part of a table that a restore brings back is served",
+                "promotes a restored incomplete copy",
                 TEST + "doesNotServeRestoredIncompleteCopy",
-                "RT-5/part-served")
+                "RT-5/incomplete-served")
             .edit(
-                "table/Sides.java",
-                "there.generation() == here.generation()",
-                "there.generation() >= here.generation()"),
+                "catalog/TableLocator.java",
+                "sourceSwap.generation() == targetSwap.generation()",
+                "sourceSwap.generation() >= targetSwap.generation()"),
         Mutant.ofEngine(
-                "it is not written down that a transaction joins tables",
+                "does not record transaction affinity",
                 GROUP + "movesRelatedTablesOnlyTogether",
-                "RT-5/parted")
+                "RT-5/colocated")
             .edit(
                 "transaction/TransactWriteItemsOperation.java",
                 "if (tables.size() > 1) {",

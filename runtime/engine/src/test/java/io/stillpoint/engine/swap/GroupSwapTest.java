@@ -105,7 +105,7 @@ class GroupSwapTest {
   void movesRelatedTablesOnlyTogether() {
     for (String one : BOTH) {
       AdminException error =
-          assertThrows(AdminException.class, () -> swap(List.of(one)), "[RT-5/parted]");
+          assertThrows(AdminException.class, () -> swap(List.of(one)), "[RT-5/colocated]");
       String other = one.equals(LAST) ? FIRST : LAST;
       assertTrue(error.getMessage().contains("together with '" + other), error::getMessage);
     }
@@ -181,7 +181,8 @@ class GroupSwapTest {
             pausedAlone.get()
                 || server.status(FIRST).problem().contains("until 'Orders' is ready"));
     assertFalse(
-        pausedAlone.get(), "[RT-5/alone] cutover started before the related table was ready");
+        pausedAlone.get(),
+        "[RT-5/cutover-barrier] cutover started before the related table was ready");
     try (SwapServer second = new SwapServer(instances, (table, step) -> {})) {
       SwapServer.await(
           "[RT-5/waits] another server reports the wait too",
@@ -242,7 +243,8 @@ class GroupSwapTest {
             pausedAlone.get()
                 || server.status(LAST).problem().contains("until 'Customers' is ready"));
     assertFalse(
-        pausedAlone.get(), "[RT-5/alone] cutover started before the related table was ready");
+        pausedAlone.get(),
+        "[RT-5/cutover-barrier] cutover started before the related table was ready");
     first.countDown();
     awaitTogether("right");
   }
@@ -274,7 +276,8 @@ class GroupSwapTest {
             pausedAlone.get()
                 || server.status(LAST).problem().contains("until 'Customers' is ready"));
     assertFalse(
-        pausedAlone.get(), "[RT-5/alone] cutover started before the related table was ready");
+        pausedAlone.get(),
+        "[RT-5/cutover-barrier] cutover started before the related table was ready");
     first.countDown();
     awaitTogether("right");
   }
@@ -315,7 +318,7 @@ class GroupSwapTest {
             assertThrows(
                 AdminException.class,
                 () -> server.swaps.abort(SwapServer.ACCOUNT, List.of(LAST)),
-                "[RT-5/parted] aborting only one table is rejected");
+                "[RT-5/colocated] aborting only one table is rejected");
             server.swaps.abort(SwapServer.ACCOUNT, BOTH);
             aborted.complete(null);
           }
@@ -329,7 +332,7 @@ class GroupSwapTest {
     assertEquals(
         server.servedBy(FIRST),
         server.servedBy(LAST),
-        () -> "[RT-5/parted] " + server.swaps.list());
+        () -> "[RT-5/colocated] " + server.swaps.list());
     server.client.ok("TransactWriteItems", write(1, "1"));
   }
 
@@ -358,7 +361,7 @@ class GroupSwapTest {
         assertEquals(
             List.of(last, last),
             values(server.client.ok("TransactGetItems", read(key))),
-            "[RT-5/whole] both tables have the last acknowledged value");
+            "[RT-5/atomic] both tables have the last acknowledged value");
       }
     } finally {
       stopped.set(true);
@@ -385,7 +388,7 @@ class GroupSwapTest {
       if (succeeded(response)) {
         List<Integer> values = values(response.text().replace('"', '\''));
         assertEquals(
-            values.get(0), values.get(1), "[RT-5/whole] a reader saw a partial transaction");
+            values.get(0), values.get(1), "[RT-5/atomic] a reader saw a partial transaction");
         reads++;
       }
     }

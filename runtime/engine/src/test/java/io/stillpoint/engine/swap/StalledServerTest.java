@@ -167,8 +167,8 @@ class StalledServerTest {
   }
 
   private void assertServedAsBefore() {
-    assertEquals("left", server.servedBy("Music"), "[RT-5/woken]");
-    assertTrue(server.get("Music", 5).contains("'first5'"), "[RT-5/woken] an item");
+    assertEquals("left", server.servedBy("Music"), "[RT-5/stalled]");
+    assertTrue(server.get("Music", 5).contains("'first5'"), "[RT-5/stalled] an item");
   }
 
   @Test
@@ -177,7 +177,7 @@ class StalledServerTest {
     assertThrows(
         StaleRevisionException.class,
         () -> new TargetProvisioner(server.context).delete(staleState.get().left()),
-        "[RT-5/woken] the old copy serves again");
+        "[RT-5/stalled] the old copy serves again");
     assertServedAsBefore();
   }
 
@@ -188,13 +188,13 @@ class StalledServerTest {
     assertThrows(
         StaleRevisionException.class,
         () -> new CutoverFinalizer(server.context, row).complete(staleState.get().left()),
-        "[RT-5/woken] the table has moved back");
+        "[RT-5/stalled] the table has moved back");
     TableRegistration registered =
         server
             .context
             .registry()
             .get(row.account(), row.name(), row.table(), SwapContext.defaultDeadline());
-    assertEquals("left", registered.instance(), "[RT-5/woken] the registry");
+    assertEquals("left", registered.instance(), "[RT-5/stalled] the registry");
     assertServedAsBefore();
   }
 
@@ -208,7 +208,7 @@ class StalledServerTest {
           owner.proceed().countDown();
           server.awaitState("Music", "ENDED");
         });
-    assertNull(copyOn("left", row("Music")).swap(), "[RT-5/woken] the table is in no swap");
+    assertNull(copyOn("left", row("Music")).swap(), "[RT-5/stalled] the table is in no swap");
     server.client.ok("DeleteTable", "{'TableName':'Music'}");
   }
 
@@ -243,7 +243,7 @@ class StalledServerTest {
           back();
           awaitBack();
         });
-    assertNotNull(server.stored("right", "Music"), "[RT-5/woken] the old copy is kept");
+    assertNotNull(server.stored("right", "Music"), "[RT-5/stalled] the old copy is kept");
   }
 
   @Test
@@ -257,6 +257,6 @@ class StalledServerTest {
           server.awaitState("Music", "ENDED");
         });
     SwapServer.await(
-        "[RT-5/woken] the copy is gone", () -> server.stored("right", "Music") == null);
+        "[RT-5/stalled] the copy is gone", () -> server.stored("right", "Music") == null);
   }
 }

@@ -159,7 +159,7 @@ class SwapKillTest {
     boolean ends = step.compareTo(SwapStep.RECORDED) > 0;
     SwapSummary settled = server.awaitState(KilledServer.TABLE, ends ? "ENDED" : "CUT_OVER");
     assertEquals("", settled.problem());
-    assertEquals("right", server.servedBy(KilledServer.TABLE), "[RT-5/one-side] " + step);
+    assertEquals("right", server.servedBy(KilledServer.TABLE), "[RT-5/one-serving-copy] " + step);
     assertWritesSurvived(server, step, acknowledged);
     assertEquals(
         server.dump("right", KilledServer.TABLE, Spaces.ITEMS).size(),

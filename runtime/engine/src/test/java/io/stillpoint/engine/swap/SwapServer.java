@@ -246,7 +246,9 @@ final class SwapServer implements AutoCloseable {
   void assertCopiesEqual(String table, String serving, String other) {
     for (int space : new int[] {Spaces.ITEMS, Spaces.TOKENS, INDEX}) {
       assertEquals(
-          dump(other, table, space), dump(serving, table, space), "[RT-5/alike] space " + space);
+          dump(other, table, space),
+          dump(serving, table, space),
+          "[RT-5/copies-equal] space " + space);
     }
   }
 
@@ -298,7 +300,7 @@ final class SwapServer implements AutoCloseable {
                         && LocatedTable.of(instance, stored(instance, table)).serves())
             .toList();
     if (serving.size() != 1) {
-      throw new AssertionError("[RT-5/one-side] the table is served by " + serving);
+      throw new AssertionError("[RT-5/one-serving-copy] the table is served by " + serving);
     }
     return serving.get(0);
   }

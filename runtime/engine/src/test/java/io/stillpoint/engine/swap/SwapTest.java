@@ -337,7 +337,7 @@ class SwapTest {
     assertNotEquals(
         copied.generation(),
         LocatedTable.of("left", server.stored("left", "Music")).swap().generation(),
-        "[RT-5/part-served] each cutover attempt uses a new generation");
+        "[RT-5/incomplete-served] each cutover attempt uses a new generation");
   }
 
   private static void awaitLatch(CountDownLatch latch) {
@@ -555,7 +555,7 @@ class SwapTest {
     markWithEndedSwap("Music", TableSwap.Role.SERVES);
     swap("Music");
     SwapSummary summary = awaitSettled();
-    assertEquals("CUT_OVER", summary.state(), "[RT-5/gone] " + summary);
+    assertEquals("CUT_OVER", summary.state(), "[RT-5/ended-swap] " + summary);
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
     server.client.ok("DeleteTable", "{'TableName':'Music'}");
@@ -580,7 +580,7 @@ class SwapTest {
           "UpdateTable", "{'TableName':'Music" + role + "','DeletionProtectionEnabled':true}");
       assertNull(
           LocatedTable.of("left", server.stored("left", "Music" + role)).swap(),
-          "[RT-5/gone] capture has stopped");
+          "[RT-5/ended-swap] capture has stopped");
       server.put("Music" + role, 5, "after");
       server.client.ok("DeleteTable", "{'TableName':'Songs" + role + "'}");
     }
@@ -596,7 +596,7 @@ class SwapTest {
             .client
             .fails("UpdateTable", "{'TableName':'Music','DeletionProtectionEnabled':true}")
             .contains("in a swap"),
-        "[RT-5/part]");
+        "[RT-5/incomplete]");
     server.client.ok("DeleteTable", "{'TableName':'Music'}");
   }
 
@@ -695,18 +695,18 @@ class SwapTest {
       assertEquals(
           400,
           server.client.send("Scan", "{'TableName':'Music','Limit':1}").status(),
-          "[RT-5/part-served] a read");
+          "[RT-5/incomplete-served] a read");
       command.accept(List.of("Music"));
       SwapSummary summary = server.awaitState("Music", "CUT_OVER");
       assertTrue(
           summary.problem().contains("'" + restored + "' has lost the table"),
-          "[RT-5/part-served] " + summary);
+          "[RT-5/incomplete-served] " + summary);
     }
     server.swaps.recover(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
     assertEquals(
-        complete, server.servedBy("Music"), "[RT-5/part-served] the complete copy is served");
-    assertTrue(server.get("Music", 5).contains("'first5'"), "[RT-5/part-served] an item");
+        complete, server.servedBy("Music"), "[RT-5/incomplete-served] the complete copy is served");
+    assertTrue(server.get("Music", 5).contains("'first5'"), "[RT-5/incomplete-served] an item");
   }
 
   /** The job that aborted swap:back is still running when swap:finish arrives. */
@@ -971,7 +971,7 @@ class SwapTest {
     crashDuringSwapBack();
     server = open();
     awaitSettled();
-    assertEquals("left", server.servedBy("Music"), "[RT-5/part] " + server.status("Music"));
+    assertEquals("left", server.servedBy("Music"), "[RT-5/incomplete] " + server.status("Music"));
     server.assertCopiesEqual("Music", "left", "right");
   }
 
@@ -985,7 +985,7 @@ class SwapTest {
         assertThrows(
             AdminException.class,
             () -> server.swaps.recover(SwapServer.ACCOUNT, List.of("Music")),
-            "[RT-5/part-recovered]");
+            "[RT-5/incomplete-recovered]");
     assertTrue(error.getMessage().contains("incomplete copy"), error::getMessage);
   }
 

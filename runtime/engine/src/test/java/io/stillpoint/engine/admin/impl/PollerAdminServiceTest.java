@@ -29,7 +29,7 @@ class PollerAdminServiceTest {
       assertEquals(List.of(), poller.status().operations());
       TestEngine.await("the poller is idle", () -> poller.status().state().equals("IDLE"));
 
-      engine.delay(backend.storage(), Duration.ofHours(1));
+      engine.setTransitionDelay(backend.storage(), Duration.ofHours(1));
       engine.delete("Music");
       PollerStatus status =
           TestEngine.await(

@@ -85,7 +85,7 @@ class TableOperationsTest {
     engine.awaitStatus("Busy", "ACTIVE");
     engine.create(table("Going"));
     engine.awaitStatus("Going", "ACTIVE");
-    engine.delay(backend.storage(), Duration.ofHours(1));
+    engine.setTransitionDelay(backend.storage(), Duration.ofHours(1));
     String protect = json("{'TableName':'Busy','DeletionProtectionEnabled':true}");
     engine.update(protect);
     String updating =
