@@ -64,6 +64,7 @@
     <logback.version>1.5.38</logback.version>
     <netty.version>4.2.18.Final</netty.version>
     <jackson.version>2.20.0</jackson.version>
+    <caffeine.version>3.2.2</caffeine.version>
     <sqlite.version>3.54.1.0</sqlite.version>
     <pgjdbc.version>42.7.14</pgjdbc.version>
     <checker.qual.version>3.55.1</checker.qual.version>
@@ -277,6 +278,11 @@
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>${caffeine.version}</version>
       </dependency>
       <dependency>
         <groupId>org.xerial</groupId>

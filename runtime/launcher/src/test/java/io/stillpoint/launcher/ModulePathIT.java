@@ -49,6 +49,7 @@ class ModulePathIT {
       Files.copy(jar, modules.resolve(jar.getFileName().toString()));
     }
     takeOut("3-engine/stillpoint-engine.jar", "jackson-core.jar", modules);
+    takeOut("3-engine/stillpoint-engine.jar", "caffeine.jar", modules);
     takeOut("2-storage/stillpoint-sqlite.jar", "sqlite-jdbc.jar", modules);
     takeOut("2-storage/stillpoint-sqlite.jar", "backend-support.jar", modules);
     Path logging = distribution.resolve("lib/slf4j-api.jar");

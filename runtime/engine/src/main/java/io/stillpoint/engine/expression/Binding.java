@@ -8,7 +8,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** One expression meeting one request's placeholders: resolves names and values, notes paths. */
+/**
+ * Resolves one expression's placeholders for a request and records the attributes it references.
+ */
 final class Binding {
   private final ExpressionKind kind;
   private final Placeholders placeholders;
@@ -55,7 +57,7 @@ final class Binding {
     return placeholders.value(kind, value.placeholder());
   }
 
-  /** What the paths bound so far refer to. */
+  /** Returns the attributes referenced by the paths resolved so far. */
   ReferencedAttributes attributes() {
     return new ReferencedAttributes(attributes, nestedAttributes);
   }

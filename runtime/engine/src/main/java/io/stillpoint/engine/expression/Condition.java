@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * A ConditionExpression or FilterExpression, bound to a request. Immutable, safe to share between
- * threads.
+ * Evaluates a ConditionExpression or FilterExpression whose placeholders have been resolved.
+ * Immutable and thread-safe.
  */
 public final class Condition {
   private final Predicate<Map<String, AttributeValue>> test;
@@ -18,15 +18,15 @@ public final class Condition {
   }
 
   /**
-   * Whether the condition holds.
+   * Evaluates the condition against an item.
    *
-   * @param item an item, empty if there is none
+   * @param item the item's attributes, or an empty map if the item does not exist
    */
   public boolean test(Map<String, AttributeValue> item) {
     return test.test(item);
   }
 
-  /** The attributes that the condition refers to. */
+  /** Returns the attributes that the condition references. */
   public ReferencedAttributes attributes() {
     return attributes;
   }

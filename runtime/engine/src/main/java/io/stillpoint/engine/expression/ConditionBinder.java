@@ -11,8 +11,8 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
- * Binds a condition: checks each comparison and call, innermost first and in the order written, and
- * builds what evaluates it.
+ * Compiles a parsed condition into a predicate over items. Comparisons and function calls are
+ * validated innermost first and left to right, so that the first error matches DynamoDB's.
  */
 final class ConditionBinder {
   private static final int MAX_IN_OPERANDS = 100;
@@ -26,11 +26,11 @@ final class ConditionBinder {
   Predicate<Map<String, AttributeValue>> condition(Syntax expression) {
     if (expression instanceof Syntax.And and) {
       List<Predicate<Map<String, AttributeValue>>> parts = conditions(and.parts());
-      return item -> holds(parts, item, true);
+      return item -> evaluateParts(parts, item, true);
     }
     if (expression instanceof Syntax.Or or) {
       List<Predicate<Map<String, AttributeValue>>> parts = conditions(or.parts());
-      return item -> holds(parts, item, false);
+      return item -> evaluateParts(parts, item, false);
     }
     if (expression instanceof Syntax.Not not) {
       return condition(not.part()).negate();
@@ -47,7 +47,7 @@ final class ConditionBinder {
     return call((Syntax.Call) expression);
   }
 
-  // Loops, not streams, here and in holds: they cost a nested condition far less stack.
+  // This method and evaluateParts use loops because streams need far more stack per nesting level.
   private List<Predicate<Map<String, AttributeValue>>> conditions(List<Syntax> parts) {
     List<Predicate<Map<String, AttributeValue>>> conditions = new ArrayList<>(parts.size());
     for (Syntax part : parts) {
@@ -56,8 +56,10 @@ final class ConditionBinder {
     return conditions;
   }
 
-  /** Whether all parts hold, or any one. */
-  private static boolean holds(
+  /**
+   * Evaluates the parts as a conjunction if {@code all} is true, and as a disjunction otherwise.
+   */
+  private static boolean evaluateParts(
       List<Predicate<Map<String, AttributeValue>>> parts,
       Map<String, AttributeValue> item,
       boolean all) {
@@ -75,13 +77,13 @@ final class ConditionBinder {
     Operand right = operand(comparison.right());
     requireDistinct(operator, left, List.of(right));
     if (operator.equals("=")) {
-      return item -> Values.equal(left.in(item), right.in(item));
+      return item -> Values.equal(left.evaluate(item), right.evaluate(item));
     }
     if (operator.equals("<>")) {
-      return item -> !Values.equal(left.in(item), right.in(item));
+      return item -> !Values.equal(left.evaluate(item), right.evaluate(item));
     }
     requireOrdered(operator, left, right);
-    IntPredicate wanted =
+    IntPredicate accepted =
         switch (operator) {
           case "<" -> order -> order < 0;
           case "<=" -> order -> order <= 0;
@@ -89,8 +91,8 @@ final class ConditionBinder {
           default -> order -> order >= 0;
         };
     return item -> {
-      OptionalInt order = Values.compare(left.in(item), right.in(item));
-      return order.isPresent() && wanted.test(order.getAsInt());
+      OptionalInt order = Values.compare(left.evaluate(item), right.evaluate(item));
+      return order.isPresent() && accepted.test(order.getAsInt());
     };
   }
 
@@ -104,9 +106,9 @@ final class ConditionBinder {
       requireBounds(a.value(), b.value());
     }
     return item -> {
-      AttributeValue value = operand.in(item);
-      OptionalInt toLower = Values.compare(value, lower.in(item));
-      OptionalInt toUpper = Values.compare(value, upper.in(item));
+      AttributeValue value = operand.evaluate(item);
+      OptionalInt toLower = Values.compare(value, lower.evaluate(item));
+      OptionalInt toUpper = Values.compare(value, upper.evaluate(item));
       return toLower.orElse(-1) >= 0 && toUpper.orElse(1) <= 0;
     };
   }
@@ -123,14 +125,14 @@ final class ConditionBinder {
           "The BETWEEN operator requires "
               + problem
               + "; lower bound operand: "
-              + printed(lower)
+              + formatBound(lower)
               + ", upper bound operand: "
-              + printed(upper));
+              + formatBound(upper));
     }
   }
 
-  /** A string, number or binary as the service prints a bound. */
-  private static String printed(AttributeValue bound) {
+  /** Formats a BETWEEN bound as DynamoDB does in its error message. */
+  private static String formatBound(AttributeValue bound) {
     String value;
     if (bound instanceof AttributeValue.S s) {
       value = s.value();
@@ -153,8 +155,9 @@ final class ConditionBinder {
     }
     requireDistinct("IN", operand, candidates);
     return item -> {
-      AttributeValue value = operand.in(item);
-      return candidates.stream().anyMatch(candidate -> Values.equal(value, candidate.in(item)));
+      AttributeValue value = operand.evaluate(item);
+      return candidates.stream()
+          .anyMatch(candidate -> Values.equal(value, candidate.evaluate(item)));
     };
   }
 
@@ -189,14 +192,14 @@ final class ConditionBinder {
         List<Operand> operands = distinctArguments(call);
         Operand whole = operands.get(0);
         Operand part = operands.get(1);
-        yield item -> Values.contains(whole.in(item), part.in(item));
+        yield item -> Values.contains(whole.evaluate(item), part.evaluate(item));
       }
     };
   }
 
   private Predicate<Map<String, AttributeValue>> exists(Syntax.Call call) {
     DocumentPath path = binding.requirePath(call.function(), arguments(call, 1).get(0));
-    return item -> path.in(item) != null;
+    return item -> path.valueIn(item) != null;
   }
 
   private Predicate<Map<String, AttributeValue>> beginsWith(Syntax.Call call) {
@@ -209,7 +212,7 @@ final class ConditionBinder {
     }
     Operand whole = operands.get(0);
     Operand prefix = operands.get(1);
-    return item -> Values.beginsWith(whole.in(item), prefix.in(item));
+    return item -> Values.beginsWith(whole.evaluate(item), prefix.evaluate(item));
   }
 
   private Predicate<Map<String, AttributeValue>> attributeType(Syntax.Call call) {
@@ -232,7 +235,7 @@ final class ConditionBinder {
                             + name.value()
                             + ", valid types: {B,NULL,SS,BOOL,L,BS,N,NS,S,M}"));
     return item -> {
-      AttributeValue value = operand.in(item);
+      AttributeValue value = operand.evaluate(item);
       return value != null && value.type() == type;
     };
   }

@@ -4,9 +4,11 @@ import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
 import java.util.Map;
 
-/** A document path with its names in place. Its first element is an attribute. */
+/**
+ * A document path with its name placeholders resolved. The first element is always an attribute.
+ */
 record DocumentPath(List<Element> elements) {
-  /** The deepest path (Developer Guide, "Quotas": nested attribute depth). */
+  /** Maximum number of elements in a path (Developer Guide, "Quotas": nested attribute depth). */
   static final int MAX_DEPTH = 32;
 
   DocumentPath {
@@ -32,7 +34,7 @@ record DocumentPath(List<Element> elements) {
     }
   }
 
-  /** The name of the item's attribute in which the path begins. */
+  /** Returns the name of the top-level attribute. */
   String topLevel() {
     return ((Attribute) elements.get(0)).name();
   }
@@ -41,8 +43,8 @@ record DocumentPath(List<Element> elements) {
     return elements.size() > 1;
   }
 
-  /** What is at this path in an item, or null. */
-  AttributeValue in(Map<String, AttributeValue> item) {
+  /** Returns the item's value at this path, or null if there is none. */
+  AttributeValue valueIn(Map<String, AttributeValue> item) {
     AttributeValue value = item.get(topLevel());
     for (int i = 1; i < elements.size() && value != null; i++) {
       value = child(value, elements.get(i));
@@ -60,7 +62,7 @@ record DocumentPath(List<Element> elements) {
         : null;
   }
 
-  /** As the service prints it: {@code [a, b, [3]]}. */
+  /** Formats the path as DynamoDB's error messages do: {@code [a, b, [3]]}. */
   @Override
   public String toString() {
     return elements.toString();

@@ -1,32 +1,33 @@
 package io.stillpoint.engine.expression;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Parses expressions, each text once as long as it stays in use, and binds them to requests.
+ * Parses expressions, caches their syntax trees, and binds them to a request's placeholders.
  *
- * <p>Thread safe, and reads take no lock. Holds at most twice {@value #GENERATION} texts of at most
- * 4 KB: a text stays as long as it is asked for again before {@value #GENERATION} new ones came.
+ * <p>The cache holds about {@value #MAX_ENTRIES} expressions of at most 4 KB each. Invalid
+ * expressions are not cached. Thread-safe.
  */
 public final class ExpressionCache {
-  private static final int GENERATION = 1_000;
+  private static final int MAX_ENTRIES = 2_000;
 
   private record Key(ExpressionKind kind, String text) {}
 
-  private volatile Map<Key, Syntax> recent = new ConcurrentHashMap<>();
-  private volatile Map<Key, Syntax> older = Map.of();
+  // Eviction runs on the calling thread: a common-pool thread could keep this bundle loaded.
+  private final Cache<Key, Syntax> parsed =
+      Caffeine.newBuilder().maximumSize(MAX_ENTRIES).executor(Runnable::run).build();
 
   /**
-   * A ConditionExpression or FilterExpression.
+   * Binds a ConditionExpression or FilterExpression.
    *
    * @param kind {@link ExpressionKind#CONDITION} or {@link ExpressionKind#FILTER}
-   * @throws io.stillpoint.engine.error.ServiceException if the service would refuse it
+   * @throws io.stillpoint.engine.error.ServiceException if the expression is invalid
    */
   public Condition condition(ExpressionKind kind, String text, Placeholders placeholders) {
     if (kind != ExpressionKind.CONDITION && kind != ExpressionKind.FILTER) {
-      throw new IllegalArgumentException(kind + " is no condition");
+      throw new IllegalArgumentException(kind + " is not a condition or filter expression");
     }
     Syntax expression = parse(kind, text);
     Binding binding = new Binding(kind, placeholders);
@@ -35,9 +36,9 @@ public final class ExpressionCache {
   }
 
   /**
-   * An UpdateExpression.
+   * Binds an UpdateExpression.
    *
-   * @throws io.stillpoint.engine.error.ServiceException if the service would refuse it
+   * @throws io.stillpoint.engine.error.ServiceException if the expression is invalid
    */
   public UpdateProgram update(String text, Placeholders placeholders) {
     Syntax expression = parse(ExpressionKind.UPDATE, text);
@@ -46,9 +47,9 @@ public final class ExpressionCache {
   }
 
   /**
-   * A ProjectionExpression.
+   * Binds a ProjectionExpression.
    *
-   * @throws io.stillpoint.engine.error.ServiceException if the service would refuse it
+   * @throws io.stillpoint.engine.error.ServiceException if the expression is invalid
    */
   public Projection projection(String text, Placeholders placeholders) {
     Syntax.Projected expression = (Syntax.Projected) parse(ExpressionKind.PROJECTION, text);
@@ -58,9 +59,9 @@ public final class ExpressionCache {
   }
 
   /**
-   * A KeyConditionExpression.
+   * Binds a KeyConditionExpression.
    *
-   * @throws io.stillpoint.engine.error.ServiceException if the service would refuse it
+   * @throws io.stillpoint.engine.error.ServiceException if the expression is invalid
    */
   public KeyConditionExpression keyCondition(String text, Placeholders placeholders) {
     Syntax expression = parse(ExpressionKind.KEY_CONDITION, text);
@@ -70,35 +71,11 @@ public final class ExpressionCache {
   }
 
   private Syntax parse(ExpressionKind kind, String text) {
-    Key key = new Key(kind, text);
-    Syntax known = recent.get(key);
-    if (known != null) {
-      return known;
-    }
-    Syntax parsed = older.get(key);
-    if (parsed == null) {
-      parsed = Parser.parse(kind, text);
-    }
-    remember(key, parsed);
-    return parsed;
+    return parsed.get(new Key(kind, text), key -> Parser.parse(key.kind(), key.text()));
   }
 
-  /** How many texts are held. */
-  int size() {
-    return recent.size() + older.size();
-  }
-
-  private void remember(Key key, Syntax parsed) {
-    recent.put(key, parsed);
-    if (recent.size() > GENERATION) {
-      startGeneration();
-    }
-  }
-
-  private synchronized void startGeneration() {
-    if (recent.size() > GENERATION) {
-      older = recent;
-      recent = new ConcurrentHashMap<>();
-    }
+  /** Returns the approximate number of cached expressions. */
+  long size() {
+    return parsed.estimatedSize();
   }
 }

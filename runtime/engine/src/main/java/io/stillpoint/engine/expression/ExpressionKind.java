@@ -16,12 +16,12 @@ public enum ExpressionKind {
     this.parameter = parameter;
   }
 
-  /** The name of the request parameter. */
+  /** Returns the name of the request parameter. */
   public String parameter() {
     return parameter;
   }
 
-  /** The service's refusal of an expression of this kind. */
+  /** Creates DynamoDB's ValidationException for an invalid expression of this kind. */
   ServiceException invalid(String reason) {
     return ServiceException.validation("Invalid " + parameter + ": " + reason);
   }

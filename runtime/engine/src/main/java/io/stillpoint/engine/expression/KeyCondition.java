@@ -3,9 +3,9 @@ package io.stillpoint.engine.expression;
 import io.stillpoint.format.item.AttributeValue;
 
 /**
- * Which items a Query reads.
+ * The key range that a Query reads.
  *
  * @param hash the value of the hash key
- * @param range the condition on the range key, or null if every range key will do
+ * @param range the condition on the range key, or null to read the whole partition
  */
 public record KeyCondition(AttributeValue hash, RangeCondition range) {}

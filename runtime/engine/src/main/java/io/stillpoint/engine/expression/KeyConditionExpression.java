@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A KeyConditionExpression, bound to a request: a well-formed condition. Whether it is also one
- * that a Query can use is asked by {@link #conditions}, which the service does only after it has
- * looked for unused placeholders.
+ * A KeyConditionExpression that is bound to a request and is valid as a general condition.
+ *
+ * <p>{@link #conditions} applies the stricter rules for key conditions. It is a separate step
+ * because DynamoDB reports unused placeholders first.
  */
 public final class KeyConditionExpression {
   private final Syntax expression;
@@ -22,10 +23,10 @@ public final class KeyConditionExpression {
   }
 
   /**
-   * The conditions, by attribute.
+   * Extracts the condition on each attribute.
    *
-   * @throws ServiceException if they are not comparisons of one attribute each with values, joined
-   *     by AND
+   * @throws ServiceException unless the expression is a conjunction of comparisons, each between
+   *     one attribute and values
    */
   public KeyConditions conditions() {
     Map<String, RangeCondition> conditions = new LinkedHashMap<>();
@@ -85,7 +86,7 @@ public final class KeyConditionExpression {
 
   private void add(
       Operator operator,
-      String written,
+      String operatorText,
       List<Syntax> operands,
       Map<String, RangeCondition> conditions) {
     if (operands.stream().anyMatch(Syntax.Call.class::isInstance)) {
@@ -96,10 +97,10 @@ public final class KeyConditionExpression {
       throw invalidCondition("Multiple attribute names used in one condition");
     }
     if (!(operands.get(0) instanceof Syntax.Path path)) {
-      boolean elsewhere = operator == Operator.BETWEEN || operator == Operator.BEGINS_WITH;
+      boolean keyMustBeFirst = operator == Operator.BETWEEN || operator == Operator.BEGINS_WITH;
       throw invalidCondition(
-          elsewhere
-              ? written + " operator must have the key attribute as its first operand"
+          keyMustBeFirst
+              ? operatorText + " operator must have the key attribute as its first operand"
               : "No key attribute specified");
     }
     DocumentPath attribute = binding.path(path);

@@ -8,8 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The conditions of a KeyConditionExpression by attribute, before it is known which attributes are
- * the key: the service reads the request whole before it looks for the table.
+ * The per-attribute conditions of a KeyConditionExpression, not yet matched against a key schema.
+ * DynamoDB validates the whole request before it looks up the table, so the schema is applied
+ * later.
  */
 public final class KeyConditions {
   private final Map<String, RangeCondition> byAttribute;
@@ -19,12 +20,12 @@ public final class KeyConditions {
   }
 
   /**
-   * Matches the conditions with the key of a table or index.
+   * Matches the conditions against the key schema of a table or index.
    *
-   * @param range null if the key has no range attribute
-   * @throws ServiceException if they do not fit that key
+   * @param range the range key attribute, or null if the schema has none
+   * @throws ServiceException if the conditions do not match the schema
    */
-  public KeyCondition on(KeyAttribute hash, KeyAttribute range) {
+  public KeyCondition forKey(KeyAttribute hash, KeyAttribute range) {
     if (byAttribute.size() > 2) {
       throw ServiceException.validation(
           "The number of query conditions ("

@@ -5,76 +5,79 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Splits an expression into tokens. Refuses nothing: the parser does, where it stumbles. */
+/**
+ * Splits an expression into tokens. An illegal character becomes an {@code UNKNOWN} token, which
+ * the parser reports as a syntax error.
+ */
 final class Lexer {
-  /** Reserved by the grammar itself, in every kind of expression. */
+  /** The grammar's keywords, which are reserved in every kind of expression. */
   private static final Set<String> KEYWORDS =
       Set.of("SET", "REMOVE", "ADD", "DELETE", "AND", "OR", "NOT", "BETWEEN", "IN");
 
   private final String text;
   private final List<Token> tokens = new ArrayList<>();
-  private int at;
+  private int position;
 
   private Lexer(String text) {
     this.text = text;
   }
 
-  /** The tokens of a text, the last of which is {@link Token.Type#END}. */
-  static List<Token> tokens(String text) {
+  /** Tokenizes an expression. The last token is always {@link Token.Type#END}. */
+  static List<Token> tokenize(String text) {
     return new Lexer(text).run();
   }
 
   private List<Token> run() {
-    while (at < text.length()) {
-      char c = text.charAt(at);
+    while (position < text.length()) {
+      char c = text.charAt(position);
       if (isSpace(c)) {
-        at++;
+        position++;
       } else {
         next(c);
       }
     }
-    tokens.add(new Token(Token.Type.END, "<EOF>", at, at));
+    tokens.add(new Token(Token.Type.END, "<EOF>", position, position));
     return tokens;
   }
 
   private void next(char c) {
-    int start = at;
+    int start = position;
     if (isLetter(c)) {
       skipWord();
-      boolean keyword = KEYWORDS.contains(text.substring(start, at).toUpperCase(Locale.ROOT));
+      boolean keyword = KEYWORDS.contains(text.substring(start, position).toUpperCase(Locale.ROOT));
       add(keyword ? Token.Type.KEYWORD : Token.Type.NAME, start);
     } else if (c == '#' || c == ':') {
-      at++;
+      position++;
       skipWord();
-      if (at == start + 1) {
+      if (position == start + 1) {
         add(Token.Type.UNKNOWN, start);
       } else {
         add(c == '#' ? Token.Type.NAME_PLACEHOLDER : Token.Type.VALUE_PLACEHOLDER, start);
       }
     } else if (isDigit(c)) {
-      at++;
-      while (c != '0' && at < text.length() && isDigit(text.charAt(at))) {
-        at++;
+      position++;
+      while (c != '0' && position < text.length() && isDigit(text.charAt(position))) {
+        position++;
       }
       add(Token.Type.INTEGER, start);
-    } else if (text.startsWith("<>", at)
-        || text.startsWith("<=", at)
-        || text.startsWith(">=", at)) {
-      at += 2;
+    } else if (text.startsWith("<>", position)
+        || text.startsWith("<=", position)
+        || text.startsWith(">=", position)) {
+      position += 2;
       add(Token.Type.SYMBOL, start);
     } else {
-      at += Character.charCount(text.codePointAt(at));
+      position += Character.charCount(text.codePointAt(position));
       add("=<>()[],.+-".indexOf(c) >= 0 ? Token.Type.SYMBOL : Token.Type.UNKNOWN, start);
     }
   }
 
   private void add(Token.Type type, int start) {
-    tokens.add(new Token(type, text.substring(start, at), start, at));
+    tokens.add(new Token(type, text.substring(start, position), start, position));
   }
 
   private void skipWord() {
-    while (at < text.length() && isWordCharacter(text.charAt(at))) {
-      at++;
+    while (position < text.length() && isWordCharacter(text.charAt(position))) {
+      position++;
     }
   }
 
@@ -82,7 +85,7 @@ final class Lexer {
     return c == ' ' || c == '\t' || c == '\n' || c == '\r';
   }
 
-  /** A letter, digit or underscore: what names and placeholders are made of. */
+  /** Returns whether a character may appear in an attribute name or a placeholder. */
   static boolean isWordCharacter(char c) {
     return isLetter(c) || isDigit(c) || c == '_';
   }

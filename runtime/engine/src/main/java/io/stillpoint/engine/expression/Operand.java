@@ -8,17 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** An operand with its placeholders in place. */
+/** An operand of a condition or update, with its placeholders resolved. */
 sealed interface Operand {
   /**
-   * The operand's value for an item, or null if it refers to an attribute that the item lacks.
+   * Evaluates the operand against an item.
    *
-   * @throws ServiceException if an operand of an update has a type that its function cannot take,
-   *     or a sum cannot be stored
+   * @return the value, or null if the operand references a missing attribute
+   * @throws ServiceException if an update function receives the wrong type, or a sum is out of
+   *     range
    */
-  AttributeValue in(Map<String, AttributeValue> item);
+  AttributeValue evaluate(Map<String, AttributeValue> item);
 
-  /** The type that the expression itself fixes, or null if the item decides. */
+  /** Returns the operand's static type, or null if the type depends on the item. */
   default AttributeValue.Type type() {
     return null;
   }
@@ -26,15 +27,15 @@ sealed interface Operand {
   /** A document path. */
   record Reference(DocumentPath path) implements Operand {
     @Override
-    public AttributeValue in(Map<String, AttributeValue> item) {
-      return path.in(item);
+    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+      return path.valueIn(item);
     }
   }
 
   /** A value of ExpressionAttributeValues. */
   record Constant(AttributeValue value) implements Operand {
     @Override
-    public AttributeValue in(Map<String, AttributeValue> item) {
+    public AttributeValue evaluate(Map<String, AttributeValue> item) {
       return value;
     }
 
@@ -44,11 +45,11 @@ sealed interface Operand {
     }
   }
 
-  /** {@code size(of)}. */
-  record Size(Operand of) implements Operand {
+  /** {@code size(argument)}. */
+  record Size(Operand argument) implements Operand {
     @Override
-    public AttributeValue in(Map<String, AttributeValue> item) {
-      return Values.size(of.in(item));
+    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+      return Values.size(argument.evaluate(item));
     }
 
     @Override
@@ -60,18 +61,18 @@ sealed interface Operand {
   /** {@code if_not_exists(path, otherwise)}. */
   record IfNotExists(DocumentPath path, Operand otherwise) implements Operand {
     @Override
-    public AttributeValue in(Map<String, AttributeValue> item) {
-      AttributeValue present = path.in(item);
-      return present != null ? present : otherwise.in(item);
+    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+      AttributeValue present = path.valueIn(item);
+      return present != null ? present : otherwise.evaluate(item);
     }
   }
 
   /** {@code list_append(first, second)}. */
   record ListAppend(Operand first, Operand second) implements Operand {
     @Override
-    public AttributeValue in(Map<String, AttributeValue> item) {
-      AttributeValue.L head = require(AttributeValue.L.class, first.in(item));
-      AttributeValue.L tail = require(AttributeValue.L.class, second.in(item));
+    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+      AttributeValue.L head = require(AttributeValue.L.class, first.evaluate(item));
+      AttributeValue.L tail = require(AttributeValue.L.class, second.evaluate(item));
       if (head == null || tail == null) {
         return null;
       }
@@ -84,9 +85,9 @@ sealed interface Operand {
   /** {@code left + right} or {@code left - right}. */
   record Arithmetic(boolean minus, Operand left, Operand right) implements Operand {
     @Override
-    public AttributeValue in(Map<String, AttributeValue> item) {
-      AttributeValue.N a = require(AttributeValue.N.class, left.in(item));
-      AttributeValue.N b = require(AttributeValue.N.class, right.in(item));
+    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+      AttributeValue.N a = require(AttributeValue.N.class, left.evaluate(item));
+      AttributeValue.N b = require(AttributeValue.N.class, right.evaluate(item));
       if (a == null || b == null) {
         return null;
       }
@@ -95,10 +96,10 @@ sealed interface Operand {
   }
 
   /**
-   * The sum of two numbers.
+   * Adds two numbers.
    *
-   * @throws ServiceException if it cannot be stored; the service calls a sum of more than 38 digits
-   *     an overflow too
+   * @throws ServiceException if the sum is out of range; DynamoDB also reports more than 38
+   *     significant digits as an overflow
    */
   static AttributeValue sum(AttributeValue.N a, BigDecimal b) {
     try {
@@ -113,7 +114,7 @@ sealed interface Operand {
     }
   }
 
-  /** The value as its one allowed type, or null if it is missing. */
+  /** Casts a value to the required type, passing null through. */
   private static <T extends AttributeValue> T require(Class<T> type, AttributeValue value) {
     if (value != null && !type.isInstance(value)) {
       throw incorrectType();
@@ -121,7 +122,7 @@ sealed interface Operand {
     return type.cast(value);
   }
 
-  /** The refusal of an update that meets an attribute of a type that it cannot work with. */
+  /** Creates the error for an update that is applied to an attribute of the wrong type. */
   static ServiceException incorrectType() {
     return ServiceException.validation(
         "An operand in the update expression has an incorrect data type");

@@ -11,12 +11,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The grammar, by recursive descent: bounded in depth, linear in time, one token ahead.
+ * Parses an expression by recursive descent, in linear time and with bounded recursion.
  *
- * <p>Conditions are {@code OR} of {@code AND} of {@code NOT} of comparisons, function calls and
- * parentheses. An operand in parentheses is read by the rule that reads a condition in parentheses;
- * whoever needed a condition then refuses a bare operand at the token after it, as the service
- * does.
+ * <p>Precedence, from lowest to highest, is {@code OR}, {@code AND}, {@code NOT}, then comparisons
+ * and function calls. One rule parses both parenthesized conditions and parenthesized operands. A
+ * rule that needs a condition rejects a bare operand at the following token, as DynamoDB does.
  */
 final class Parser {
   private static final Set<String> COMPARATORS = Set.of("=", "<>", "<", "<=", ">", ">=");
@@ -24,9 +23,7 @@ final class Parser {
   private final ExpressionKind kind;
   private final TokenStream tokens;
 
-  /**
-   * Where the parentheses that were closed last begin and end, to see that two enclose the same.
-   */
+  /** Token positions of the most recently closed parentheses, used to detect a redundant pair. */
   private int lastOpen = -1;
 
   private int lastClose = -1;
@@ -37,10 +34,10 @@ final class Parser {
   }
 
   /**
-   * Reads a whole expression and checks all that its text alone decides: grammar, sizes, reserved
-   * words, function names.
+   * Parses an expression and runs the checks that need no placeholders: grammar, size limits,
+   * reserved words and function names.
    *
-   * @throws io.stillpoint.engine.error.ServiceException if the service would refuse it
+   * @throws io.stillpoint.engine.error.ServiceException if the expression is invalid
    */
   static Syntax parse(ExpressionKind kind, String text) {
     Parser parser = new Parser(kind, text);
@@ -48,12 +45,12 @@ final class Parser {
         switch (kind) {
           case UPDATE -> parser.update();
           case PROJECTION -> new Syntax.Projected(parser.list(parser::path));
-          case CONDITION, FILTER, KEY_CONDITION -> parser.condition(parser.or());
+          case CONDITION, FILTER, KEY_CONDITION -> parser.requireCondition(parser.or());
         };
     if (parser.tokens.peek().type() != Token.Type.END) {
       throw parser.tokens.syntaxError();
     }
-    new PlacementCheck(kind).check(parsed);
+    new SyntaxValidator(kind).check(parsed);
     return parsed;
   }
 
@@ -63,10 +60,10 @@ final class Parser {
       return first;
     }
     List<Syntax> parts = new ArrayList<>();
-    parts.add(condition(first));
+    parts.add(requireCondition(first));
     while (tokens.accept("OR")) {
       tokens.countOperator();
-      parts.add(condition(and()));
+      parts.add(requireCondition(and()));
     }
     return new Syntax.Or(parts);
   }
@@ -77,10 +74,10 @@ final class Parser {
       return first;
     }
     List<Syntax> parts = new ArrayList<>();
-    parts.add(condition(first));
+    parts.add(requireCondition(first));
     while (tokens.accept("AND")) {
       tokens.countOperator();
-      parts.add(condition(not()));
+      parts.add(requireCondition(not()));
     }
     return new Syntax.And(parts);
   }
@@ -90,11 +87,11 @@ final class Parser {
       return comparison();
     }
     tokens.countOperator();
-    return new Syntax.Not(condition(not()));
+    return new Syntax.Not(requireCondition(not()));
   }
 
   private Syntax comparison() {
-    Syntax left = tokens.peek().is("(") ? parenthesised() : operand();
+    Syntax left = tokens.peek().is("(") ? parenthesized() : operand();
     Token operator = tokens.peek();
     if (!isOperand(left)) {
       return left;
@@ -117,8 +114,8 @@ final class Parser {
     return left;
   }
 
-  /** A condition or an operand in parentheses, or a path that goes on behind them. */
-  private Syntax parenthesised() {
+  /** Parses a parenthesized condition or operand, and any path steps that follow it. */
+  private Syntax parenthesized() {
     int open = tokens.position();
     tokens.expect("(");
     tokens.enter();
@@ -138,7 +135,7 @@ final class Parser {
     lastClose = close;
   }
 
-  /** A path, value or call, perhaps in parentheses. */
+  /** Parses a path, value or function call, optionally parenthesized. */
   private Syntax operand() {
     Token token = tokens.peek();
     if (token.is("(")) {
@@ -184,7 +181,7 @@ final class Parser {
     return steps(new Path(List.of(name())));
   }
 
-  /** A path and the steps that follow it. */
+  /** Extends a path with the {@code .name} and {@code [index]} steps that follow it. */
   private Path steps(Path start) {
     if (!tokens.peek().is(".") && !tokens.peek().is("[")) {
       return start;
@@ -238,7 +235,7 @@ final class Parser {
     };
   }
 
-  /** An operand, or one sum or difference of two, perhaps in parentheses as a whole. */
+  /** Parses the right side of SET: an operand, sum or difference, optionally parenthesized. */
   private Syntax setValue() {
     if (!tokens.peek().is("(")) {
       return sum(operand());
@@ -262,8 +259,8 @@ final class Parser {
     return new Syntax.Arithmetic(operator.text(), left, operand());
   }
 
-  /** Refuses an operand where only a condition can stand. */
-  private Syntax condition(Syntax parsed) {
+  /** Rejects a bare operand where the grammar requires a condition. */
+  private Syntax requireCondition(Syntax parsed) {
     if (isOperand(parsed) && !(parsed instanceof Syntax.Call)) {
       throw tokens.syntaxError();
     }

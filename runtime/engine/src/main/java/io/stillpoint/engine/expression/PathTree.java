@@ -8,30 +8,32 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Document paths as a tree, each with a number at its end: what a projection or an update walks
- * beside an item. No two paths overlap, and none takes for a list what another takes for a map.
+ * A trie of document paths, which projections and updates traverse together with an item.
+ *
+ * <p>Each leaf holds the index of its path in the original list. No path is a prefix of another (an
+ * overlap), and no node is used as both a list and a map (a conflict).
  */
 final class PathTree {
-  /** What the root has for a path. */
+  /** The path index of the root node. */
   private static final int NONE = -1;
 
   private final Map<String, PathTree> attributes = new LinkedHashMap<>();
   private final SortedMap<Integer, PathTree> elements = new TreeMap<>();
 
-  /** The path that came by here first: the only one that may end here, or two would overlap. */
-  private final int first;
+  /** Index of the first path through this node. Any other path that ended here would overlap it. */
+  private final int firstPath;
 
-  private boolean end;
+  private boolean leaf;
 
-  private PathTree(int first) {
-    this.first = first;
+  private PathTree(int firstPath) {
+    this.firstPath = firstPath;
   }
 
   /**
-   * The tree of some paths, each numbered by its place in the list. Takes time in proportion to
-   * their length: an expression has room for more than a thousand.
+   * Builds the trie in time linear in the total path length; an expression can hold over a thousand
+   * paths.
    *
-   * @throws io.stillpoint.engine.error.ServiceException if two of them overlap or conflict
+   * @throws io.stillpoint.engine.error.ServiceException if two paths overlap or conflict
    */
   static PathTree of(List<DocumentPath> paths, Binding binding) {
     PathTree root = new PathTree(NONE);
@@ -39,19 +41,19 @@ final class PathTree {
     for (int i = 0; i < paths.size(); i++) {
       PathTree node = root;
       for (DocumentPath.Element element : paths.get(i).elements()) {
-        if (conflict == null && node.takesForOther(element)) {
-          // Not thrown yet: if two paths overlap, wherever they are, the service names those.
-          conflict = refusal("conflict", paths, node.first, i, binding);
+        if (conflict == null && node.conflictsWith(element)) {
+          // Defer the error: DynamoDB reports an overlap in preference to a conflict.
+          conflict = pathError("conflict", paths, node.firstPath, i, binding);
         }
         node = node.child(element, i);
-        if (node.end) {
-          throw refusal("overlap", paths, node.first, i, binding);
+        if (node.leaf) {
+          throw pathError("overlap", paths, node.firstPath, i, binding);
         }
       }
-      if (node.first != i) {
-        throw refusal("overlap", paths, node.first, i, binding);
+      if (node.firstPath != i) {
+        throw pathError("overlap", paths, node.firstPath, i, binding);
       }
-      node.end = true;
+      node.leaf = true;
     }
     if (conflict != null) {
       throw conflict;
@@ -59,7 +61,7 @@ final class PathTree {
     return root;
   }
 
-  private static ServiceException refusal(
+  private static ServiceException pathError(
       String problem, List<DocumentPath> paths, int earlier, int later, Binding binding) {
     return binding.invalid(
         "Two document paths "
@@ -70,8 +72,11 @@ final class PathTree {
             + paths.get(later));
   }
 
-  /** Whether earlier paths have a list here where this element wants a map, or the reverse. */
-  private boolean takesForOther(DocumentPath.Element element) {
+  /**
+   * Returns whether the element treats this node as a map and an earlier path as a list, or vice
+   * versa.
+   */
+  private boolean conflictsWith(DocumentPath.Element element) {
     return !(element instanceof DocumentPath.Attribute ? elements : attributes).isEmpty();
   }
 
@@ -82,22 +87,22 @@ final class PathTree {
             ((DocumentPath.Index) element).index(), index -> new PathTree(path));
   }
 
-  /** Whether a path ends here. */
-  boolean isEnd() {
-    return end;
+  /** Returns whether a path ends at this node. */
+  boolean isLeaf() {
+    return leaf;
   }
 
-  /** The place in the list of the path that ends here. */
-  int number() {
-    return first;
+  /** Returns the index of the path that ends at this leaf. */
+  int pathIndex() {
+    return firstPath;
   }
 
-  /** What follows below a map, by attribute name. */
+  /** Returns the children of a map node, by attribute name. */
   Map<String, PathTree> attributes() {
     return attributes;
   }
 
-  /** What follows below a list, by index, ascending. */
+  /** Returns the children of a list node, by ascending index. */
   SortedMap<Integer, PathTree> elements() {
     return elements;
   }

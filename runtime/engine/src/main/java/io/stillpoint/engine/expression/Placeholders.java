@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * ExpressionAttributeNames and ExpressionAttributeValues of one request, and which of them its
- * expressions have used: bind every expression of the request, then {@link #requireAllUsed}.
+ * Holds a request's ExpressionAttributeNames and ExpressionAttributeValues and tracks which have
+ * been used. Bind every expression of the request, then call {@link #requireAllUsed}.
  *
- * <p>Belongs to one request; not thread safe.
+ * <p>Not thread-safe: create one per request.
  */
 public final class Placeholders {
   private final Map<String, String> names;
@@ -19,7 +19,7 @@ public final class Placeholders {
   private final Set<String> unusedValues;
 
   /**
-   * The placeholders of a request, which are well-formed. The maps are not changed afterwards.
+   * Wraps validated placeholder maps. The caller must not modify the maps afterwards.
    *
    * @param names {@code #name} to attribute name; empty if none were sent
    * @param values {@code :value} to value; empty if none were sent
@@ -27,12 +27,12 @@ public final class Placeholders {
   public Placeholders(Map<String, String> names, Map<String, AttributeValue> values) {
     this.names = names;
     this.values = values;
-    // Hash sets on purpose: the service lists unused keys in the order of one.
+    // DynamoDB's error message lists unused keys in HashSet iteration order.
     this.unusedNames = new HashSet<>(names.keySet());
     this.unusedValues = new HashSet<>(values.keySet());
   }
 
-  /** The name that {@code #n} stands for. */
+  /** Resolves a {@code #name} placeholder and marks it as used. */
   String name(ExpressionKind kind, String placeholder) {
     String name = names.get(placeholder);
     if (name == null) {
@@ -44,7 +44,7 @@ public final class Placeholders {
     return name;
   }
 
-  /** The value that {@code :v} stands for. */
+  /** Resolves a {@code :value} placeholder and marks it as used. */
   AttributeValue value(ExpressionKind kind, String placeholder) {
     AttributeValue value = values.get(placeholder);
     if (value == null) {
@@ -57,9 +57,9 @@ public final class Placeholders {
   }
 
   /**
-   * Refuses the request if it gives names or values that no expression bound so far has used.
+   * Checks that the bound expressions used every placeholder.
    *
-   * @throws ServiceException naming them all
+   * @throws ServiceException listing the unused names or values
    */
   public void requireAllUsed() {
     requireEmpty("ExpressionAttributeNames", unusedNames);

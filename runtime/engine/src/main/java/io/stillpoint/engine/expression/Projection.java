@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A ProjectionExpression, bound to a request. Immutable, safe to share between threads.
+ * Applies a ProjectionExpression whose placeholders have been resolved. Immutable and thread-safe.
  *
- * <p>Nested attributes come inside the maps and lists that they were found in; of a list only the
- * chosen elements, in the list's order, closed up (seen in the service; the Developer Guide is
- * silent).
+ * <p>A nested attribute is returned inside its enclosing maps and lists. A list keeps only the
+ * selected elements, in their original order and without gaps. This is DynamoDB's observed
+ * behavior; the Developer Guide does not specify it.
  */
 public final class Projection {
   private final PathTree paths;
@@ -22,12 +22,12 @@ public final class Projection {
     this.attributes = attributes;
   }
 
-  /** What the item has at the projection's paths; empty if nothing. */
+  /** Returns the selected parts of an item, or an empty map if no path matches. */
   public Map<String, AttributeValue> apply(Map<String, AttributeValue> item) {
     return pick(item, paths);
   }
 
-  /** The attributes that the projection asks for. */
+  /** Returns the attributes that the projection references. */
   public ReferencedAttributes attributes() {
     return attributes;
   }
@@ -38,8 +38,8 @@ public final class Projection {
     paths
         .attributes()
         .forEach(
-            (name, below) -> {
-              AttributeValue value = pick(from.get(name), below);
+            (name, subtree) -> {
+              AttributeValue value = pick(from.get(name), subtree);
               if (value != null) {
                 picked.put(name, value);
               }
@@ -48,7 +48,7 @@ public final class Projection {
   }
 
   private static AttributeValue pick(AttributeValue from, PathTree paths) {
-    if (from == null || paths.isEnd()) {
+    if (from == null || paths.isLeaf()) {
       return from;
     }
     if (from instanceof AttributeValue.M map) {
@@ -68,8 +68,8 @@ public final class Projection {
         .elements()
         .headMap(from.size())
         .forEach(
-            (index, below) -> {
-              AttributeValue value = pick(from.get(index), below);
+            (index, subtree) -> {
+              AttributeValue value = pick(from.get(index), subtree);
               if (value != null) {
                 picked.add(value);
               }

@@ -6,10 +6,11 @@ import java.util.List;
 /**
  * A condition on a range key.
  *
- * @param operands two for {@link Operator#BETWEEN}, lower then upper, else one
+ * @param operands the lower and upper bound for {@link Operator#BETWEEN}; one value for every other
+ *     operator
  */
 public record RangeCondition(Operator operator, List<AttributeValue> operands) {
-  /** How the key compares with the operands. */
+  /** The comparison between the key and the operands. */
   public enum Operator {
     EQUAL,
     LESS,

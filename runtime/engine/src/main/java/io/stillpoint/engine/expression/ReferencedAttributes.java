@@ -7,11 +7,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The attributes of the item that an expression refers to.
+ * The top-level attributes that an expression references.
  *
- * @param mentioned the top-level name of each path, in the order of the expression
- * @param nested those of them in which the expression looks for a map's attribute or a list's
- *     element
+ * @param mentioned the top-level name of each path, in expression order and with duplicates
+ * @param nested the names that the expression dereferences with {@code .} or {@code []}
  */
 public record ReferencedAttributes(List<String> mentioned, Set<String> nested) {
   public ReferencedAttributes {
@@ -19,17 +18,17 @@ public record ReferencedAttributes(List<String> mentioned, Set<String> nested) {
     nested = Set.copyOf(nested);
   }
 
-  /** Their top-level names, in the order of the expression. */
+  /** Returns the distinct top-level names, in expression order. */
   public Set<String> all() {
     return new LinkedHashSet<>(mentioned);
   }
 
   /**
-   * Refuses an expression that looks inside a key attribute.
+   * Checks that the expression does not dereference a key attribute.
    *
-   * @param keys the names of key attributes, checked in their order
-   * @param label {@code Key} for a table's, {@code IndexKey} for an index's
-   * @throws ServiceException naming the first
+   * @param keys the key attribute names, in the order in which to check them
+   * @param label {@code Key} for a table or {@code IndexKey} for an index; appears in the error
+   * @throws ServiceException naming the first dereferenced key
    */
   public void requireScalar(Collection<String> keys, String label) {
     for (String key : keys) {

@@ -11,15 +11,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Words that no expression may use as an attribute's name (Amazon DynamoDB Developer Guide,
- * "Reserved words in DynamoDB"): the whole list is the resource {@code reserved-words.txt}.
+ * The words that an expression cannot use as attribute names (Developer Guide, "Reserved words in
+ * DynamoDB"), loaded from the resource {@code reserved-words.txt}.
  */
 final class ReservedWords {
   private static final Set<String> WORDS = load();
 
   private ReservedWords() {}
 
-  /** Whether a name is reserved, in whatever case. */
+  /** Returns whether a name is reserved, ignoring case. */
   static boolean contains(String name) {
     return WORDS.contains(name.toUpperCase(Locale.ROOT));
   }

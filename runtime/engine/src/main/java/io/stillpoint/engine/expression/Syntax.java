@@ -3,11 +3,11 @@ package io.stillpoint.engine.expression;
 import java.util.List;
 
 /**
- * What an expression says, placeholders still in it: immutable, so that one parse serves every
- * request that sends the same text.
+ * A node of an expression's syntax tree. Trees are immutable and keep placeholders unresolved, so
+ * requests with the same expression text can share one.
  *
- * <p>Operands and conditions are one type because the grammar cannot tell them apart before it has
- * read past them: {@code (a) = :v} and {@code (a = :v)} both begin with {@code (a}.
+ * <p>Operands and conditions share this type because the parser cannot tell them apart with bounded
+ * lookahead: {@code (a) = :v} and {@code (a = :v)} both begin with {@code (a}.
  */
 sealed interface Syntax {
   /** A document path such as {@code a.#b[3]}. */
@@ -19,20 +19,20 @@ sealed interface Syntax {
 
   /** One step of a document path. */
   sealed interface Step {
-    /** An attribute's name as written. */
+    /** A literal attribute name. */
     record Name(String name) implements Step {}
 
-    /** A name that ExpressionAttributeNames gives: {@code #n}. */
+    /** A reference to ExpressionAttributeNames, such as {@code #n}. */
     record NamePlaceholder(String placeholder) implements Step {}
 
-    /** A list index, as written: of any length until it has been checked. */
+    /** A list index, kept as text because its range is validated after parsing. */
     record Index(String digits) implements Step {}
   }
 
-  /** A value that ExpressionAttributeValues gives: {@code :v}. */
+  /** A reference to ExpressionAttributeValues, such as {@code :v}. */
   record Value(String placeholder) implements Syntax {}
 
-  /** A function call: a condition, or an operand. */
+  /** A function call, used as a condition or as an operand. */
   record Call(String function, List<Syntax> arguments) implements Syntax {
     public Call {
       arguments = List.copyOf(arguments);
@@ -42,7 +42,7 @@ sealed interface Syntax {
   /** {@code left + right} or {@code left - right}. */
   record Arithmetic(String operator, Syntax left, Syntax right) implements Syntax {}
 
-  /** {@code left = right} and the five like it. */
+  /** A comparison with one of {@code = <> < <= > >=}. */
   record Comparison(String operator, Syntax left, Syntax right) implements Syntax {}
 
   /** {@code operand BETWEEN lower AND upper}. */
@@ -55,24 +55,24 @@ sealed interface Syntax {
     }
   }
 
-  /** Two or more conditions that must all hold. */
+  /** The conjunction of two or more conditions. */
   record And(List<Syntax> parts) implements Syntax {
     public And {
       parts = List.copyOf(parts);
     }
   }
 
-  /** Two or more conditions of which one must hold. */
+  /** The disjunction of two or more conditions. */
   record Or(List<Syntax> parts) implements Syntax {
     public Or {
       parts = List.copyOf(parts);
     }
   }
 
-  /** A condition that must not hold. */
+  /** The negation of a condition. */
   record Not(Syntax part) implements Syntax {}
 
-  /** A whole UpdateExpression, its clauses in the order written. */
+  /** The root of an UpdateExpression, with its clauses in text order. */
   record Update(List<Clause> clauses) implements Syntax {
     public Update {
       clauses = List.copyOf(clauses);
@@ -101,7 +101,7 @@ sealed interface Syntax {
    */
   record Action(Path target, Syntax value) {}
 
-  /** A whole ProjectionExpression. */
+  /** The root of a ProjectionExpression. */
   record Projected(List<Path> paths) implements Syntax {
     public Projected {
       paths = List.copyOf(paths);

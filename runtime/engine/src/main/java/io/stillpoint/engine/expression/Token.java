@@ -3,27 +3,27 @@ package io.stillpoint.engine.expression;
 /**
  * One token of an expression.
  *
- * @param text the characters as written, {@code <EOF>} at the end
- * @param start where they start in the expression
- * @param end where they end
+ * @param text the token's characters, or {@code <EOF>} for the end token
+ * @param start the offset of the first character in the expression
+ * @param end the offset after the last character
  */
 record Token(Type type, String text, int start, int end) {
   enum Type {
     /** A name: a letter, then letters, digits and underscores. */
     NAME,
-    /** One of the language's own words, in whatever case. */
+    /** A keyword such as {@code AND} or {@code SET}; case-insensitive. */
     KEYWORD,
     NAME_PLACEHOLDER,
     VALUE_PLACEHOLDER,
     INTEGER,
     /** A comparator, parenthesis, bracket, comma, dot, plus or minus. */
     SYMBOL,
-    /** A character that no expression may hold. */
+    /** An illegal character. */
     UNKNOWN,
     END
   }
 
-  /** Whether this is a keyword, given in upper case, or a symbol. */
+  /** Returns whether this token is the given keyword or symbol. */
   boolean is(String keywordOrSymbol) {
     return switch (type) {
       case KEYWORD -> text.equalsIgnoreCase(keywordOrSymbol);

@@ -3,18 +3,21 @@ package io.stillpoint.engine.expression;
 import io.stillpoint.engine.error.ServiceException;
 import java.util.List;
 
-/** The tokens of one expression and how far the parser has come, with the limits it must keep. */
+/**
+ * The parser's cursor over the tokens of an expression. Enforces the limits on size, operator count
+ * and nesting.
+ */
 final class TokenStream {
-  /** The longest expression, in bytes (Developer Guide, "Quotas": expression parameters). */
+  /** Maximum expression length in UTF-8 bytes (Developer Guide, "Quotas"). */
   private static final int MAX_BYTES = 4096;
 
-  /** The most operators in one expression (same page). */
+  /** Maximum number of operators in an expression (Developer Guide, "Quotas"). */
   private static final int MAX_OPERATORS = 300;
 
   /**
-   * How deep parentheses may nest, so that no text can overflow the stack: this much fits in half a
-   * megabyte of it. The bound is ours. The service is known to take 149 levels, and its limit on
-   * operators leaves only chains such as {@code NOT (NOT (…))} to go deeper.
+   * Maximum nesting of parentheses, chosen so that parsing fits in a 512 KB stack. This limit is
+   * Stillpoint's own. DynamoDB is known to accept 149 levels; within the operator limit, only
+   * chains such as {@code NOT (NOT (…))} can nest deeper.
    */
   private static final int MAX_DEPTH = 160;
 
@@ -25,7 +28,7 @@ final class TokenStream {
   private int operators;
   private int depth;
 
-  /** Starts on a text, or refuses it for its size. */
+  /** Tokenizes an expression, rejecting it if it is empty or too long. */
   TokenStream(ExpressionKind kind, String text) {
     this.kind = kind;
     this.text = text;
@@ -37,7 +40,7 @@ final class TokenStream {
       throw kind.invalid(
           "Expression size has exceeded the maximum allowed size; expression size: " + size);
     }
-    this.tokens = Lexer.tokens(text);
+    this.tokens = Lexer.tokenize(text);
   }
 
   private static int utf8Length(String text) {
@@ -48,7 +51,7 @@ final class TokenStream {
     return tokens.get(position);
   }
 
-  /** The token after the next. */
+  /** Returns the token after the next one without consuming either. */
   Token peekSecond() {
     return tokens.get(Math.min(position + 1, tokens.size() - 1));
   }
@@ -65,7 +68,7 @@ final class TokenStream {
     return token;
   }
 
-  /** Takes the next token if it is this keyword or symbol. */
+  /** Consumes the next token if it is the given keyword or symbol. */
   boolean accept(String keywordOrSymbol) {
     boolean found = peek().is(keywordOrSymbol);
     if (found) {
@@ -87,7 +90,7 @@ final class TokenStream {
     return next();
   }
 
-  /** The refusal of the next token, with the tokens around it as they were written. */
+  /** Creates a syntax error that quotes the next token and its neighbors. */
   ServiceException syntaxError() {
     Token token = peek();
     int from = position > 0 ? tokens.get(position - 1).start() : token.start();
@@ -109,7 +112,7 @@ final class TokenStream {
     }
   }
 
-  /** Enters one more pair of parentheses; {@link #leave} must follow unless the parse fails. */
+  /** Increments the nesting depth. The caller calls {@link #leave} at the closing parenthesis. */
   void enter() {
     depth++;
     if (depth > MAX_DEPTH) {

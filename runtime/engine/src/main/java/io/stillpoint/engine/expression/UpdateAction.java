@@ -7,40 +7,40 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** One action of an UpdateExpression, bound: what it does to the value at its path. */
+/** One SET, REMOVE, ADD or DELETE action of an UpdateExpression, with its placeholders resolved. */
 sealed interface UpdateAction {
-  /** What an action comes to, given the item as it was. */
+  /** The change that an action makes at its target path. */
   sealed interface Effect {
-    /** The path gets this value. */
+    /** Stores a value at the path. */
     record Put(AttributeValue value) implements Effect {}
 
-    /** The path is removed, if it is there. */
+    /** Removes the value at the path, if there is one. */
     record Remove() implements Effect {}
 
-    /** Nothing changes. */
+    /** Leaves the path unchanged. */
     record Keep() implements Effect {}
 
-    /** A SET that refers to an attribute which the item lacks: the update must be refused. */
+    /** Fails the update because a SET action references a missing attribute. */
     record Missing() implements Effect {}
   }
 
   /**
    * Evaluates the action.
    *
-   * @param item the item before the update: actions do not see each other's effects
-   * @param current what the item has at the action's path, or null
-   * @throws io.stillpoint.engine.error.ServiceException if a type does not fit
+   * @param item the item before the update; actions do not see each other's effects
+   * @param current the item's value at the target path, or null
+   * @throws io.stillpoint.engine.error.ServiceException if an operand has the wrong type
    */
   Effect effect(Map<String, AttributeValue> item, AttributeValue current);
 
-  /** Whether the action, on an item that does not exist, makes one. */
+  /** Returns whether the action creates the item when it does not exist. */
   boolean createsItem();
 
   /** {@code SET path = value}. */
   record Assign(Operand value) implements UpdateAction {
     @Override
     public Effect effect(Map<String, AttributeValue> item, AttributeValue current) {
-      AttributeValue result = value.in(item);
+      AttributeValue result = value.evaluate(item);
       return result == null ? new Effect.Missing() : new Effect.Put(result);
     }
 
@@ -63,7 +63,7 @@ sealed interface UpdateAction {
     }
   }
 
-  /** {@code ADD path value}: adds to a number or a set, or puts the value where there is none. */
+  /** {@code ADD path value}: adds to a number or set, or stores the value if the path is absent. */
   record Add(AttributeValue value) implements UpdateAction {
     @Override
     public Effect effect(Map<String, AttributeValue> item, AttributeValue current) {
@@ -102,7 +102,9 @@ sealed interface UpdateAction {
     }
   }
 
-  /** {@code DELETE path value}: takes members out of a set, and the set away with its last. */
+  /**
+   * {@code DELETE path value}: removes members from a set, and removes the set if it becomes empty.
+   */
   record Delete(AttributeValue value) implements UpdateAction {
     @Override
     public Effect effect(Map<String, AttributeValue> item, AttributeValue current) {

@@ -13,8 +13,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Binds an UpdateExpression, refusing in the service's order: undefined names, undefined values,
- * paths that overlap or conflict, operands of ADD and DELETE, operands of SET.
+ * Compiles a parsed UpdateExpression into an {@link UpdateProgram}.
+ *
+ * <p>Errors are reported in DynamoDB's order: undefined names, undefined values, overlapping or
+ * conflicting paths, operands of ADD and DELETE, then operands of SET.
  */
 final class UpdateBinder {
   private static final Set<AttributeValue.Type> ADDABLE =
@@ -47,22 +49,20 @@ final class UpdateBinder {
       clause.actions().forEach(action -> actions.add(action(clause.kind(), action)));
     }
     return new UpdateProgram(
-        targets, actions, tree, binding.attributes(), assigned(update, targets));
+        targets, actions, tree, binding.attributes(), assignedBytes(update, targets));
   }
 
-  /**
-   * The size of what SET would write if each value were taken, a value that is used twice twice.
-   */
-  private long assigned(Syntax.Update update, List<DocumentPath> targets) {
+  /** Sums the sizes in bytes of the SET clause's target names and of each use of a value. */
+  private long assignedBytes(Syntax.Update update, List<DocumentPath> targets) {
     long[] size = new long[1];
-    int place = 0;
+    int actionIndex = 0;
     for (Clause clause : update.clauses()) {
       for (Action action : clause.actions()) {
         if (clause.kind() == ClauseKind.SET) {
-          size[0] += Strings.utf8Length(targets.get(place).topLevel());
+          size[0] += Strings.utf8Length(targets.get(actionIndex).topLevel());
           visit(action.value(), path -> {}, value -> size[0] += ItemSize.of(binding.value(value)));
         }
-        place++;
+        actionIndex++;
       }
     }
     return size[0];
@@ -111,7 +111,7 @@ final class UpdateBinder {
     }
   }
 
-  /** A type's name as this one refusal spells it. */
+  /** Returns a type's name as DynamoDB spells it in errors about ADD and DELETE. */
   private static String longName(AttributeValue.Type type) {
     return switch (type) {
       case S -> "STRING";
@@ -148,8 +148,9 @@ final class UpdateBinder {
       return new Operand.Constant(binding.value(value));
     }
     if (operand instanceof Syntax.Arithmetic sum) {
-      Operand left = typed(sum.operator(), AttributeValue.Type.N, operand(sum.left()));
-      Operand right = typed(sum.operator(), AttributeValue.Type.N, operand(sum.right()));
+      Operand left = requireOperandType(sum.operator(), AttributeValue.Type.N, operand(sum.left()));
+      Operand right =
+          requireOperandType(sum.operator(), AttributeValue.Type.N, operand(sum.right()));
       return new Operand.Arithmetic(sum.operator().equals("-"), left, right);
     }
     return call((Syntax.Call) operand);
@@ -163,12 +164,15 @@ final class UpdateBinder {
       return new Operand.IfNotExists(binding.requirePath(call.function(), first), second);
     }
     return new Operand.ListAppend(
-        typed(call.function(), AttributeValue.Type.L, first),
-        typed(call.function(), AttributeValue.Type.L, second));
+        requireOperandType(call.function(), AttributeValue.Type.L, first),
+        requireOperandType(call.function(), AttributeValue.Type.L, second));
   }
 
-  /** Refuses a value of the request of any other type; the item's are seen when it is applied. */
-  private Operand typed(String operator, AttributeValue.Type allowed, Operand operand) {
+  /**
+   * Checks the type of a constant operand. Attribute types are checked when the update is applied.
+   */
+  private Operand requireOperandType(
+      String operator, AttributeValue.Type allowed, Operand operand) {
     if (operand.type() != null && operand.type() != allowed) {
       throw binding.incorrectOperand(operator, operand.type().name());
     }

@@ -11,65 +11,71 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * An UpdateExpression, bound to a request. Immutable, safe to share between threads.
+ * Applies an UpdateExpression whose placeholders have been resolved. Immutable and thread-safe.
  *
- * <p>Every action sees the item as it was before the update, whatever order they are written in;
- * list indexes count the list as it was, and elements set behind its end are appended in the order
- * of their indexes (Developer Guide, "Update expressions").
+ * <p>Every action sees the item as it was before the update, and list indexes refer to the original
+ * list. Elements set beyond the end of a list are appended in index order (Developer Guide, "Update
+ * expressions").
  */
 public final class UpdateProgram {
   private final List<DocumentPath> targets;
   private final List<UpdateAction> actions;
   private final PathTree tree;
   private final ReferencedAttributes attributes;
-  private final long assigned;
+  private final long assignedBytes;
 
-  /** Takes targets and actions in the order written; the tree is that of the targets. */
+  /** Creates a program from parallel lists of targets and actions, and the trie of the targets. */
   UpdateProgram(
       List<DocumentPath> targets,
       List<UpdateAction> actions,
       PathTree tree,
       ReferencedAttributes attributes,
-      long assigned) {
+      long assignedBytes) {
     this.targets = List.copyOf(targets);
     this.actions = List.copyOf(actions);
     this.tree = tree;
     this.attributes = attributes;
-    this.assigned = assigned;
+    this.assignedBytes = assignedBytes;
   }
 
-  /** The item's attributes that the update changes, or parts of them: none may be part of a key. */
+  /**
+   * Returns the top-level attributes that the update modifies. The caller must reject key
+   * attributes.
+   */
   public Set<String> touchedTopLevel() {
     return targets.stream().map(DocumentPath::topLevel).collect(Collectors.toUnmodifiableSet());
   }
 
-  /** The size of the names and values of its SET clause, whatever the item makes of them. */
-  public long assigned() {
-    return assigned;
+  /**
+   * Returns the size in bytes of the names and values in the SET clause, independent of any item.
+   */
+  public long assignedBytes() {
+    return assignedBytes;
   }
 
-  /** All attributes that the update refers to, read or written. */
+  /** Returns all attributes that the update reads or writes. */
   public ReferencedAttributes attributes() {
     return attributes;
   }
 
   /**
-   * Applies the update.
+   * Computes the updated item without modifying the arguments.
    *
    * @param key the item's key attributes
-   * @param old the item, or null if there is none
-   * @throws ServiceException if the item does not fit the update; nothing has happened then
+   * @param old the current item, or null if it does not exist
+   * @throws ServiceException if a path or operand type is invalid for this item
    */
   public UpdateResult apply(Map<String, AttributeValue> key, Map<String, AttributeValue> old) {
     Projection touched = new Projection(tree, attributes);
     if (old == null && actions.stream().noneMatch(UpdateAction::createsItem)) {
-      // Seen in the service: an update that only removes makes no item, whatever its paths.
+      // Observed in DynamoDB: an update with only REMOVE and DELETE actions does not create an
+      // item.
       return new UpdateResult(null, Map.of(), Map.of());
     }
     Map<String, AttributeValue> before = old == null ? key : old;
     List<Effect> effects = new ArrayList<>(actions.size());
     for (int i = 0; i < actions.size(); i++) {
-      effects.add(actions.get(i).effect(before, targets.get(i).in(before)));
+      effects.add(actions.get(i).effect(before, targets.get(i).valueIn(before)));
     }
     Map<String, AttributeValue> item = attributes(before, tree, effects);
     if (effects.stream().anyMatch(Effect.Missing.class::isInstance)) {
@@ -84,8 +90,8 @@ public final class UpdateProgram {
     Map<String, AttributeValue> after = new LinkedHashMap<>(before);
     tree.attributes()
         .forEach(
-            (name, below) -> {
-              AttributeValue value = value(before.get(name), below, effects);
+            (name, subtree) -> {
+              AttributeValue value = updateValue(before.get(name), subtree, effects);
               if (value == null) {
                 after.remove(name);
               } else {
@@ -95,29 +101,31 @@ public final class UpdateProgram {
     return after;
   }
 
-  private static List<AttributeValue> elements(
+  private static List<AttributeValue> updateList(
       List<AttributeValue> before, PathTree tree, List<Effect> effects) {
     List<AttributeValue> after = new ArrayList<>();
     for (int i = 0; i < before.size(); i++) {
-      PathTree below = tree.elements().get(i);
-      add(after, below == null ? before.get(i) : value(before.get(i), below, effects));
+      PathTree subtree = tree.elements().get(i);
+      addIfPresent(
+          after, subtree == null ? before.get(i) : updateValue(before.get(i), subtree, effects));
     }
-    for (PathTree behindEnd : tree.elements().tailMap(before.size()).values()) {
-      add(after, value(null, behindEnd, effects));
+    for (PathTree appended : tree.elements().tailMap(before.size()).values()) {
+      addIfPresent(after, updateValue(null, appended, effects));
     }
     return after;
   }
 
-  private static void add(List<AttributeValue> list, AttributeValue value) {
+  private static void addIfPresent(List<AttributeValue> list, AttributeValue value) {
     if (value != null) {
       list.add(value);
     }
   }
 
-  /** What a value becomes; null if it is not there afterwards. */
-  private static AttributeValue value(AttributeValue before, PathTree tree, List<Effect> effects) {
-    if (tree.isEnd()) {
-      Effect effect = effects.get(tree.number());
+  /** Returns the updated value, or null if the update leaves no value at this path. */
+  private static AttributeValue updateValue(
+      AttributeValue before, PathTree tree, List<Effect> effects) {
+    if (tree.isLeaf()) {
+      Effect effect = effects.get(tree.pathIndex());
       if (effect instanceof Effect.Put put) {
         return put.value();
       }
@@ -127,7 +135,7 @@ public final class UpdateProgram {
       return new AttributeValue.M(attributes(map.values(), tree, effects));
     }
     if (before instanceof AttributeValue.L list && !tree.elements().isEmpty()) {
-      return new AttributeValue.L(elements(list.values(), tree, effects));
+      return new AttributeValue.L(updateList(list.values(), tree, effects));
     }
     throw ServiceException.validation(
         "The document path provided in the update expression is invalid for update");

@@ -4,14 +4,13 @@ import io.stillpoint.format.item.AttributeValue;
 import java.util.Map;
 
 /**
- * What an update made of an item.
+ * The result of applying an UpdateExpression to an item.
  *
- * @param item the item after the update; null if there was none and the update does not make one
- * @param updatedOld what ReturnValues UPDATED_OLD returns: what the item had at the paths of the
- *     update. Empty means that the response has no Attributes
- * @param updatedNew likewise for UPDATED_NEW: what the new item has at those paths. As in the
- *     service this is what stands at an index now: the element that moved up to a removed one, and
- *     nothing for one appended by a greater index
+ * @param item the updated item, or null if the item did not exist and the update does not create it
+ * @param updatedOld the old item projected onto the updated paths, for ReturnValues UPDATED_OLD; if
+ *     empty, the response omits Attributes
+ * @param updatedNew the new item projected onto the same paths, for UPDATED_NEW. As in DynamoDB, a
+ *     list index selects the element now at that position, even if the update shifted the list
  */
 public record UpdateResult(
     Map<String, AttributeValue> item,

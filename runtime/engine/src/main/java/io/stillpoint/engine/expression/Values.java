@@ -7,20 +7,21 @@ import java.util.Arrays;
 import java.util.OptionalInt;
 
 /**
- * How DynamoDB compares attribute values (Developer Guide, "Comparison operator and function
- * reference"). A value may be null throughout: an attribute that the item does not have.
+ * Implements DynamoDB's comparison operators and functions (Developer Guide, "Comparison operator
+ * and function reference"). Any value argument may be null, which stands for a missing attribute.
  */
 public final class Values {
   private Values() {}
 
-  /** Whether {@code a = b}: of one type and equal. What is missing equals nothing. */
+  /** Evaluates {@code a = b}. A missing attribute is not equal to anything. */
   public static boolean equal(AttributeValue a, AttributeValue b) {
     return a != null && a.equals(b);
   }
 
   /**
-   * The order of two values: strings by their UTF-8 bytes, numbers by value, binary by unsigned
-   * bytes. Empty if one is missing, their types differ or have no order.
+   * Compares strings by UTF-8 bytes, numbers by value and binaries by unsigned bytes.
+   *
+   * @return the ordering, or empty if a value is missing, the types differ or the type is unordered
    */
   public static OptionalInt compare(AttributeValue a, AttributeValue b) {
     if (a instanceof AttributeValue.S x && b instanceof AttributeValue.S y) {
@@ -35,7 +36,7 @@ public final class Values {
     return OptionalInt.empty();
   }
 
-  /** Whether values of this type have an order. */
+  /** Returns whether values of a type can be ordered. */
   static boolean isOrdered(AttributeValue.Type type) {
     return switch (type) {
       case S, N, B -> true;
@@ -43,7 +44,7 @@ public final class Values {
     };
   }
 
-  /** {@code begins_with(a, b)}, for two strings or two binaries. */
+  /** Evaluates {@code begins_with(a, b)} for two strings or two binaries. */
   public static boolean beginsWith(AttributeValue a, AttributeValue b) {
     if (a instanceof AttributeValue.S x && b instanceof AttributeValue.S y) {
       return x.value().startsWith(y.value());
@@ -53,7 +54,7 @@ public final class Values {
         && x.value().startsWith(y.value());
   }
 
-  /** {@code contains(a, b)}: a substring, part of a binary, a member of a set or of a list. */
+  /** Evaluates {@code contains(a, b)}: a substring, a byte subsequence, or a set or list member. */
   public static boolean contains(AttributeValue a, AttributeValue b) {
     if (a instanceof AttributeValue.L list) {
       return b != null && list.values().contains(b);
@@ -62,7 +63,7 @@ public final class Values {
       return b instanceof AttributeValue.S part && whole.value().contains(part.value());
     }
     if (a instanceof AttributeValue.B whole) {
-      return b instanceof AttributeValue.B part && holds(whole.value(), part.value());
+      return b instanceof AttributeValue.B part && containsBytes(whole.value(), part.value());
     }
     if (a instanceof AttributeValue.SS set) {
       return b instanceof AttributeValue.S member && set.values().contains(member.value());
@@ -75,11 +76,11 @@ public final class Values {
         && set.values().contains(member.value());
   }
 
-  private static boolean holds(Bytes whole, Bytes part) {
+  private static boolean containsBytes(Bytes whole, Bytes part) {
     byte[] bytes = whole.array();
     byte[] sought = part.array();
-    for (int at = 0; at + sought.length <= bytes.length; at++) {
-      if (Arrays.equals(bytes, at, at + sought.length, sought, 0, sought.length)) {
+    for (int offset = 0; offset + sought.length <= bytes.length; offset++) {
+      if (Arrays.equals(bytes, offset, offset + sought.length, sought, 0, sought.length)) {
         return true;
       }
     }
@@ -87,11 +88,12 @@ public final class Values {
   }
 
   /**
-   * {@code size(a)}: how many bytes of a binary, elements of a set or list, attributes of a map;
-   * null for other types.
+   * Evaluates {@code size(a)}: the bytes of a binary, the elements of a set or list, or the
+   * attributes of a map. Returns null for types without a size.
    *
-   * <p>Of a string the number of UTF-16 code units. The Developer Guide says only "the length of
-   * the string"; the service was seen to find 3 in {@code "é𝄞"} (ExtendDB, issue 60).
+   * <p>A string's size is its number of UTF-16 code units. The Developer Guide says only "the
+   * length of the string", but the ExtendDB project observed DynamoDB returning 3 for {@code
+   * "é𝄞"}.
    */
   public static AttributeValue size(AttributeValue a) {
     if (a instanceof AttributeValue.S s) {

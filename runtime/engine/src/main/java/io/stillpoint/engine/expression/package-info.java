@@ -1,14 +1,14 @@
 /**
- * DynamoDB's expression language: conditions, filters, key conditions, updates and projections
- * (Amazon DynamoDB Developer Guide, "Using expressions in DynamoDB"; DDB-2, DDB-3, DDB-9).
+ * Implements DynamoDB's expression language: conditions, filters, key conditions, updates and
+ * projections (Developer Guide, "Using expressions in DynamoDB"; DDB-2, DDB-3, DDB-9).
  *
- * <p>{@link ExpressionCache} parses a text once into its {@link Syntax}, which still has {@code
- * #name} and {@code :value} placeholders. Every request binds that to its own {@link Placeholders},
- * which gives a {@link Condition}, an {@link UpdateProgram}, a {@link Projection} or a {@link
- * KeyConditionExpression}: immutable, checked, ready to run against any number of items.
+ * <p>{@link ExpressionCache} parses an expression into a {@link Syntax} tree that still contains
+ * {@code #name} and {@code :value} placeholders. Binding the tree to a request's {@link
+ * Placeholders} produces an immutable {@link Condition}, {@link UpdateProgram}, {@link Projection}
+ * or {@link KeyConditionExpression}.
  *
- * <p>Every refusal is a {@link io.stillpoint.engine.error.ServiceException} with the service's
- * text. Where the service's documents do not give a text, it was taken from answers of the service
- * that others recorded in public test suites (dynalite, ScyllaDB Alternator, dynamodb-conformance).
+ * <p>Invalid expressions raise a {@link io.stillpoint.engine.error.ServiceException} with
+ * DynamoDB's message. Undocumented messages come from DynamoDB responses recorded by dynalite,
+ * ScyllaDB Alternator and dynamodb-conformance.
  */
 package io.stillpoint.engine.expression;

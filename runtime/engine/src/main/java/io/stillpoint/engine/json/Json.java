@@ -4,16 +4,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A JSON document as it was sent: numbers stay text, so that no digit is lost and no exponent is
- * expanded. Immutable; {@link JsonReader} makes it.
+ * An immutable JSON tree, produced by {@link JsonReader}. Numbers are kept as text, so parsing
+ * neither loses digits nor expands exponents.
  */
 public sealed interface Json {
 
-  /** An object. Keeps the order of the text; names are distinct. */
+  /** An object with distinct member names, in document order. */
   record Obj(Map<String, Json> members) implements Json {
-    /**
-     * The member, or null if it is absent or the JSON null: the service does not tell them apart.
-     */
+    /** Returns a member, or null if it is absent or JSON null. DynamoDB treats the two alike. */
     public Json get(String name) {
       Json value = members.get(name);
       return value == Null.INSTANCE ? null : value;
@@ -29,12 +27,12 @@ public sealed interface Json {
   /**
    * A number.
    *
-   * @param text its characters
-   * @param integral whether it has neither a point nor an exponent
+   * @param text the number as it appears in the document
+   * @param integral whether the text has neither a decimal point nor an exponent
    */
   record Num(String text, boolean integral) implements Json {}
 
-  /** A truth value. */
+  /** A boolean. */
   enum Bool implements Json {
     TRUE,
     FALSE

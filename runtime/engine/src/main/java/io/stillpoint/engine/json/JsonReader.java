@@ -23,27 +23,28 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads a request body. Work and stack are bounded by the body's length and {@link #MAX_DEPTH}.
+ * Parses a request body into a {@link Json} tree, in linear time and with recursion bounded by
+ * {@link #MAX_DEPTH}.
  *
- * <p>What is no JSON object gets a SerializationException without a message, as from the service;
- * so do malformed UTF-8, lone surrogates and a name that occurs twice in an object, which would
- * leave two readings of one request.
+ * <p>As in DynamoDB, a body that is not a JSON object raises a SerializationException with no
+ * message. Malformed UTF-8, lone surrogates and duplicate member names raise the same error,
+ * because they make a request ambiguous.
  */
 public final class JsonReader {
   /**
-   * The most arrays and objects that may enclose a value. The deepest item that the service takes
-   * has 32 levels, each of two objects, within at most eight levels of a request.
+   * Maximum nesting of arrays and objects. A valid item has at most 32 levels of two JSON
+   * containers each, and a request wraps an item in at most eight more.
    */
   public static final int MAX_DEPTH = 96;
 
-  /** The service's words for values that nest deeper than its 32 levels. */
+  /** DynamoDB's message for a value nested deeper than 32 levels. */
   public static final String TOO_DEEP =
       "Nesting Levels have exceeded supported limits: Attributes in the item have nested levels"
           + " beyond supported limit";
 
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
-          // Names come from clients: interning them would fill a table that is never emptied.
+          // Clients choose the names, so interning them would grow the symbol table without bound.
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
@@ -58,28 +59,34 @@ public final class JsonReader {
 
   private static final Json.Obj EMPTY = new Json.Obj(Map.of());
 
-  /** A larger body is decoded piece by piece, which takes less memory and more preparation. */
-  private static final int DECODED_AT_ONCE = 64 * 1024;
+  /**
+   * Bodies larger than this many bytes are decoded as a stream, which saves memory but is slower to
+   * set up.
+   */
+  private static final int STREAMING_THRESHOLD = 64 * 1024;
 
-  /** What is taken from the memory at a time; a request that needs less takes nothing. */
-  private static final int STEP = 64 * 1024;
+  /** Granularity of reservations from the memory budget. A smaller request reserves nothing. */
+  private static final int RESERVATION_BYTES = 64 * 1024;
 
   /**
-   * What a value takes beside its text, here and as the attribute value that it becomes, and what a
-   * member's name takes: measured with a million of the smallest.
+   * Heap overhead of one value, as a JSON node and as an attribute value, excluding its text. This
+   * constant and the next were measured with a million minimal values.
    */
   private static final int VALUE_BYTES = 100;
 
   private static final int MEMBER_BYTES = 110;
 
-  /** The text of a value, as JSON that is stored, and in the entry that has it. */
+  /**
+   * Copies of a value's text on the heap: the parsed string, the canonical JSON and the stored
+   * entry.
+   */
   private static final int COPIES = 3;
 
   private final JsonParser parser;
   private final SharedMemory.Grant memory;
 
-  /** Bytes that are needed and not taken yet. */
-  private long needed;
+  /** Bytes counted but not yet reserved from the memory budget. */
+  private long unreservedBytes;
 
   private JsonReader(JsonParser parser, SharedMemory.Grant memory) {
     this.parser = parser;
@@ -87,18 +94,18 @@ public final class JsonReader {
   }
 
   /**
-   * Reads a body that must be one JSON object.
+   * Parses a body that must consist of one JSON object.
    *
-   * @param memory what the request takes until it is answered, if that is much, is taken here
-   *     before it is used; also if this throws
-   * @throws ServiceException SerializationException if it is not; ValidationException {@link
-   *     #TOO_DEEP} if it nests deeper than {@link #MAX_DEPTH}; as {@link SharedMemory.Grant#add} if
-   *     there is no memory for it
+   * @param memory the reservation to which the request's estimated heap use is charged; the caller
+   *     releases it, even if parsing fails
+   * @throws ServiceException a SerializationException if the body is malformed, a
+   *     ValidationException if it nests deeper than {@link #MAX_DEPTH}, or the memory budget's
+   *     error if the budget is exhausted
    */
   public static Json.Obj parse(Bytes body, SharedMemory.Grant memory) {
     try (JsonParser parser = open(body)) {
       JsonReader reader = new JsonReader(parser, memory);
-      reader.need((long) COPIES * body.length());
+      reader.charge((long) COPIES * body.length());
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw malformed();
       }
@@ -113,11 +120,11 @@ public final class JsonReader {
   }
 
   /**
-   * A parser that cannot mistake the encoding: Jackson guesses UTF-16 from zero bytes and takes
-   * overlong UTF-8, so neither reaches it.
+   * Opens a parser over strictly decoded UTF-8. Given raw bytes, Jackson would infer UTF-16 from
+   * zero bytes and accept overlong UTF-8 sequences.
    */
   private static JsonParser open(Bytes body) throws IOException {
-    if (body.length() > DECODED_AT_ONCE) {
+    if (body.length() > STREAMING_THRESHOLD) {
       return openLarge(body);
     }
     boolean ascii = true;
@@ -128,7 +135,7 @@ public final class JsonReader {
       ascii &= b > 0;
     }
     if (ascii) {
-      // From text: given bytes, Jackson would guess again and set up a stream decoder.
+      // Fast path: ASCII needs no decoder.
       return FACTORY.createParser(new String(body.array(), StandardCharsets.ISO_8859_1));
     }
     try {
@@ -150,11 +157,11 @@ public final class JsonReader {
             new ByteArrayInputStream(body.array()), StandardCharsets.UTF_8.newDecoder()));
   }
 
-  private void need(long bytes) {
-    needed += bytes;
-    if (needed > STEP) {
-      memory.add(needed);
-      needed = 0;
+  private void charge(long bytes) {
+    unreservedBytes += bytes;
+    if (unreservedBytes > RESERVATION_BYTES) {
+      memory.add(unreservedBytes);
+      unreservedBytes = 0;
     }
   }
 
@@ -169,7 +176,7 @@ public final class JsonReader {
     String name = member();
     Json first = value(parser.nextToken(), depth);
     if (parser.nextToken() == JsonToken.END_OBJECT) {
-      // Nearly every attribute value is an object of one member.
+      // Fast path: nearly every attribute value is an object with one member.
       return new Json.Obj(Collections.singletonMap(name, first));
     }
     Map<String, Json> members = new LinkedHashMap<>();
@@ -183,8 +190,8 @@ public final class JsonReader {
   }
 
   private String member() throws IOException {
-    need(MEMBER_BYTES);
-    return wellFormed(parser.currentName());
+    charge(MEMBER_BYTES);
+    return requireWellFormed(parser.currentName());
   }
 
   private Json.Arr array(int depth) throws IOException {
@@ -198,28 +205,28 @@ public final class JsonReader {
   }
 
   private Json value(JsonToken token, int depth) throws IOException {
-    need(VALUE_BYTES);
+    charge(VALUE_BYTES);
     return switch (token) {
-      case VALUE_STRING -> new Json.Str(wellFormed(parser.getText()));
+      case VALUE_STRING -> new Json.Str(requireWellFormed(parser.getText()));
       case VALUE_NUMBER_INT -> new Json.Num(parser.getText(), true);
       case VALUE_NUMBER_FLOAT -> new Json.Num(parser.getText(), false);
       case VALUE_TRUE -> Json.Bool.TRUE;
       case VALUE_FALSE -> Json.Bool.FALSE;
       case VALUE_NULL -> Json.Null.INSTANCE;
-      case START_OBJECT -> object(deeper(depth));
-      case START_ARRAY -> array(deeper(depth));
+      case START_OBJECT -> object(nextDepth(depth));
+      case START_ARRAY -> array(nextDepth(depth));
       default -> throw malformed();
     };
   }
 
-  private static int deeper(int depth) {
+  private static int nextDepth(int depth) {
     if (depth == MAX_DEPTH) {
       throw ServiceException.validation(TOO_DEEP);
     }
     return depth + 1;
   }
 
-  private static String wellFormed(String text) {
+  private static String requireWellFormed(String text) {
     if (!Strings.wellFormed(text)) {
       throw malformed();
     }

@@ -8,22 +8,20 @@ import java.math.BigDecimal;
 import java.util.Map;
 
 /**
- * Builds a response's JSON. Stored items go in as the bytes they are stored in, unparsed.
+ * Builds a JSON response. Stored items can be appended as raw bytes, without being parsed.
  *
- * <p>Commas are the writer's work; that names and values alternate and brackets match is the
- * caller's. Not thread-safe.
+ * <p>The writer inserts commas. The caller must alternate names with values and balance brackets.
+ * Not thread-safe.
  */
 public final class JsonWriter {
   private final BytesBuilder out;
-  private boolean comma;
+  private boolean needsComma;
 
   public JsonWriter() {
     this(256);
   }
 
-  /**
-   * @param capacity bytes to reserve
-   */
+  /** Creates a writer whose buffer has the given initial capacity in bytes. */
   public JsonWriter(int capacity) {
     out = new BytesBuilder(capacity);
   }
@@ -44,12 +42,12 @@ public final class JsonWriter {
     return close(']');
   }
 
-  /** A member's name; its value comes next. */
+  /** Writes a member name. The caller writes its value next. */
   public JsonWriter name(String name) {
     separate();
     CanonicalJson.appendString(out, name);
     out.append(':');
-    comma = false;
+    needsComma = false;
     return this;
   }
 
@@ -65,41 +63,41 @@ public final class JsonWriter {
     return this;
   }
 
-  /** A number in plain digits, without an exponent. */
+  /** Writes a number without an exponent. */
   public JsonWriter value(BigDecimal number) {
     separate();
     out.appendAscii(number.toPlainString());
     return this;
   }
 
-  public JsonWriter value(boolean truth) {
+  public JsonWriter value(boolean flag) {
     separate();
-    out.appendAscii(truth ? "true" : "false");
+    out.appendAscii(flag ? "true" : "false");
     return this;
   }
 
-  /** One attribute value, in canonical DynamoDB JSON. */
+  /** Writes an attribute value as canonical DynamoDB JSON. */
   public JsonWriter value(AttributeValue value) {
     separate();
     CanonicalJson.append(out, value);
     return this;
   }
 
-  /** An item or a part of one, in canonical DynamoDB JSON. */
+  /** Writes an attribute map as canonical DynamoDB JSON. */
   public JsonWriter value(Map<String, AttributeValue> attributes) {
     separate();
     CanonicalJson.append(out, attributes);
     return this;
   }
 
-  /** A value that is JSON already, such as a stored item: copied, not looked at. */
+  /** Copies a value that is already encoded as JSON, without validating it. */
   public JsonWriter raw(Bytes json) {
     separate();
     out.append(json);
     return this;
   }
 
-  /** {@link #name(String)} and {@link #value(String)}; nothing at all where the text is null. */
+  /** Writes a string member, or nothing if {@code text} is null. */
   public JsonWriter member(String name, String text) {
     return text == null ? this : name(name).value(text);
   }
@@ -108,37 +106,37 @@ public final class JsonWriter {
     return name(name).value(number);
   }
 
-  public JsonWriter member(String name, boolean truth) {
-    return name(name).value(truth);
+  public JsonWriter member(String name, boolean flag) {
+    return name(name).value(flag);
   }
 
-  /** Bytes so far: what a page limit counts. */
+  /** Returns the number of bytes written so far. */
   public int length() {
     return out.length();
   }
 
-  /** The JSON so far. */
+  /** Returns the UTF-8 JSON written so far. */
   public Bytes toBytes() {
     return out.toBytes();
   }
 
   private void separate() {
-    if (comma) {
+    if (needsComma) {
       out.append(',');
     }
-    comma = true;
+    needsComma = true;
   }
 
   private JsonWriter open(char bracket) {
     separate();
     out.append(bracket);
-    comma = false;
+    needsComma = false;
     return this;
   }
 
   private JsonWriter close(char bracket) {
     out.append(bracket);
-    comma = true;
+    needsComma = true;
     return this;
   }
 }

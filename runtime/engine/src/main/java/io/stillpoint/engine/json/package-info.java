@@ -1,2 +1,2 @@
-/** JSON in and out: bounded reading of request bodies, and responses that splice stored bytes. */
+/** Parses request bodies within memory and depth limits, and writes JSON responses. */
 package io.stillpoint.engine.json;

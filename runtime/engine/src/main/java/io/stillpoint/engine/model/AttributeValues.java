@@ -17,40 +17,40 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decodes attribute values whose JSON types were checked, with the service's rules for values:
- * exactly one datatype, numbers within bounds, sets neither empty nor with duplicates (DDB-8), at
- * most {@value #MAX_LEVELS} levels.
+ * Decodes type-checked JSON into attribute values and enforces DynamoDB's rules (DDB-8): exactly
+ * one data type, numbers in range, non-empty sets without duplicates, and at most {@value
+ * #MAX_LEVELS} nesting levels.
  */
 final class AttributeValues {
-  /** The levels of a value, the innermost scalar included. */
+  /** Maximum nesting of a value, counting the innermost scalar. */
   private static final int MAX_LEVELS = 32;
 
-  /** The most bytes of an attribute's name. */
-  private static final int MAX_NAME = 65_535;
+  /** Maximum length of an attribute name in UTF-8 bytes. */
+  private static final int MAX_NAME_BYTES = 65_535;
 
   private static final String INVALID = "One or more parameter values were invalid: ";
   private static final String NOT_NUMERIC = "The parameter cannot be converted to a numeric value";
   private static final String EMPTY =
       "Supplied AttributeValue is empty, must contain exactly one of the supported datatypes";
-  private static final String SEVERAL =
+  private static final String MULTIPLE_TYPES =
       "Supplied AttributeValue has more than one datatypes set, must contain exactly one of the"
           + " supported datatypes";
 
   private AttributeValues() {}
 
   /**
-   * An item's or a key's attributes.
+   * Decodes the attributes of an item or key.
    *
-   * @throws InvalidValueException for the first value that the service refuses
+   * @throws InvalidValueException for the first invalid value
    */
   static Map<String, AttributeValue> decodeAll(Json.Obj attributes) {
     return members(attributes, 1);
   }
 
   /**
-   * One value.
+   * Decodes one value.
    *
-   * @throws InvalidValueException if the service refuses it
+   * @throws InvalidValueException if the value is invalid
    */
   static AttributeValue decode(Json.Obj value) {
     return decode(value, 1);
@@ -66,16 +66,16 @@ final class AttributeValues {
   }
 
   /**
-   * An attribute's name has 1 to 65,535 bytes (Developer Guide, "Naming rules"); a map's keys are
-   * bounded above only.
+   * Checks that a name has at most 65,535 bytes (Developer Guide, "Naming rules"). A top-level
+   * attribute name must also be non-empty.
    */
-  static void checkName(String name, boolean attribute) {
-    if (attribute && name.isEmpty()) {
-      throw InvalidValueException.bare(INVALID + "The name of an attribute may not be empty");
+  static void checkName(String name, boolean topLevel) {
+    if (topLevel && name.isEmpty()) {
+      throw InvalidValueException.standalone(INVALID + "The name of an attribute may not be empty");
     }
-    if (name.length() > MAX_NAME / 3 && Strings.utf8Length(name) > MAX_NAME) {
-      throw InvalidValueException.bare(
-          "Attribute name is too large, must be less than " + (MAX_NAME + 1) + " bytes");
+    if (name.length() > MAX_NAME_BYTES / 3 && Strings.utf8Length(name) > MAX_NAME_BYTES) {
+      throw InvalidValueException.standalone(
+          "Attribute name is too large, must be less than " + (MAX_NAME_BYTES + 1) + " bytes");
     }
   }
 
@@ -88,7 +88,7 @@ final class AttributeValues {
 
   private static AttributeValue decode(Json.Obj object, int level) {
     if (level > MAX_LEVELS) {
-      throw InvalidValueException.bare(JsonReader.TOO_DEEP);
+      throw InvalidValueException.standalone(JsonReader.TOO_DEEP);
     }
     AttributeValue value = null;
     int datatypes = 0;
@@ -102,20 +102,22 @@ final class AttributeValues {
       }
     }
     if (datatypes != 1) {
-      throw new InvalidValueException(datatypes == 0 ? EMPTY : SEVERAL);
+      throw new InvalidValueException(datatypes == 0 ? EMPTY : MULTIPLE_TYPES);
     }
     return value;
   }
 
-  /** The value of one member, or null if its name is no datatype. */
+  /**
+   * Decodes a member such as {@code "S": "text"}, or returns null if its name is not a data type.
+   */
   private static AttributeValue datatype(String type, Json json, int level) {
     return switch (type) {
       case "S" -> new AttributeValue.S(text(json));
       case "N" -> new AttributeValue.N(number(text(json)));
       case "B" -> new AttributeValue.B(bytes(json));
-      case "BOOL" -> new AttributeValue.Bool(truth(json));
+      case "BOOL" -> new AttributeValue.Bool(bool(json));
       case "NULL" -> {
-        if (!truth(json)) {
+        if (!bool(json)) {
           throw new InvalidValueException(
               INVALID + "Null attribute value types must have the value of true");
         }
@@ -137,7 +139,7 @@ final class AttributeValues {
   }
 
   private static AttributeValue strings(List<String> elements) {
-    notEmpty(elements, "An string set  may not be empty");
+    requireNonEmpty(elements, "An string set  may not be empty");
     if (new HashSet<>(elements).size() < elements.size()) {
       throw new InvalidValueException(
           INVALID + "Input collection " + elements + " contains duplicates.");
@@ -146,7 +148,7 @@ final class AttributeValues {
   }
 
   private static AttributeValue numbers(List<String> elements) {
-    notEmpty(elements, "An number set  may not be empty");
+    requireNonEmpty(elements, "An number set  may not be empty");
     List<BigDecimal> numbers = elements.stream().map(AttributeValues::number).toList();
     if (new HashSet<>(numbers).size() < numbers.size()) {
       throw new InvalidValueException("Input collection contains duplicates");
@@ -155,7 +157,7 @@ final class AttributeValues {
   }
 
   private static AttributeValue binaries(List<String> elements) {
-    notEmpty(elements, "Binary sets should not be empty");
+    requireNonEmpty(elements, "Binary sets should not be empty");
     if (new HashSet<>(elements).size() < elements.size()) {
       throw new InvalidValueException(
           INVALID + "Input collection " + elements + "of type BS contains duplicates.");
@@ -164,7 +166,7 @@ final class AttributeValues {
         elements.stream().map(text -> Bytes.wrap(Base64.getDecoder().decode(text))).toList());
   }
 
-  private static void notEmpty(List<String> elements, String message) {
+  private static void requireNonEmpty(List<String> elements, String message) {
     if (elements.isEmpty()) {
       throw new InvalidValueException(INVALID + message);
     }
@@ -196,7 +198,7 @@ final class AttributeValues {
     return ((Json.Str) json).value();
   }
 
-  /** A list's texts; the service takes a null element for no value at all. */
+  /** Returns the elements of a set as strings, rejecting JSON null. */
   private static List<String> texts(Json json) {
     List<String> texts = new ArrayList<>();
     for (Json element : ((Json.Arr) json).elements()) {
@@ -212,7 +214,9 @@ final class AttributeValues {
     return Bytes.wrap(Base64.getDecoder().decode(text(json)));
   }
 
-  private static boolean truth(Json json) {
-    return json instanceof Json.Str text ? TypeCheck.truth(text.value()) : json == Json.Bool.TRUE;
+  private static boolean bool(Json json) {
+    return json instanceof Json.Str text
+        ? TypeCheck.parseBoolean(text.value())
+        : json == Json.Bool.TRUE;
   }
 }

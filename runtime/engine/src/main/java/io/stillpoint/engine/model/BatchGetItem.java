@@ -1,8 +1,8 @@
 package io.stillpoint.engine.model;
 
-import static io.stillpoint.engine.validation.Constraint.longest;
+import static io.stillpoint.engine.validation.Constraint.maxLength;
+import static io.stillpoint.engine.validation.Constraint.minLength;
 import static io.stillpoint.engine.validation.Constraint.present;
-import static io.stillpoint.engine.validation.Constraint.shortest;
 import static io.stillpoint.engine.validation.Shape.member;
 
 import io.stillpoint.engine.json.Json;
@@ -15,19 +15,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * BatchGetItem: at most 100 keys.
+ * A validated BatchGetItem request with at most 100 keys.
  *
- * @param tables in the order of the request, each once
+ * @param tables the keys of each distinct table, in request order
  */
 public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsumedCapacity) {
   private static final int MAX_KEYS = 100;
 
   /**
-   * The keys of one table.
+   * The keys to read from one table.
    *
-   * @param keys distinct; checked against the key schema once the table is known
-   * @param projectionExpression null if none was sent
-   * @param attributes names only
+   * @param keys distinct keys, not yet checked against the key schema
+   * @param projectionExpression null if absent
+   * @param attributes the name placeholders of the projection
    */
   public record Keys(
       TableRef table,
@@ -56,25 +56,26 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
                           "Keys",
                           Shape.list(Shape.innerAttributes()),
                           present(),
-                          shortest(1),
-                          longest(MAX_KEYS)),
+                          minLength(1),
+                          maxLength(MAX_KEYS)),
                       Shapes.ATTRIBUTES_TO_GET,
                       Shapes.CONSISTENT_READ,
                       Shapes.PROJECTION,
                       Shapes.NAMES),
                   Shape.PACKAGE + "KeysAndAttributes"),
               present(),
-              shortest(1),
+              minLength(1),
               Shapes.TABLE_NAMES),
           Shapes.CONSUMED_CAPACITY);
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static BatchGetItem from(Json.Obj request) {
-    Input input = Input.checked(request, SHAPE);
+    Input input = Input.validate(request, SHAPE);
     List<Keys> tables = new ArrayList<>();
     int[] count = {0};
     input
@@ -86,7 +87,7 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
 
   private static Keys keys(TableRef table, Input input, int[] count) {
     Parameters.checkExpressions(input, List.of("ProjectionExpression"), List.of("AttributesToGet"));
-    Parameters.refuse(input, "AttributesToGet");
+    Parameters.rejectIfPresent(input, "AttributesToGet");
     ExpressionAttributes attributes = ExpressionAttributes.from(input);
     List<Map<String, AttributeValue>> keys = new ArrayList<>();
     Set<Map<String, AttributeValue>> seen = new HashSet<>();
@@ -103,7 +104,7 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
     return new Keys(
         table,
         keys,
-        input.truth("ConsistentRead", false),
+        input.bool("ConsistentRead", false),
         input.text("ProjectionExpression"),
         attributes);
   }

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.model;
 
-import static io.stillpoint.engine.validation.Constraint.longest;
+import static io.stillpoint.engine.validation.Constraint.maxLength;
+import static io.stillpoint.engine.validation.Constraint.minLength;
 import static io.stillpoint.engine.validation.Constraint.present;
-import static io.stillpoint.engine.validation.Constraint.shortest;
 import static io.stillpoint.engine.validation.Shape.member;
 
 import io.stillpoint.engine.json.Json;
@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * BatchWriteItem: at most 25 puts and deletes. That no two of them have the same key is checked
- * once the tables are known.
+ * A validated BatchWriteItem request with at most 25 puts and deletes. The operation checks for
+ * duplicate keys later, because that needs the key schemas.
  *
- * @param tables in the order of the request, each once
+ * @param tables the writes to each distinct table, in request order
  */
 public record BatchWriteItem(
     List<Writes> tables,
@@ -32,7 +32,7 @@ public record BatchWriteItem(
     }
   }
 
-  /** One write. */
+  /** A put or a delete. */
   public sealed interface Write {}
 
   /**
@@ -68,17 +68,18 @@ public record BatchWriteItem(
                           member("PutRequest", Shape.struct("PutRequest", Shapes.ITEM)))),
                   "java.util.List<" + Shape.PACKAGE + "WriteRequest>"),
               present(),
-              shortest(1),
+              minLength(1),
               Shapes.TABLE_NAMES,
-              new Constraint.Values(List.of(longest(MAX_WRITES), shortest(1)))));
+              new Constraint.MapValues(List.of(maxLength(MAX_WRITES), minLength(1)))));
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static BatchWriteItem from(Json.Obj request) {
-    Input input = Input.checked(request, SHAPE);
+    Input input = Input.validate(request, SHAPE);
     Input tables = input.struct("RequestItems");
     List<Writes> all = new ArrayList<>();
     int count = 0;

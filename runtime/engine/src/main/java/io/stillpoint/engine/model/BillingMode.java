@@ -1,6 +1,8 @@
 package io.stillpoint.engine.model;
 
-/** How a table is paid for; Stillpoint keeps and shows it, and limits nothing by it. */
+/**
+ * A table's billing mode. Stillpoint stores and reports the mode but never throttles by capacity.
+ */
 public enum BillingMode {
   PROVISIONED,
   PAY_PER_REQUEST

@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * CreateTable.
+ * A validated CreateTable request.
  *
  * @param throughput {@link Throughput#NONE} for PAY_PER_REQUEST
- * @param indexes local ones first, each in the order of the request
- * @param onDemandThroughput null if none was sent
- * @param warmThroughput null if none was sent
+ * @param indexes the local indexes followed by the global indexes, each in request order
+ * @param onDemandThroughput null if absent
+ * @param warmThroughput null if absent
  */
 public record CreateTable(
     TableRef table,
@@ -62,14 +62,16 @@ public record CreateTable(
           Shapes.any("GlobalTableSettingsReplicationMode"));
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static CreateTable from(Json.Obj request) {
-    Input input = TableParameters.checked(request, SHAPE);
-    refuseUnsupported(input);
-    BillingMode billing = input.constant("BillingMode", BillingMode.class, BillingMode.PROVISIONED);
+    Input input = TableParameters.validate(request, SHAPE);
+    rejectUnsupported(input);
+    BillingMode billing =
+        input.enumValue("BillingMode", BillingMode.class, BillingMode.PROVISIONED);
     Throughput throughput = throughput(input, billing);
     Map<String, AttributeValue.Type> definitions = IndexParameters.definitions(input);
     KeySchema key = key(input, definitions);
@@ -89,19 +91,19 @@ public record CreateTable(
         key,
         billing,
         throughput,
-        input.constant("TableClass", TableClass.class, TableClass.STANDARD),
-        input.truth("DeletionProtectionEnabled", false),
+        input.enumValue("TableClass", TableClass.class, TableClass.STANDARD),
+        input.bool("DeletionProtectionEnabled", false),
         indexes,
         OnDemandThroughput.from(input.struct("OnDemandThroughput")),
         WarmThroughput.from(input.struct("WarmThroughput")));
   }
 
-  private static void refuseUnsupported(Input input) {
-    TableParameters.refuseUnsupported(input);
+  private static void rejectUnsupported(Input input) {
+    TableParameters.rejectUnsupported(input);
     if (input.object().get("Tags") instanceof Json.Arr tags && !tags.elements().isEmpty()) {
       throw Parameters.unsupported("Tags");
     }
-    Parameters.refuse(
+    Parameters.rejectIfPresent(
         input, "ResourcePolicy", "GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
   }
 
@@ -177,7 +179,7 @@ public record CreateTable(
                 + key.hash().name());
       }
       indexes.add(IndexParameters.index(index, IndexDefinition.Kind.LOCAL, indexKey));
-      checkName(index, names);
+      requireUniqueName(index, names);
     }
     if (indexes.size() > MAX_LOCAL_INDEXES) {
       throw Input.invalid(
@@ -216,7 +218,7 @@ public record CreateTable(
                 + index.text("IndexName")
                 + " when BillingMode is PROVISIONED");
       }
-      checkName(index, names);
+      requireUniqueName(index, names);
     }
     if (indexes.size() > MAX_GLOBAL_INDEXES) {
       throw Input.invalid(
@@ -227,7 +229,7 @@ public record CreateTable(
     return indexes;
   }
 
-  private static void checkName(Input index, Set<String> names) {
+  private static void requireUniqueName(Input index, Set<String> names) {
     if (!names.add(index.text("IndexName"))) {
       throw Input.invalid(INVALID + "Duplicate index name: " + index.text("IndexName"));
     }

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * DeleteItem.
+ * A validated DeleteItem request.
  *
- * @param key checked against the key schema once the table is known
- * @param conditionExpression null if none was sent
+ * @param key not yet checked against the key schema
+ * @param conditionExpression null if absent
  * @param returnValues NONE or ALL_OLD
  */
 public record DeleteItem(
@@ -39,18 +39,19 @@ public record DeleteItem(
           Shapes.ON_CONDITION_FAILURE);
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static DeleteItem from(Json.Obj request) {
-    Input input = Input.checked(request, SHAPE);
+    Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(
         input, List.of("ConditionExpression"), List.of("Expected", "ConditionalOperator"));
-    Parameters.refuse(input, "Expected", "ConditionalOperator");
+    Parameters.rejectIfPresent(input, "Expected", "ConditionalOperator");
     Map<String, AttributeValue> key = input.attributes("Key");
     ReturnValues returnValues =
-        input.constant("ReturnValues", ReturnValues.class, ReturnValues.NONE);
+        input.enumValue("ReturnValues", ReturnValues.class, ReturnValues.NONE);
     if (returnValues != ReturnValues.NONE && returnValues != ReturnValues.ALL_OLD) {
       throw Input.invalid("ReturnValues can only be ALL_OLD or NONE");
     }

@@ -3,17 +3,18 @@ package io.stillpoint.engine.model;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
 
-/** DeleteTable. */
+/** A validated DeleteTable request. */
 public record DeleteTable(TableRef table) {
   private static final Shape.Struct SHAPE =
       Shape.struct("DeleteTableInput", TableShapes.TABLE_NAME);
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static DeleteTable from(Json.Obj request) {
-    return new DeleteTable(TableParameters.checked(request, SHAPE).table("TableName"));
+    return new DeleteTable(TableParameters.validate(request, SHAPE).table("TableName"));
   }
 }

@@ -3,18 +3,19 @@ package io.stillpoint.engine.model;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
 
-/** DescribeContinuousBackups: tools call it; backups come later. */
+/** A validated DescribeContinuousBackups request. */
 public record DescribeContinuousBackups(TableRef table) {
   private static final Shape.Struct SHAPE =
       Shape.struct("DescribeContinuousBackupsInput", TableShapes.TABLE_NAME);
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static DescribeContinuousBackups from(Json.Obj request) {
     return new DescribeContinuousBackups(
-        TableParameters.checked(request, SHAPE).table("TableName"));
+        TableParameters.validate(request, SHAPE).table("TableName"));
   }
 }

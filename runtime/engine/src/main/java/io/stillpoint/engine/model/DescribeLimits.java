@@ -2,9 +2,9 @@ package io.stillpoint.engine.model;
 
 import io.stillpoint.engine.json.Json;
 
-/** DescribeLimits, which has no parameters. */
+/** A DescribeLimits request, which has no parameters. */
 public record DescribeLimits() {
-  /** Reads a request, whatever it holds. */
+  /** Accepts any request body. */
   public static DescribeLimits from(Json.Obj request) {
     return new DescribeLimits();
   }

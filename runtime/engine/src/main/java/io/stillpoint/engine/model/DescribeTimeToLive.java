@@ -3,17 +3,18 @@ package io.stillpoint.engine.model;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
 
-/** DescribeTimeToLive: tools call it; time to live comes later. */
+/** A validated DescribeTimeToLive request. */
 public record DescribeTimeToLive(TableRef table) {
   private static final Shape.Struct SHAPE =
       Shape.struct("DescribeTimeToLiveInput", TableShapes.TABLE_NAME);
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static DescribeTimeToLive from(Json.Obj request) {
-    return new DescribeTimeToLive(TableParameters.checked(request, SHAPE).table("TableName"));
+    return new DescribeTimeToLive(TableParameters.validate(request, SHAPE).table("TableName"));
   }
 }

@@ -7,10 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What stands for names and values in a request's expressions.
+ * A request's ExpressionAttributeNames and ExpressionAttributeValues.
  *
- * @param names {@code #name} to attribute name; empty if none were sent
- * @param values {@code :value} to value; empty if none were sent
+ * @param names {@code #name} to attribute name; empty if absent
+ * @param values {@code :value} to value; empty if absent
  */
 public record ExpressionAttributes(Map<String, String> names, Map<String, AttributeValue> values) {
   private static final int MAX_KEY_BYTES = 255;
@@ -24,10 +24,10 @@ public record ExpressionAttributes(Map<String, String> names, Map<String, Attrib
   }
 
   /**
-   * Reads ExpressionAttributeNames and ExpressionAttributeValues.
+   * Decodes ExpressionAttributeNames and ExpressionAttributeValues.
    *
-   * @throws io.stillpoint.engine.error.ServiceException ValidationException for an empty map, a key
-   *     that is no placeholder, or a value that is none
+   * @throws io.stillpoint.engine.error.ServiceException a ValidationException for an empty map, a
+   *     malformed placeholder or an invalid value
    */
   static ExpressionAttributes from(Input input) {
     Map<String, String> names = input.names("ExpressionAttributeNames");
@@ -36,12 +36,12 @@ public record ExpressionAttributes(Map<String, String> names, Map<String, Attrib
       return NONE;
     }
     if (names != null) {
-      placeholders("ExpressionAttributeNames", names, '#');
+      checkPlaceholders("ExpressionAttributeNames", names, '#');
       names.forEach(ExpressionAttributes::checkName);
     }
     Map<String, AttributeValue> decoded = new LinkedHashMap<>();
     if (values != null) {
-      placeholders("ExpressionAttributeValues", values, ':');
+      checkPlaceholders("ExpressionAttributeValues", values, ':');
       values.forEach((key, value) -> decoded.put(key, value(key, value)));
     }
     return new ExpressionAttributes(names == null ? Map.of() : names, decoded);
@@ -60,11 +60,11 @@ public record ExpressionAttributes(Map<String, String> names, Map<String, Attrib
     try {
       return AttributeValues.decode(value.object());
     } catch (InvalidValueException e) {
-      throw e.wrapped("ExpressionAttributeValues contains invalid value: ", " for key " + key);
+      throw e.withContext("ExpressionAttributeValues contains invalid value: ", " for key " + key);
     }
   }
 
-  private static void placeholders(String parameter, Map<String, ?> map, char sign) {
+  private static void checkPlaceholders(String parameter, Map<String, ?> map, char prefix) {
     if (map.isEmpty()) {
       throw Input.invalid(parameter + " must not be empty");
     }
@@ -77,7 +77,7 @@ public record ExpressionAttributes(Map<String, String> names, Map<String, Attrib
                 + " long; size of key: "
                 + size);
       }
-      boolean valid = key.length() > 1 && key.charAt(0) == sign;
+      boolean valid = key.length() > 1 && key.charAt(0) == prefix;
       for (int i = 1; i < key.length() && valid; i++) {
         char c = key.charAt(i);
         valid =

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * GetItem.
+ * A validated GetItem request.
  *
- * @param key checked against the key schema once the table is known
- * @param projectionExpression null if none was sent
- * @param attributes names only
+ * @param key not yet checked against the key schema
+ * @param projectionExpression null if absent
+ * @param attributes the name placeholders of the projection
  */
 public record GetItem(
     TableRef table,
@@ -33,19 +33,20 @@ public record GetItem(
           Shapes.NAMES);
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static GetItem from(Json.Obj request) {
-    Input input = Input.checked(request, SHAPE);
+    Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(input, List.of("ProjectionExpression"), List.of("AttributesToGet"));
-    Parameters.refuse(input, "AttributesToGet");
+    Parameters.rejectIfPresent(input, "AttributesToGet");
     Map<String, AttributeValue> key = input.attributes("Key");
     return new GetItem(
         input.table("TableName"),
         key,
-        input.truth("ConsistentRead", false),
+        input.bool("ConsistentRead", false),
         input.text("ProjectionExpression"),
         ExpressionAttributes.from(input),
         Parameters.consumedCapacity(input));

@@ -14,14 +14,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Rules of key schemas, attribute definitions and indexes within one request. */
+/** Validates and decodes the key schemas, attribute definitions and indexes of a table request. */
 final class IndexParameters {
-  /** The most attributes that the projections of a table's indexes may name in all. */
+  /**
+   * Maximum number of NonKeyAttributes across all indexes of a table (Developer Guide, "Quotas").
+   */
   private static final int MAX_NON_KEY_ATTRIBUTES = 100;
 
   private IndexParameters() {}
 
-  /** AttributeDefinitions, in their order; none if there are none. */
+  /** Decodes AttributeDefinitions in request order, or returns an empty map if they are absent. */
   static Map<String, AttributeValue.Type> definitions(Input input) {
     Map<String, AttributeValue.Type> definitions = new LinkedHashMap<>();
     for (Input definition : input.list("AttributeDefinitions")) {
@@ -36,12 +38,12 @@ final class IndexParameters {
     return definitions;
   }
 
-  /** The names of a key schema's attributes, in its order. */
+  /** Returns the attribute names of a KeySchema, in request order. */
   static List<String> keyNames(Input input) {
     return input.list("KeySchema").stream().map(element -> element.text("AttributeName")).toList();
   }
 
-  /** Every key attribute must be defined. */
+  /** Checks that AttributeDefinitions covers every key attribute. */
   static void checkDefined(List<String> keys, Map<String, AttributeValue.Type> definitions) {
     if (!definitions.keySet().containsAll(keys)) {
       throw Input.invalid(
@@ -53,7 +55,7 @@ final class IndexParameters {
     }
   }
 
-  /** A key schema is a HASH and perhaps a RANGE, of different names. */
+  /** Decodes a KeySchema: a HASH attribute, optionally followed by a different RANGE attribute. */
   static KeySchema keySchema(Input input, Map<String, AttributeValue.Type> definitions) {
     List<Input> elements = input.list("KeySchema");
     List<String> names = keyNames(input);
@@ -72,7 +74,9 @@ final class IndexParameters {
         names.size() == 2 ? attribute(names.get(1), definitions) : null);
   }
 
-  /** The key of a global index, which may have more attributes in the service. */
+  /**
+   * Decodes a global index's KeySchema, rejecting the multi-attribute keys that DynamoDB allows.
+   */
   static KeySchema globalKeySchema(Input input, Map<String, AttributeValue.Type> definitions) {
     if (input.list("KeySchema").size() > 2) {
       throw Parameters.unsupported("A global index with several HASH or RANGE attributes");
@@ -84,7 +88,7 @@ final class IndexParameters {
     return new KeyAttribute(name, definitions.get(name));
   }
 
-  /** An index's projection. */
+  /** Decodes an index's Projection. */
   static Projection projection(Input index) {
     Input projection = index.struct("Projection");
     String type = projection.text("ProjectionType");
@@ -104,7 +108,7 @@ final class IndexParameters {
         Projection.Type.valueOf(type), Objects.requireNonNullElse(attributes, List.of()));
   }
 
-  /** An index, once its key is checked. */
+  /** Decodes an index whose key schema the caller has already validated. */
   static NewIndex index(Input input, IndexDefinition.Kind kind, KeySchema key) {
     Throughput throughput = TableParameters.throughput(input);
     return new NewIndex(
@@ -117,7 +121,7 @@ final class IndexParameters {
         WarmThroughput.from(input.struct("WarmThroughput")));
   }
 
-  /** Definitions that no key uses are refused: a table stores none. */
+  /** Checks that every attribute definition is used by the key of the table or of an index. */
   static void checkAllUsed(Map<String, AttributeValue.Type> definitions, List<KeySchema> keys) {
     List<String> used = new ArrayList<>();
     for (KeySchema key : keys) {
@@ -137,7 +141,7 @@ final class IndexParameters {
     }
   }
 
-  /** Developer Guide, "Quotas": at most 100 projected attributes over all indexes. */
+  /** Checks the limit on projected attributes. */
   static void checkProjected(List<NewIndex> indexes) {
     int projected =
         indexes.stream().mapToInt(index -> index.projection().nonKeyAttributes().size()).sum();

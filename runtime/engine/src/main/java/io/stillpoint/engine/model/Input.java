@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The members of a request, or of a structure in one, whose JSON types were checked. */
+/** Provides typed access to the members of a type-checked request or nested structure. */
 record Input(Json.Obj object) {
 
   /**
-   * Checks a request's types, then its constraints.
+   * Validates a request with {@link TypeCheck} and then {@link ConstraintCheck}.
    *
-   * @throws ServiceException as {@link TypeCheck} and {@link ConstraintCheck}
+   * @throws ServiceException if either check fails
    */
-  static Input checked(Json.Obj request, Shape.Struct shape) {
+  static Input validate(Json.Obj request, Shape.Struct shape) {
     TypeCheck.check(request, shape);
     ConstraintCheck.check(request, shape);
     return new Input(request);
@@ -35,44 +35,44 @@ record Input(Json.Obj object) {
     return object.get(name) != null;
   }
 
-  /** A text, or null. */
+  /** Returns a string member, or null if it is absent. */
   String text(String name) {
     return object.get(name) instanceof Json.Str text ? text.value() : null;
   }
 
-  /** A truth value, or the given one if there is none. */
-  boolean truth(String name, boolean absent) {
+  /** Returns a boolean member, or the default if it is absent. */
+  boolean bool(String name, boolean defaultValue) {
     Json value = object.get(name);
     if (value instanceof Json.Str text) {
-      return TypeCheck.truth(text.value());
+      return TypeCheck.parseBoolean(text.value());
     }
-    return value == null ? absent : value == Json.Bool.TRUE;
+    return value == null ? defaultValue : value == Json.Bool.TRUE;
   }
 
-  /** A whole number, or null. */
+  /** Returns an integer member, or null if it is absent. */
   Long number(String name) {
     return object.get(name) instanceof Json.Num number ? WholeNumber.of(number) : null;
   }
 
-  /** A count, held to the range of int; the given one if there is none. */
-  int count(String name, int absent) {
+  /** Returns an integer member clamped to the range of int, or the default if it is absent. */
+  int count(String name, int defaultValue) {
     Long number = number(name);
     return number == null
-        ? absent
+        ? defaultValue
         : (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, number));
   }
 
-  /** The constant that a text names, or the given one if there is no text. */
-  <E extends Enum<E>> E constant(String name, Class<E> type, E absent) {
+  /** Returns an enum member, or the default if it is absent. */
+  <E extends Enum<E>> E enumValue(String name, Class<E> type, E defaultValue) {
     String text = text(name);
-    return text == null ? absent : Enum.valueOf(type, text);
+    return text == null ? defaultValue : Enum.valueOf(type, text);
   }
 
   TableRef table(String name) {
     return TableRef.of(text(name));
   }
 
-  /** A list's texts, or null. */
+  /** Returns a list of strings, or null if the member is absent. */
   List<String> texts(String name) {
     if (!(object.get(name) instanceof Json.Arr array)) {
       return null;
@@ -86,12 +86,12 @@ record Input(Json.Obj object) {
     return texts;
   }
 
-  /** A structure, or null. */
+  /** Returns a nested structure, or null if it is absent. */
   Input struct(String name) {
     return object.get(name) instanceof Json.Obj struct ? new Input(struct) : null;
   }
 
-  /** A list's structures; an absent list has none. */
+  /** Returns a list of structures, which is empty if the member is absent. */
   List<Input> list(String name) {
     List<Input> structs = new ArrayList<>();
     if (object.get(name) instanceof Json.Arr array) {
@@ -102,14 +102,14 @@ record Input(Json.Obj object) {
     return structs;
   }
 
-  /** A map's structures, or null. */
+  /** Returns a map of structures, or null if the member is absent. */
   Map<String, Input> structs(String name) {
     return map(
         name,
         value -> new Input(value instanceof Json.Obj object ? object : new Json.Obj(Map.of())));
   }
 
-  /** A map of texts, or null. */
+  /** Returns a map of strings, or null if the member is absent. */
   Map<String, String> names(String name) {
     return map(name, value -> value instanceof Json.Str text ? text.value() : "");
   }
@@ -124,9 +124,9 @@ record Input(Json.Obj object) {
   }
 
   /**
-   * An item or a key, or null.
+   * Decodes an item or key, or returns null if the member is absent.
    *
-   * @throws InvalidValueException for the first value that the service refuses
+   * @throws InvalidValueException for the first invalid value
    */
   Map<String, AttributeValue> attributes(String name) {
     return object.get(name) instanceof Json.Obj attributes

@@ -4,29 +4,29 @@ import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 
 /**
- * An attribute value that the service refuses. Some parameters put words around the message, but
- * not around every message.
+ * Signals an invalid attribute value. For some parameters DynamoDB adds context to the message,
+ * such as the placeholder's name; a standalone message never receives that context.
  */
 final class InvalidValueException extends ServiceException {
   private static final long serialVersionUID = 1L;
 
-  private final boolean bare;
+  private final boolean standalone;
 
-  private InvalidValueException(String message, boolean bare) {
+  private InvalidValueException(String message, boolean standalone) {
     super(ErrorType.VALIDATION, message);
-    this.bare = bare;
+    this.standalone = standalone;
   }
 
   InvalidValueException(String message) {
     this(message, false);
   }
 
-  /** One whose message stands alone wherever the value was. */
-  static InvalidValueException bare(String message) {
+  /** Creates an exception whose message {@link #withContext} leaves unchanged. */
+  static InvalidValueException standalone(String message) {
     return new InvalidValueException(message, true);
   }
 
-  ServiceException wrapped(String before, String after) {
-    return bare ? this : ServiceException.validation(before + getMessage() + after);
+  ServiceException withContext(String prefix, String suffix) {
+    return standalone ? this : ServiceException.validation(prefix + getMessage() + suffix);
   }
 }

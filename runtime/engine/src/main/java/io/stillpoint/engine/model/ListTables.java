@@ -2,9 +2,9 @@ package io.stillpoint.engine.model;
 
 import static io.stillpoint.engine.validation.Constraint.atLeast;
 import static io.stillpoint.engine.validation.Constraint.atMost;
-import static io.stillpoint.engine.validation.Constraint.longest;
 import static io.stillpoint.engine.validation.Constraint.matching;
-import static io.stillpoint.engine.validation.Constraint.shortest;
+import static io.stillpoint.engine.validation.Constraint.maxLength;
+import static io.stillpoint.engine.validation.Constraint.minLength;
 import static io.stillpoint.engine.validation.Shape.member;
 
 import io.stillpoint.engine.json.Json;
@@ -12,10 +12,10 @@ import io.stillpoint.engine.validation.Constraint;
 import io.stillpoint.engine.validation.Shape;
 
 /**
- * ListTables.
+ * A validated ListTables request.
  *
  * @param exclusiveStartTableName null for the first page
- * @param limit 1 to 100; 100 if none was sent
+ * @param limit 1 to 100; 100 by default
  */
 public record ListTables(String exclusiveStartTableName, int limit) {
   private static final int MAX_LIMIT = 100;
@@ -28,16 +28,17 @@ public record ListTables(String exclusiveStartTableName, int limit) {
               "ExclusiveStartTableName",
               Shape.Scalar.STRING,
               matching(Constraint.NAME_PATTERN),
-              shortest(3),
-              longest(255)));
+              minLength(3),
+              maxLength(255)));
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static ListTables from(Json.Obj request) {
-    Input input = Input.checked(request, SHAPE);
+    Input input = Input.validate(request, SHAPE);
     return new ListTables(input.text("ExclusiveStartTableName"), input.count("Limit", MAX_LIMIT));
   }
 }

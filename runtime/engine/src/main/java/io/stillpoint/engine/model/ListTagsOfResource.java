@@ -4,18 +4,19 @@ import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
 import io.stillpoint.engine.validation.TableNames;
 
-/** ListTagsOfResource: tools call it; tags come later. */
+/** A validated ListTagsOfResource request. */
 public record ListTagsOfResource(TableRef table) {
   private static final Shape.Struct SHAPE =
       Shape.struct("ListTagsOfResourceInput", Shapes.text("ResourceArn"), Shapes.text("NextToken"));
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static ListTagsOfResource from(Json.Obj request) {
-    Input input = Input.checked(request, SHAPE);
+    Input input = Input.validate(request, SHAPE);
     String arn = input.text("ResourceArn");
     if (arn == null) {
       throw Input.invalid("Invalid TableArn");

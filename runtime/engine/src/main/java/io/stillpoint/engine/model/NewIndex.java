@@ -6,11 +6,11 @@ import io.stillpoint.format.table.Projection;
 import io.stillpoint.format.table.Throughput;
 
 /**
- * An index that a request wants created.
+ * An index to be created by CreateTable or UpdateTable.
  *
- * @param throughput {@link Throughput#NONE} for a local index, and where none was sent
- * @param onDemandThroughput null if none was sent
- * @param warmThroughput null if none was sent
+ * @param throughput {@link Throughput#NONE} for a local index, or if absent
+ * @param onDemandThroughput null if absent
+ * @param warmThroughput null if absent
  */
 public record NewIndex(
     String name,

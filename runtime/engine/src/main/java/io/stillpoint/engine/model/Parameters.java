@@ -5,17 +5,19 @@ import io.stillpoint.format.item.ItemSize;
 import java.util.List;
 import java.util.Map;
 
-/** Rules between the parameters of a request that several operations share. */
+/** Validates and decodes parameters that several item operations share. */
 final class Parameters {
   private Parameters() {}
 
   /**
-   * Expressions and the older parameters exclude each other; names and values need an expression.
+   * Checks that a request does not mix expressions with legacy parameters, and sends placeholders
+   * only together with an expression.
    *
-   * @param expressions the operation's expression parameters, in the order of its texts
-   * @param older the parameters that expressions replace
+   * @param expressions the operation's expression parameters, in the order of DynamoDB's error
+   *     message
+   * @param legacy the legacy parameters that the expressions replace
    */
-  static void checkExpressions(Input input, List<String> expressions, List<String> older) {
+  static void checkExpressions(Input input, List<String> expressions, List<String> legacy) {
     if (hasNone(input, expressions)
         && !input.has("ExpressionAttributeNames")
         && !input.has("ExpressionAttributeValues")) {
@@ -23,12 +25,12 @@ final class Parameters {
     }
     List<String> given = expressions.stream().filter(input::has).toList();
     if (!given.isEmpty()) {
-      List<String> olderGiven = older.stream().filter(input::has).toList();
-      if (!olderGiven.isEmpty()) {
+      List<String> legacyGiven = legacy.stream().filter(input::has).toList();
+      if (!legacyGiven.isEmpty()) {
         throw Input.invalid(
             "Can not use both expression and non-expression parameters in the same request:"
                 + " Non-expression parameters: {"
-                + String.join(", ", olderGiven)
+                + String.join(", ", legacyGiven)
                 + "} Expression parameters: {"
                 + String.join(", ", given)
                 + "}");
@@ -58,8 +60,8 @@ final class Parameters {
     return true;
   }
 
-  /** Refuses the first of these parameters that is there, by name. */
-  static void refuse(Input input, String... parameters) {
+  /** Rejects the request if it contains one of the given unsupported parameters. */
+  static void rejectIfPresent(Input input, String... parameters) {
     for (String parameter : parameters) {
       if (input.has(parameter)) {
         throw unsupported(parameter);
@@ -75,30 +77,30 @@ final class Parameters {
   }
 
   static ReturnConsumedCapacity consumedCapacity(Input input) {
-    return input.constant(
+    return input.enumValue(
         "ReturnConsumedCapacity", ReturnConsumedCapacity.class, ReturnConsumedCapacity.NONE);
   }
 
   static ReturnItemCollectionMetrics collectionMetrics(Input input) {
-    return input.constant(
+    return input.enumValue(
         "ReturnItemCollectionMetrics",
         ReturnItemCollectionMetrics.class,
         ReturnItemCollectionMetrics.NONE);
   }
 
   static ReturnValuesOnConditionCheckFailure onConditionCheckFailure(Input input) {
-    return input.constant(
+    return input.enumValue(
         "ReturnValuesOnConditionCheckFailure",
         ReturnValuesOnConditionCheckFailure.class,
         ReturnValuesOnConditionCheckFailure.NONE);
   }
 
   /**
-   * Select, or null; a projection asks for specific attributes, and these need a projection (API
-   * Reference, Query, Select).
+   * Decodes Select, or returns null if it is absent. SPECIFIC_ATTRIBUTES requires a projection, and
+   * every other value forbids one (API Reference, Query).
    */
   static Select select(Input input) {
-    Select select = input.constant("Select", Select.class, null);
+    Select select = input.enumValue("Select", Select.class, null);
     boolean projection = input.has("ProjectionExpression");
     if (projection && select != null && select != Select.SPECIFIC_ATTRIBUTES) {
       throw Input.invalid("Cannot specify the ProjectionExpression when choosing to get " + select);
@@ -109,34 +111,37 @@ final class Parameters {
               + " SPECIFIC_ATTRIBUTES");
     }
     if (select == Select.ALL_PROJECTED_ATTRIBUTES && !input.has("IndexName")) {
-      // So says the service, of a Scan too.
+      // DynamoDB uses this wording for Scan as well.
       throw Input.invalid(
           "ALL_PROJECTED_ATTRIBUTES can be used only when Querying using an IndexName");
     }
     return select;
   }
 
-  /** A table may be named once in a batch, by its name or by its ARN. */
+  /** Checks that a batch does not list a table twice, once by name and once by ARN. */
   static void checkDistinct(List<TableRef> tables) {
     if (tables.stream().map(TableRef::name).distinct().count() < tables.size()) {
       throw Input.invalid("One or more parameter values were invalid: a table is named twice");
     }
   }
 
-  /** An item is at most 400 KB, names included. */
+  /** Checks that an item is at most 400 KB, including attribute names. */
   static void checkSize(Map<String, AttributeValue> item) {
     if (ItemSize.of(item) > ItemSize.MAX_ITEM_SIZE) {
       throw Input.invalid("Item size has exceeded the maximum allowed size");
     }
   }
 
-  /** ExclusiveStartKey, or null; most of its errors say what the value is. */
+  /**
+   * Decodes ExclusiveStartKey, or returns null if it is absent. DynamoDB prefixes most errors about
+   * this parameter, except those about numbers and duplicates.
+   */
   static Map<String, AttributeValue> startKey(Input input) {
     try {
       return input.attributes("ExclusiveStartKey");
     } catch (InvalidValueException e) {
       String message = e.getMessage();
-      boolean bare =
+      boolean standalone =
           List.of(
                   "contains duplicates",
                   "number set",
@@ -145,7 +150,7 @@ final class Parameters {
                   "number with magnitude")
               .stream()
               .anyMatch(message::contains);
-      throw bare ? e : e.wrapped("The provided starting key is invalid: ", "");
+      throw standalone ? e : e.withContext("The provided starting key is invalid: ", "");
     }
   }
 }

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * PutItem.
+ * A validated PutItem request.
  *
- * @param item at most 400 KB; its keys are checked once the table is known
- * @param conditionExpression null if none was sent
+ * @param item at most 400 KB; not yet checked against the key schema
+ * @param conditionExpression null if absent
  * @param returnValues NONE or ALL_OLD
  */
 public record PutItem(
@@ -39,18 +39,19 @@ public record PutItem(
           Shapes.ON_CONDITION_FAILURE);
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static PutItem from(Json.Obj request) {
-    Input input = Input.checked(request, SHAPE);
+    Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(
         input, List.of("ConditionExpression"), List.of("Expected", "ConditionalOperator"));
-    Parameters.refuse(input, "Expected", "ConditionalOperator");
+    Parameters.rejectIfPresent(input, "Expected", "ConditionalOperator");
     Map<String, AttributeValue> item = input.attributes("Item");
     ReturnValues returnValues =
-        input.constant("ReturnValues", ReturnValues.class, ReturnValues.NONE);
+        input.enumValue("ReturnValues", ReturnValues.class, ReturnValues.NONE);
     if (returnValues != ReturnValues.NONE && returnValues != ReturnValues.ALL_OLD) {
       throw Input.invalid("ReturnValues can only be ALL_OLD or NONE");
     }

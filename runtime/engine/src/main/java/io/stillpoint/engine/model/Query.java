@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Query.
+ * A validated Query request.
  *
- * @param indexName null for the table itself
- * @param filterExpression null if none was sent
- * @param projectionExpression null if none was sent
- * @param select null if none was sent: what it means then depends on index and projection
- * @param limit {@link Integer#MAX_VALUE} if none was sent
- * @param exclusiveStartKey null for the first page; checked once the table is known
+ * @param indexName null to query the table
+ * @param filterExpression null if absent
+ * @param projectionExpression null if absent
+ * @param select null if absent; the default depends on the index and the projection
+ * @param limit {@link Integer#MAX_VALUE} if absent
+ * @param exclusiveStartKey null for the first page; not yet checked against the key schema
  */
 public record Query(
     TableRef table,
@@ -52,17 +52,18 @@ public record Query(
           Shapes.NAMES);
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static Query from(Json.Obj request) {
-    Input input = Input.checked(request, SHAPE);
+    Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(
         input,
         List.of("ProjectionExpression", "FilterExpression", "KeyConditionExpression"),
         List.of("AttributesToGet", "QueryFilter", "ConditionalOperator", "KeyConditions"));
-    Parameters.refuse(
+    Parameters.rejectIfPresent(
         input, "AttributesToGet", "QueryFilter", "ConditionalOperator", "KeyConditions");
     Map<String, AttributeValue> startKey = Parameters.startKey(input);
     if (!input.has("KeyConditionExpression")) {
@@ -79,8 +80,8 @@ public record Query(
         ExpressionAttributes.from(input),
         Parameters.select(input),
         input.count("Limit", Integer.MAX_VALUE),
-        input.truth("ConsistentRead", false),
-        input.truth("ScanIndexForward", true),
+        input.bool("ConsistentRead", false),
+        input.bool("ScanIndexForward", true),
         startKey,
         Parameters.consumedCapacity(input));
   }

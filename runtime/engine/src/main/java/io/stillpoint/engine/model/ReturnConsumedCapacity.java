@@ -1,6 +1,6 @@
 package io.stillpoint.engine.model;
 
-/** Whether an answer tells the capacity that it consumed, in all or by index too. */
+/** The level of detail at which a response reports consumed capacity. */
 public enum ReturnConsumedCapacity {
   NONE,
   TOTAL,

@@ -1,6 +1,6 @@
 package io.stillpoint.engine.model;
 
-/** Whether an answer tells the sizes of item collections. */
+/** Selects whether a response reports the sizes of the item collections that were written. */
 public enum ReturnItemCollectionMetrics {
   NONE,
   SIZE

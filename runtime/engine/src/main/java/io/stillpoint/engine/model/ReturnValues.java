@@ -1,6 +1,6 @@
 package io.stillpoint.engine.model;
 
-/** Which attributes a write returns (API Reference, ReturnValues). */
+/** Selects the attributes that a write returns (API Reference, ReturnValues). */
 public enum ReturnValues {
   NONE,
   ALL_OLD,

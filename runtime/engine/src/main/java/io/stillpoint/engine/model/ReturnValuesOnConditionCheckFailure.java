@@ -1,6 +1,6 @@
 package io.stillpoint.engine.model;
 
-/** Whether a failed condition returns the item that it failed on. */
+/** Selects whether the error for a failed condition includes the current item. */
 public enum ReturnValuesOnConditionCheckFailure {
   NONE,
   ALL_OLD

@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Scan.
+ * A validated Scan request.
  *
- * @param indexName null for the table itself
- * @param filterExpression null if none was sent
- * @param projectionExpression null if none was sent
- * @param select null if none was sent: what it means then depends on index and projection
- * @param limit {@link Integer#MAX_VALUE} if none was sent
- * @param exclusiveStartKey null for the first page; checked once the table is known
- * @param segment below {@code totalSegments}; 0 if none was sent
- * @param totalSegments 1 if none was sent
+ * @param indexName null to scan the table
+ * @param filterExpression null if absent
+ * @param projectionExpression null if absent
+ * @param select null if absent; the default depends on the index and the projection
+ * @param limit {@link Integer#MAX_VALUE} if absent
+ * @param exclusiveStartKey null for the first page; not yet checked against the key schema
+ * @param segment less than {@code totalSegments}; 0 if absent
+ * @param totalSegments 1 if absent
  */
 public record Scan(
     TableRef table,
@@ -36,7 +36,7 @@ public record Scan(
     int totalSegments,
     ReturnConsumedCapacity returnConsumedCapacity) {
 
-  /** API Reference, Scan: TotalSegments at most 1,000,000. */
+  /** Maximum value of TotalSegments (API Reference, Scan). */
   private static final int MAX_SEGMENTS = 1_000_000;
 
   private static final Shape.Struct SHAPE =
@@ -60,17 +60,18 @@ public record Scan(
           Shapes.NAMES);
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static Scan from(Json.Obj request) {
-    Input input = Input.checked(request, SHAPE);
+    Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(
         input,
         List.of("ProjectionExpression", "FilterExpression"),
         List.of("AttributesToGet", "ScanFilter", "ConditionalOperator"));
-    Parameters.refuse(input, "AttributesToGet", "ScanFilter", "ConditionalOperator");
+    Parameters.rejectIfPresent(input, "AttributesToGet", "ScanFilter", "ConditionalOperator");
     Map<String, AttributeValue> startKey = Parameters.startKey(input);
     checkSegments(input);
     return new Scan(
@@ -81,7 +82,7 @@ public record Scan(
         ExpressionAttributes.from(input),
         Parameters.select(input),
         input.count("Limit", Integer.MAX_VALUE),
-        input.truth("ConsistentRead", false),
+        input.bool("ConsistentRead", false),
         startKey,
         input.count("Segment", 0),
         input.count("TotalSegments", 1),

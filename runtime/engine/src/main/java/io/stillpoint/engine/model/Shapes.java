@@ -1,18 +1,21 @@
 package io.stillpoint.engine.model;
 
 import static io.stillpoint.engine.validation.Constraint.atLeast;
-import static io.stillpoint.engine.validation.Constraint.longest;
 import static io.stillpoint.engine.validation.Constraint.matching;
+import static io.stillpoint.engine.validation.Constraint.maxLength;
+import static io.stillpoint.engine.validation.Constraint.minLength;
 import static io.stillpoint.engine.validation.Constraint.oneOf;
 import static io.stillpoint.engine.validation.Constraint.present;
-import static io.stillpoint.engine.validation.Constraint.shortest;
 import static io.stillpoint.engine.validation.Shape.member;
 
 import io.stillpoint.engine.validation.Constraint;
 import io.stillpoint.engine.validation.Shape;
 import java.util.List;
 
-/** Members that many requests have, with the service's constraints in its order. */
+/**
+ * Declares the request members that item operations share. Constraints and enum values are listed
+ * in the order of DynamoDB's error messages.
+ */
 final class Shapes {
   static final Shape.Member CONSUMED_CAPACITY =
       member("ReturnConsumedCapacity", Shape.Scalar.STRING, oneOf("INDEXES", "TOTAL", "NONE"));
@@ -38,10 +41,10 @@ final class Shapes {
           "IndexName",
           Shape.Scalar.STRING,
           matching(Constraint.NAME_PATTERN),
-          shortest(3),
-          longest(255));
+          minLength(3),
+          maxLength(255));
   static final Shape.Member ATTRIBUTES_TO_GET =
-      member("AttributesToGet", Shape.list(Shape.Scalar.STRING), shortest(1), longest(255));
+      member("AttributesToGet", Shape.list(Shape.Scalar.STRING), minLength(1), maxLength(255));
   static final Shape.Member CONDITIONAL_OPERATOR =
       member("ConditionalOperator", Shape.Scalar.STRING, oneOf("OR", "AND"));
 
@@ -53,22 +56,22 @@ final class Shapes {
   static final Shape.Member LIMIT = member("Limit", Shape.Scalar.INTEGER, atLeast(1));
   static final Shape.Member START_KEY = member("ExclusiveStartKey", Shape.attributes());
 
-  /** TableName of the operations on items. */
+  /** The TableName member of item operations. */
   static final Shape.Member TABLE_NAME =
       member(
           "TableName",
           Shape.Scalar.STRING,
           present(),
           nameOrArn(matching(Constraint.NAME_PATTERN)),
-          nameOrArn(shortest(3)),
-          nameOrArn(longest(255)));
+          nameOrArn(minLength(3)),
+          nameOrArn(maxLength(255)));
 
-  /** What the names of RequestItems must satisfy. */
+  /** The constraints on the keys of a batch's RequestItems map. */
   static final Constraint TABLE_NAMES =
-      new Constraint.Names(
+      new Constraint.MapKeys(
           List.of(
-              nameOrArn(longest(255)),
-              nameOrArn(shortest(3)),
+              nameOrArn(maxLength(255)),
+              nameOrArn(minLength(3)),
               nameOrArn(matching(Constraint.NAME_PATTERN))));
 
   private Shapes() {}

@@ -7,17 +7,17 @@ import io.stillpoint.engine.validation.TableNames;
 import io.stillpoint.engine.validation.TypeCheck;
 import io.stillpoint.format.table.Throughput;
 
-/** Rules that the requests about tables share. */
+/** Validates and decodes parameters that table operations share. */
 final class TableParameters {
-  /** "One or more parameter values were invalid: ", with which most of their refusals begin. */
+  /** The prefix of most of DynamoDB's validation messages. */
   static final String INVALID = "One or more parameter values were invalid: ";
 
   private static final long MAX_UNITS = 1_000_000_000_000L;
 
   private TableParameters() {}
 
-  /** As {@link Input#checked}; a table's name is checked before all other constraints. */
-  static Input checked(Json.Obj request, Shape.Struct shape) {
+  /** Validates like {@link Input#validate}, but checks TableName before the other constraints. */
+  static Input validate(Json.Obj request, Shape.Struct shape) {
     TypeCheck.check(request, shape);
     Input input = new Input(request);
     String name = input.text("TableName");
@@ -33,11 +33,7 @@ final class TableParameters {
     return input;
   }
 
-  /**
-   * ProvisionedThroughput of a table or index.
-   *
-   * @return null if there is none
-   */
+  /** Decodes the ProvisionedThroughput of a table or index, or returns null if it is absent. */
   static Throughput throughput(Input input) {
     Input throughput = input.struct("ProvisionedThroughput");
     if (throughput == null) {
@@ -55,14 +51,16 @@ final class TableParameters {
     return units;
   }
 
-  /** Streams, encryption by own keys and the like come later; to switch them off is no request. */
-  static void refuseUnsupported(Input input) {
+  /**
+   * Rejects a request that enables streams or server-side encryption. Disabling them is accepted.
+   */
+  static void rejectUnsupported(Input input) {
     Input stream = input.struct("StreamSpecification");
-    if (stream != null && stream.truth("StreamEnabled", false)) {
+    if (stream != null && stream.bool("StreamEnabled", false)) {
       throw Parameters.unsupported("StreamSpecification");
     }
     Input encryption = input.struct("SSESpecification");
-    if (encryption != null && encryption.truth("Enabled", false)) {
+    if (encryption != null && encryption.bool("Enabled", false)) {
       throw Parameters.unsupported("SSESpecification");
     }
   }

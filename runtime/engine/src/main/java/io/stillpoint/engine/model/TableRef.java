@@ -5,14 +5,13 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 
 /**
- * The table that a request names.
+ * A request's reference to a table, by name or by ARN.
  *
- * @param requested the text as it was sent: a name or an ARN; what answers that are keyed by table
- *     repeat
- * @param name the table's name
- * @param region the ARN's region, or null where a name was sent
- * @param account the ARN's account, or null where a name was sent; a table of another account than
- *     the caller's is not found
+ * @param requested the name or ARN as sent; responses that are keyed by table echo it
+ * @param name the table name
+ * @param region the ARN's region, or null if a name was sent
+ * @param account the ARN's account, or null if a name was sent; a table in another account is
+ *     reported as not found
  */
 public record TableRef(String requested, String name, String region, String account) {
   public TableRef {
@@ -20,7 +19,7 @@ public record TableRef(String requested, String name, String region, String acco
     Objects.requireNonNull(name, "name");
   }
 
-  /** A name or an ARN that validation has passed. */
+  /** Parses a validated table name or ARN. */
   public static TableRef of(String requested) {
     Matcher arn = TableNames.arn(requested);
     return arn == null

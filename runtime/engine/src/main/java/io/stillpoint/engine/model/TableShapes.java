@@ -1,19 +1,22 @@
 package io.stillpoint.engine.model;
 
 import static io.stillpoint.engine.validation.Constraint.atLeast;
-import static io.stillpoint.engine.validation.Constraint.longest;
 import static io.stillpoint.engine.validation.Constraint.matching;
+import static io.stillpoint.engine.validation.Constraint.maxLength;
+import static io.stillpoint.engine.validation.Constraint.minLength;
 import static io.stillpoint.engine.validation.Constraint.oneOf;
 import static io.stillpoint.engine.validation.Constraint.present;
-import static io.stillpoint.engine.validation.Constraint.shortest;
 import static io.stillpoint.engine.validation.Shape.member;
 
 import io.stillpoint.engine.validation.Constraint;
 import io.stillpoint.engine.validation.Shape;
 
-/** Members of the requests about tables, with the service's constraints in its order. */
+/**
+ * Declares the request members of table operations. Constraints and enum values are listed in the
+ * order of DynamoDB's error messages.
+ */
 final class TableShapes {
-  /** TableName of the operations on tables; its presence and length are checked apart. */
+  /** The TableName member. {@link TableParameters} checks its presence and length separately. */
   static final Shape.Member TABLE_NAME =
       member("TableName", Shape.Scalar.STRING, Shapes.nameOrArn(matching(Constraint.NAME_PATTERN)));
 
@@ -54,7 +57,7 @@ final class TableShapes {
               member("WriteUnitsPerSecond", Shape.Scalar.LONG, atLeast(1))));
 
   private static final Shape.Member ATTRIBUTE_NAME =
-      member("AttributeName", Shape.Scalar.STRING, present(), shortest(1), longest(255));
+      member("AttributeName", Shape.Scalar.STRING, present(), minLength(1), maxLength(255));
 
   private static final Shape DEFINITIONS =
       Shape.list(
@@ -71,13 +74,19 @@ final class TableShapes {
   static final Shape.Member KEY_SCHEMA =
       keySchema(member("KeyType", Shape.Scalar.STRING, present(), oneOf("HASH", "RANGE")), 2);
 
-  /** An index's key has types whose wrong ones the service finds later. */
+  /**
+   * An index's KeyType has no enum constraint, because DynamoDB reports a wrong value in a later
+   * check.
+   */
   private static final Shape.Member INDEX_KEY_TYPE =
       member("KeyType", Shape.Scalar.STRING, present());
 
   private static final Shape.Member LOCAL_KEY_SCHEMA = keySchema(INDEX_KEY_TYPE, 2);
 
-  /** Up to four HASH and four RANGE attributes; {@link IndexParameters} takes one of each. */
+  /**
+   * DynamoDB allows four HASH and four RANGE attributes; {@link IndexParameters} accepts one of
+   * each.
+   */
   private static final Shape.Member GLOBAL_KEY_SCHEMA = keySchema(INDEX_KEY_TYPE, 8);
 
   static final Shape.Member INDEX_NAME =
@@ -86,8 +95,8 @@ final class TableShapes {
           Shape.Scalar.STRING,
           present(),
           matching(Constraint.NAME_PATTERN),
-          shortest(3),
-          longest(255));
+          minLength(3),
+          maxLength(255));
 
   private static final Shape.Member PROJECTION =
       member(
@@ -96,7 +105,10 @@ final class TableShapes {
               "Projection",
               member("ProjectionType", Shape.Scalar.STRING, oneOf("ALL", "INCLUDE", "KEYS_ONLY")),
               member(
-                  "NonKeyAttributes", Shape.list(Shape.Scalar.STRING), shortest(1), longest(20))),
+                  "NonKeyAttributes",
+                  Shape.list(Shape.Scalar.STRING),
+                  minLength(1),
+                  maxLength(20))),
           present());
 
   static final Shape.Member GLOBAL_INDEXES =
@@ -145,13 +157,13 @@ final class TableShapes {
 
   private TableShapes() {}
 
-  private static Shape.Member keySchema(Shape.Member keyType, int most) {
+  private static Shape.Member keySchema(Shape.Member keyType, int maxElements) {
     return member(
         "KeySchema",
         Shape.list(Shape.element("KeySchemaElement", ATTRIBUTE_NAME, keyType)),
         present(),
-        shortest(1),
-        longest(most));
+        minLength(1),
+        maxLength(maxElements));
   }
 
   private static Shape throughput() {

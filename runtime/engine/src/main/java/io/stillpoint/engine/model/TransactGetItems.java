@@ -1,8 +1,8 @@
 package io.stillpoint.engine.model;
 
-import static io.stillpoint.engine.validation.Constraint.longest;
+import static io.stillpoint.engine.validation.Constraint.maxLength;
+import static io.stillpoint.engine.validation.Constraint.minLength;
 import static io.stillpoint.engine.validation.Constraint.present;
-import static io.stillpoint.engine.validation.Constraint.shortest;
 import static io.stillpoint.engine.validation.Shape.member;
 
 import io.stillpoint.engine.json.Json;
@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * TransactGetItems: 1 to 100 gets of one instant. That no two of them name the same item is checked
- * once the tables are known.
+ * A validated TransactGetItems request with 1 to 100 reads. The operation checks for duplicate
+ * items later, because that needs the key schemas.
  */
 public record TransactGetItems(List<Get> gets, ReturnConsumedCapacity returnConsumedCapacity) {
   /**
-   * One get.
+   * One read of the transaction.
    *
-   * @param key checked against the key schema once the table is known
-   * @param projectionExpression null if none was sent
-   * @param attributes names only
+   * @param key not yet checked against the key schema
+   * @param projectionExpression null if absent
+   * @param attributes the name placeholders of the projection
    */
   public record Get(
       TableRef table,
@@ -51,17 +51,18 @@ public record TransactGetItems(List<Get> gets, ReturnConsumedCapacity returnCons
                               Shapes.NAMES),
                           present()))),
               present(),
-              shortest(1),
-              longest(TransactWriteItems.MAX_ACTIONS)),
+              minLength(1),
+              maxLength(TransactWriteItems.MAX_ACTIONS)),
           Shapes.CONSUMED_CAPACITY);
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static TransactGetItems from(Json.Obj request) {
-    Input input = Input.checked(request, SHAPE);
+    Input input = Input.validate(request, SHAPE);
     List<Get> gets =
         input.list("TransactItems").stream().map(item -> get(item.struct("Get"))).toList();
     return new TransactGetItems(gets, Parameters.consumedCapacity(input));

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.model;
 
-import static io.stillpoint.engine.validation.Constraint.longest;
+import static io.stillpoint.engine.validation.Constraint.maxLength;
+import static io.stillpoint.engine.validation.Constraint.minLength;
 import static io.stillpoint.engine.validation.Constraint.present;
-import static io.stillpoint.engine.validation.Constraint.shortest;
 import static io.stillpoint.engine.validation.Shape.member;
 
 import io.stillpoint.engine.json.Json;
@@ -14,29 +14,29 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * TransactWriteItems: 1 to 100 actions, all or none. That no two of them name the same item is
- * checked once the tables are known.
+ * A validated TransactWriteItems request with 1 to 100 actions. The operation checks for duplicate
+ * items later, because that needs the key schemas.
  *
- * @param clientRequestToken null if none was sent
+ * @param clientRequestToken the idempotency token, or null if absent
  */
 public record TransactWriteItems(
     List<Action> actions,
     String clientRequestToken,
     ReturnConsumedCapacity returnConsumedCapacity,
     ReturnItemCollectionMetrics returnItemCollectionMetrics) {
-  /** The most actions of a transaction. */
+  /** Maximum number of actions in a transaction. */
   static final int MAX_ACTIONS = 100;
 
   /** One action. Keys are checked against the key schema once the table is known. */
   public sealed interface Action {
     TableRef table();
 
-    /** Null if the action has none. */
+    /** Returns the condition, or null if the action is unconditional. */
     String conditionExpression();
 
     ExpressionAttributes attributes();
 
-    /** Whether the cancellation reason shows the item that the condition failed on. */
+    /** Returns whether the cancellation reason for a failed condition includes the current item. */
     ReturnValuesOnConditionCheckFailure onConditionCheckFailure();
   }
 
@@ -84,7 +84,7 @@ public record TransactWriteItems(
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "TransactWriteItemsInput",
-          member("ClientRequestToken", Shape.Scalar.STRING, shortest(1), longest(36)),
+          member("ClientRequestToken", Shape.Scalar.STRING, minLength(1), maxLength(36)),
           Shapes.CONSUMED_CAPACITY,
           Shapes.COLLECTION_METRICS,
           member(
@@ -104,8 +104,8 @@ public record TransactWriteItems(
                           member("UpdateExpression", Shape.Scalar.STRING, present()),
                           Shapes.CONDITION))),
               present(),
-              shortest(1),
-              longest(MAX_ACTIONS)));
+              minLength(1),
+              maxLength(MAX_ACTIONS)));
 
   private static Shape.Member action(String name, Shape.Member... members) {
     Shape.Member[] all =
@@ -118,12 +118,13 @@ public record TransactWriteItems(
   }
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static TransactWriteItems from(Json.Obj request) {
-    Input input = Input.checked(request, SHAPE);
+    Input input = Input.validate(request, SHAPE);
     List<Action> actions =
         input.list("TransactItems").stream().map(TransactWriteItems::action).toList();
     return new TransactWriteItems(

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * UpdateItem.
+ * A validated UpdateItem request.
  *
- * @param key checked against the key schema once the table is known
- * @param updateExpression null if none was sent: the item is then created if it is not there
- * @param conditionExpression null if none was sent
+ * @param key not yet checked against the key schema
+ * @param updateExpression null if absent, in which case the request only creates a missing item
+ * @param conditionExpression null if absent
  */
 public record UpdateItem(
     TableRef table,
@@ -42,17 +42,18 @@ public record UpdateItem(
           Shapes.ON_CONDITION_FAILURE);
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws io.stillpoint.engine.error.ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static UpdateItem from(Json.Obj request) {
-    Input input = Input.checked(request, SHAPE);
+    Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(
         input,
         List.of("UpdateExpression", "ConditionExpression"),
         List.of("AttributeUpdates", "Expected", "ConditionalOperator"));
-    Parameters.refuse(input, "AttributeUpdates", "Expected", "ConditionalOperator");
+    Parameters.rejectIfPresent(input, "AttributeUpdates", "Expected", "ConditionalOperator");
     Map<String, AttributeValue> key = input.attributes("Key");
     return new UpdateItem(
         input.table("TableName"),
@@ -60,7 +61,7 @@ public record UpdateItem(
         input.text("UpdateExpression"),
         input.text("ConditionExpression"),
         ExpressionAttributes.from(input),
-        input.constant("ReturnValues", ReturnValues.class, ReturnValues.NONE),
+        input.enumValue("ReturnValues", ReturnValues.class, ReturnValues.NONE),
         Parameters.consumedCapacity(input),
         Parameters.collectionMetrics(input),
         Parameters.onConditionCheckFailure(input));

@@ -18,10 +18,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * UpdateTable. What is null stays as it is.
+ * A validated UpdateTable request. A null component leaves that setting unchanged.
  *
- * @param definitions AttributeDefinitions, in their order: at least the keys of an index that is to
- *     be created; that they agree with the table's is checked once it is known
+ * @param definitions the AttributeDefinitions in request order; they cover the key of any new index
+ *     but are not yet checked against the table
  */
 public record UpdateTable(
     TableRef table,
@@ -34,12 +34,12 @@ public record UpdateTable(
     WarmThroughput warmThroughput,
     List<IndexUpdate> indexUpdates) {
 
-  /** A change of one global index. */
+  /** An action on one global index. */
   public sealed interface IndexUpdate {
     String indexName();
   }
 
-  /** Creates an index. At most one a request is created or deleted. */
+  /** Creates an index. A request can create or delete at most one index. */
   public record Create(NewIndex index) implements IndexUpdate {
     @Override
     public String indexName() {
@@ -47,7 +47,7 @@ public record UpdateTable(
     }
   }
 
-  /** Changes an index's settings. What is null stays as it is. */
+  /** Changes an index's settings. A null component leaves that setting unchanged. */
   public record Change(
       String indexName,
       Throughput throughput,
@@ -82,22 +82,23 @@ public record UpdateTable(
           Shapes.any("GlobalTableSettingsReplicationMode"));
 
   /**
-   * Checks and reads a request.
+   * Validates and decodes a request body.
    *
-   * @throws ServiceException the service's refusal
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
    */
   public static UpdateTable from(Json.Obj request) {
-    Input input = TableParameters.checked(request, SHAPE);
+    Input input = TableParameters.validate(request, SHAPE);
     List<Input> updates = input.list("GlobalSecondaryIndexUpdates");
-    checkAnything(input, updates);
-    TableParameters.refuseUnsupported(input);
-    Parameters.refuse(
+    requireAnyChange(input, updates);
+    TableParameters.rejectUnsupported(input);
+    Parameters.rejectIfPresent(
         input,
         "ReplicaUpdates",
         "MultiRegionConsistency",
         "GlobalTableWitnessUpdates",
         "GlobalTableSettingsReplicationMode");
-    BillingMode billing = input.constant("BillingMode", BillingMode.class, null);
+    BillingMode billing = input.enumValue("BillingMode", BillingMode.class, null);
     Throughput throughput = TableParameters.throughput(input);
     if (billing == BillingMode.PROVISIONED && throughput == null) {
       throw Input.invalid(
@@ -115,17 +116,17 @@ public record UpdateTable(
         definitions,
         billing,
         throughput,
-        input.constant("TableClass", TableClass.class, null),
+        input.enumValue("TableClass", TableClass.class, null),
         input.has("DeletionProtectionEnabled")
-            ? input.truth("DeletionProtectionEnabled", false)
+            ? input.bool("DeletionProtectionEnabled", false)
             : null,
         OnDemandThroughput.from(input.struct("OnDemandThroughput")),
         WarmThroughput.from(input.struct("WarmThroughput")),
         indexUpdates(updates, definitions));
   }
 
-  private static void checkAnything(Input input, List<Input> indexUpdates) {
-    boolean anything =
+  private static void requireAnyChange(Input input, List<Input> indexUpdates) {
+    boolean changesTable =
         Stream.of(
                 "ProvisionedThroughput",
                 "BillingMode",
@@ -140,7 +141,7 @@ public record UpdateTable(
                 "GlobalTableWitnessUpdates",
                 "GlobalTableSettingsReplicationMode")
             .anyMatch(input::has);
-    if (!anything && indexUpdates.isEmpty()) {
+    if (!changesTable && indexUpdates.isEmpty()) {
       throw Input.invalid(
           "At least one of ProvisionedThroughput, BillingMode, UpdateStreamEnabled,"
               + " GlobalSecondaryIndexUpdates or SSESpecification or ReplicaUpdates is required");
@@ -151,7 +152,7 @@ public record UpdateTable(
       List<Input> updates, Map<String, AttributeValue.Type> definitions) {
     Set<String> names = new HashSet<>();
     List<IndexUpdate> all = new ArrayList<>();
-    int builds = 0;
+    int createsAndDeletes = 0;
     for (Input update : updates) {
       List<String> given = Stream.of("Update", "Create", "Delete").filter(update::has).toList();
       if (given.size() != 1) {
@@ -178,18 +179,18 @@ public record UpdateTable(
                     OnDemandThroughput.from(action.struct("OnDemandThroughput")),
                     WarmThroughput.from(action.struct("WarmThroughput"))));
         case "Create" -> {
-          builds++;
+          createsAndDeletes++;
           IndexParameters.checkDefined(IndexParameters.keyNames(action), definitions);
           KeySchema key = IndexParameters.globalKeySchema(action, definitions);
           all.add(new Create(IndexParameters.index(action, IndexDefinition.Kind.GLOBAL, key)));
         }
         default -> {
-          builds++;
+          createsAndDeletes++;
           all.add(new Delete(name));
         }
       }
     }
-    if (builds > 1) {
+    if (createsAndDeletes > 1) {
       throw new ServiceException(
           ErrorType.LIMIT_EXCEEDED,
           "Subscriber limit exceeded: Only 1 online index can be created or deleted simultaneously"

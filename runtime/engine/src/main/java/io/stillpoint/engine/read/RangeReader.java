@@ -49,7 +49,7 @@ public final class RangeReader {
         (table, storage) -> {
           Source source = Source.of(table, spec.indexName(), spec.consistent());
           KeyCondition condition =
-              keys.on(attribute(source.key().hash()), attribute(source.key().range()));
+              keys.forKey(attribute(source.key().hash()), attribute(source.key().range()));
           EntryKey start = StartKey.read(source, spec.startKey(), true);
           KeyRange range = range(source, condition, start, descending);
           requireOtherAttributes(source, spec.filter());

@@ -3,112 +3,112 @@ package io.stillpoint.engine.validation;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** A constraint on one member of a request, and the service's words for breaking it. */
+/** A constraint on a request member, with DynamoDB's message for a violation. */
 public sealed interface Constraint {
-  /** The characters of a table's or index's name. */
+  /** The pattern of table and index names. */
   String NAME_PATTERN = "[a-zA-Z0-9_.-]+";
 
-  /** The constraint's sentence, after "failed to satisfy constraint: ". */
-  String sentence();
+  /** Returns the text that follows "failed to satisfy constraint: " in the error. */
+  String message();
 
-  /** The member must be there. */
+  /** Requires the member to be present. */
   record Present() implements Constraint {
     @Override
-    public String sentence() {
+    public String message() {
       return "Member must not be null";
     }
   }
 
-  record AtLeast(long least) implements Constraint {
+  record AtLeast(long min) implements Constraint {
     @Override
-    public String sentence() {
-      return "Member must have value greater than or equal to " + least;
+    public String message() {
+      return "Member must have value greater than or equal to " + min;
     }
   }
 
-  record AtMost(long most) implements Constraint {
+  record AtMost(long max) implements Constraint {
     @Override
-    public String sentence() {
-      return "Member must have value less than or equal to " + most;
+    public String message() {
+      return "Member must have value less than or equal to " + max;
     }
   }
 
-  /** Of a text, list or map. */
-  record Shortest(int least) implements Constraint {
+  /** Bounds the length of a string, list or map. */
+  record MinLength(int min) implements Constraint {
     @Override
-    public String sentence() {
-      return "Member must have length greater than or equal to " + least;
+    public String message() {
+      return "Member must have length greater than or equal to " + min;
     }
   }
 
-  /** Of a text, list or map. */
-  record Longest(int most) implements Constraint {
+  /** Bounds the length of a string, list or map. */
+  record MaxLength(int max) implements Constraint {
     @Override
-    public String sentence() {
-      return "Member must have length less than or equal to " + most;
+    public String message() {
+      return "Member must have length less than or equal to " + max;
     }
   }
 
   record Matching(Pattern pattern) implements Constraint {
     @Override
-    public String sentence() {
+    public String message() {
       return "Member must satisfy regular expression pattern: " + pattern.pattern();
     }
   }
 
   record OneOf(List<String> values) implements Constraint {
     @Override
-    public String sentence() {
+    public String message() {
       return "Member must satisfy enum value set: [" + String.join(", ", values) + "]";
     }
   }
 
-  /** Every name of a map must satisfy all of these. */
-  record Names(List<Constraint> each) implements Constraint {
+  /** Applies constraints to every key of a map. */
+  record MapKeys(List<Constraint> constraints) implements Constraint {
     @Override
-    public String sentence() {
-      return "Map keys must satisfy constraint: " + sentences(each);
+    public String message() {
+      return "Map keys must satisfy constraint: " + messages(constraints);
     }
   }
 
-  /** Every value of a map must satisfy all of these. */
-  record Values(List<Constraint> each) implements Constraint {
+  /** Applies constraints to every value of a map. */
+  record MapValues(List<Constraint> constraints) implements Constraint {
     @Override
-    public String sentence() {
-      return "Map value must satisfy constraint: " + sentences(each);
+    public String message() {
+      return "Map value must satisfy constraint: " + messages(constraints);
     }
   }
 
-  /** A constraint on a table's name, which its ARN satisfies too. */
+  /** Applies a constraint to a table name, but accepts any valid table ARN. */
   record NameOrArn(Constraint name) implements Constraint {
     @Override
-    public String sentence() {
-      return name.sentence();
+    public String message() {
+      return name.message();
     }
   }
 
-  private static String sentences(List<Constraint> each) {
-    return each.stream().map(Constraint::sentence).toList().toString();
+  private static String messages(List<Constraint> constraints) {
+    return constraints.stream().map(Constraint::message).toList().toString();
   }
 
   static Constraint present() {
     return new Present();
   }
 
-  static Constraint atLeast(long least) {
-    return new AtLeast(least);
+  static Constraint atLeast(long min) {
+    return new AtLeast(min);
   }
 
-  static Constraint atMost(long most) {
-    return new AtMost(most);
+  static Constraint atMost(long max) {
+    return new AtMost(max);
   }
 
-  static Constraint shortest(int least) {
-    return new Shortest(least);
+  static Constraint minLength(int min) {
+    return new MinLength(min);
   }
 
-  static Constraint longest(int most) {
-    return new Longest(most);
+  static Constraint maxLength(int max) {
+    return new MaxLength(max);
   }
 
   static Constraint matching(String pattern) {

@@ -7,27 +7,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Collects every broken constraint of a request into the service's one message: {@code 2 validation
- * errors detected: Value '…' at 'tableName' failed to satisfy constraint: …; …}. Runs after {@link
- * TypeCheck}.
+ * Checks a request's constraints and reports the violations in one message, as DynamoDB does:
+ * {@code 2 validation errors detected: Value '…' at 'tableName' failed to satisfy constraint: …}.
+ * The request must have passed {@link TypeCheck}.
  */
 public final class ConstraintCheck {
-  /** The service stops counting here. */
-  private static final int MOST_ERRORS = 10;
+  /** DynamoDB reports at most this many violations. */
+  private static final int MAX_ERRORS = 10;
 
   private final List<String> errors = new ArrayList<>();
 
   private ConstraintCheck() {}
 
   /**
-   * Checks a request.
+   * Checks a request against the constraints of its shape.
    *
-   * @throws ServiceException ValidationException that lists what is broken, in the order of the
-   *     shape
+   * @throws ServiceException a ValidationException that lists the violations in member order
    */
   public static void check(Json.Obj request, Shape.Struct shape) {
     ConstraintCheck check = new ConstraintCheck();
-    check.members("", request, shape);
+    check.checkMembers("", request, shape);
     if (!check.errors.isEmpty()) {
       throw ServiceException.validation(
           check.errors.size()
@@ -37,54 +36,55 @@ public final class ConstraintCheck {
     }
   }
 
-  private void members(String prefix, Json.Obj object, Shape.Struct shape) {
+  private void checkMembers(String prefix, Json.Obj object, Shape.Struct shape) {
     for (Shape.Member member : shape.members()) {
       Json value = object.get(member.name());
       String path = prefix.isEmpty() ? member.path() : prefix + member.path();
       for (Constraint constraint : member.constraints()) {
         if (!satisfied(value, constraint)) {
-          broken(path, value, member.shape(), constraint);
+          addViolation(path, value, member.shape(), constraint);
         }
       }
-      if (value != null && member.shape().constrained()) {
-        children(path, value, member.shape());
+      if (value != null && member.shape().hasConstraints()) {
+        checkChildren(path, value, member.shape());
       }
     }
   }
 
-  private void children(String path, Json value, Shape shape) {
+  private void checkChildren(String path, Json value, Shape shape) {
     if (shape instanceof Shape.Struct struct) {
-      members(path + ".", (Json.Obj) value, struct);
+      checkMembers(path + ".", (Json.Obj) value, struct);
     } else if (shape instanceof Shape.ListOf list) {
       int position = 1;
       for (Json element : ((Json.Arr) value).elements()) {
-        child(path + "." + position++ + ".member", element, list.element());
+        checkChild(path + "." + position++ + ".member", element, list.element());
       }
     } else if (shape instanceof Shape.MapOf map) {
       for (Map.Entry<String, Json> entry : ((Json.Obj) value).members().entrySet()) {
-        child(path + "." + entry.getKey() + ".member", entry.getValue(), map.value());
+        checkChild(path + "." + entry.getKey() + ".member", entry.getValue(), map.value());
       }
     }
   }
 
-  private void child(String path, Json value, Shape shape) {
+  private void checkChild(String path, Json value, Shape shape) {
     if (value == Json.Null.INSTANCE) {
-      broken(path, null, shape, Constraint.present());
+      addViolation(path, null, shape, Constraint.present());
     } else {
-      children(path, value, shape);
+      checkChildren(path, value, shape);
     }
   }
 
-  private void broken(String path, Json value, Shape shape, Constraint constraint) {
-    if (errors.size() < MOST_ERRORS) {
-      String shown = value == null ? "null" : "'" + Echo.of(value, shape) + "'";
+  private void addViolation(String path, Json value, Shape shape, Constraint constraint) {
+    if (errors.size() < MAX_ERRORS) {
+      String formatted =
+          value == null ? "null" : "'" + ErrorValueFormatter.format(value, shape) + "'";
       errors.add(
           "Value "
-              + shown
+              + formatted
               + " at '"
               + path
               + "' failed to satisfy constraint: "
-              + constraint.sentence());
+              + constraint.message());
     }
   }
 
@@ -96,16 +96,16 @@ public final class ConstraintCheck {
       return true;
     }
     if (constraint instanceof Constraint.AtLeast bound) {
-      return WholeNumber.of((Json.Num) value) >= bound.least();
+      return WholeNumber.of((Json.Num) value) >= bound.min();
     }
     if (constraint instanceof Constraint.AtMost bound) {
-      return WholeNumber.of((Json.Num) value) <= bound.most();
+      return WholeNumber.of((Json.Num) value) <= bound.max();
     }
-    if (constraint instanceof Constraint.Shortest bound) {
-      return length(value) >= bound.least();
+    if (constraint instanceof Constraint.MinLength bound) {
+      return length(value) >= bound.min();
     }
-    if (constraint instanceof Constraint.Longest bound) {
-      return length(value) <= bound.most();
+    if (constraint instanceof Constraint.MaxLength bound) {
+      return length(value) <= bound.max();
     }
     if (constraint instanceof Constraint.Matching matching) {
       return matching.pattern().matcher(((Json.Str) value).value()).matches();
@@ -116,14 +116,15 @@ public final class ConstraintCheck {
     if (constraint instanceof Constraint.NameOrArn table) {
       return TableNames.isArn(((Json.Str) value).value()) || satisfied(value, table.name());
     }
-    if (constraint instanceof Constraint.Names names) {
+    if (constraint instanceof Constraint.MapKeys names) {
       return ((Json.Obj) value)
           .members().keySet().stream()
-              .allMatch(name -> allSatisfied(new Json.Str(name), names.each()));
+              .allMatch(name -> allSatisfied(new Json.Str(name), names.constraints()));
     }
     return ((Json.Obj) value)
         .members().values().stream()
-            .allMatch(each -> allSatisfied(each, ((Constraint.Values) constraint).each()));
+            .allMatch(
+                each -> allSatisfied(each, ((Constraint.MapValues) constraint).constraints()));
   }
 
   private static boolean allSatisfied(Json value, List<Constraint> constraints) {

@@ -4,15 +4,13 @@ import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 
 /**
- * A key value is empty. The one refusal of an item's content that a transaction gives for the whole
- * request and not as the reason of one of its actions (recorded answers of the service).
+ * Signals an empty key value. In a transaction, DynamoDB was observed to reject the whole request
+ * for this error, whereas other errors in an item become the cancellation reason of one action.
  */
 public final class EmptyKeyException extends ServiceException {
   private static final long serialVersionUID = 1L;
 
-  /**
-   * @param message the service's
-   */
+  /** Creates the exception with DynamoDB's message. */
   public EmptyKeyException(String message) {
     super(ErrorType.VALIDATION, message);
   }

@@ -10,24 +10,26 @@ import java.util.HashSet;
 import java.util.Map;
 
 /**
- * The service's rules of key values: present, of the schema's type, not empty, at most 2,048 bytes
- * for a hash key and 1,024 for a range key. Each method throws the ValidationException in the
- * service's words for its place. Pure; any thread.
+ * Validates key values against a key schema: each must be present, of the declared type, non-empty
+ * and within its size limit.
+ *
+ * <p>DynamoDB words these errors differently for each operation, so there is one method per
+ * context. Each throws a ValidationException. Thread-safe.
  */
 public final class KeyValidation {
-  /** The most bytes of a hash key (Developer Guide, "Quotas"). */
+  /** Maximum size of a hash key in bytes (Developer Guide, "Quotas"). */
   public static final int MAX_HASH_KEY = 2048;
 
-  /** The most bytes of a range key (Developer Guide, "Quotas"). */
+  /** Maximum size of a range key in bytes (Developer Guide, "Quotas"). */
   public static final int MAX_RANGE_KEY = 1024;
 
-  /** A key that lacks an attribute, has one too many, or one of another type. */
+  /** The message for a key with a missing, extra or wrongly typed attribute. */
   public static final String SCHEMA_MISMATCH = "The provided key element does not match the schema";
 
-  /** Two writes of a batch, or two gets, of one item. */
+  /** The message for a batch that names an item twice. */
   public static final String DUPLICATE_KEYS = "Provided list of item keys contains duplicates";
 
-  /** Two actions of a transaction on one item. */
+  /** The message for a transaction that names an item twice. */
   public static final String SEVERAL_OPERATIONS =
       "Transaction request cannot include multiple operations on one item";
 
@@ -37,7 +39,7 @@ public final class KeyValidation {
 
   private KeyValidation() {}
 
-  /** The key of GetItem, UpdateItem, DeleteItem and their like: exactly the schema's attributes. */
+  /** Checks that a Key parameter has exactly the schema's attributes. */
   public static void checkKey(KeySchema schema, Map<String, AttributeValue> key) {
     if (key.size() != schema.attributes().size()) {
       throw ServiceException.validation(SCHEMA_MISMATCH);
@@ -54,7 +56,7 @@ public final class KeyValidation {
     checkValue(schema, attribute, value);
   }
 
-  /** The key attributes of an item that PutItem, or a Put of a transaction, brings. */
+  /** Checks the key attributes of an item in PutItem or in a transaction's Put. */
   public static void checkItem(KeySchema schema, Map<String, AttributeValue> item) {
     for (KeyAttribute attribute : schema.attributes()) {
       AttributeValue value = item.get(attribute.name());
@@ -77,7 +79,8 @@ public final class KeyValidation {
   }
 
   /**
-   * The key attributes of an item that BatchWriteItem brings, which words its refusal as a key's.
+   * Checks the key attributes of an item in BatchWriteItem, which reports a generic schema
+   * mismatch.
    */
   public static void checkBatchItem(KeySchema schema, Map<String, AttributeValue> item) {
     for (KeyAttribute attribute : schema.attributes()) {
@@ -86,10 +89,10 @@ public final class KeyValidation {
   }
 
   /**
-   * ExclusiveStartKey of a Query or Scan: exactly the key attributes of table and index.
+   * Checks that an ExclusiveStartKey has exactly the key attributes of the table and the index.
    *
-   * @param index the key of the index that is read, or null where the table is
-   * @param scan whether it is a Scan, which words one refusal in another way
+   * @param index the index's key schema, or null when reading the table
+   * @param scan true for Scan and false for Query; their messages differ
    */
   public static void checkStartKey(
       KeySchema table, KeySchema index, Map<String, AttributeValue> startKey, boolean scan) {
@@ -121,7 +124,7 @@ public final class KeyValidation {
     }
   }
 
-  /** No two keys of a batch may be equal. */
+  /** Throws a ValidationException with the given message if two keys are equal. */
   public static void checkDistinct(Collection<?> keys, String message) {
     if (new HashSet<>(keys).size() < keys.size()) {
       throw ServiceException.validation(message);
@@ -158,7 +161,9 @@ public final class KeyValidation {
     }
   }
 
-  /** A key value's bytes; a number is never empty and never too long. */
+  /**
+   * Returns a key value's size in bytes. A number counts as 1, as it cannot be empty or too long.
+   */
   private static int length(AttributeValue value) {
     if (value instanceof AttributeValue.S s) {
       return Strings.utf8Length(s.value());

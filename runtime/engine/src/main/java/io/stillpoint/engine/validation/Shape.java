@@ -3,13 +3,12 @@ package io.stillpoint.engine.validation;
 import java.util.List;
 
 /**
- * The type of a request's member: what {@link TypeCheck} holds the JSON against, and where {@link
- * ConstraintCheck} finds the constraints. Named after the service's own classes, because its error
- * texts show them.
+ * The schema of a request or request member, used by {@link TypeCheck} and {@link ConstraintCheck}.
+ * Shapes carry the names of DynamoDB's own Java classes because its error messages quote them.
  */
 public sealed interface Shape {
 
-  /** Types without parts. */
+  /** The scalar types. */
   enum Scalar implements Shape {
     STRING("String"),
     BOOLEAN("Boolean"),
@@ -33,7 +32,7 @@ public sealed interface Shape {
     VALUE
   }
 
-  /** A parameter that is refused whatever it holds. */
+  /** Any JSON value. Used for unsupported parameters, which are rejected regardless of content. */
   enum Any implements Shape {
     ANY
   }
@@ -41,15 +40,15 @@ public sealed interface Shape {
   /**
    * A list.
    *
-   * @param inner whether it lies within another collection, where the service's text for a wrong
-   *     type is another
+   * @param inner whether the list is nested in another collection, which changes DynamoDB's type
+   *     error
    */
   record ListOf(Shape element, boolean inner) implements Shape {}
 
   /**
-   * A map from names.
+   * A map with string keys.
    *
-   * @param className the value's class as the service's texts name it
+   * @param className the value's class name in DynamoDB's error messages
    * @param inner as for {@link ListOf}
    */
   record MapOf(Shape value, String className, boolean inner) implements Shape {}
@@ -57,8 +56,8 @@ public sealed interface Shape {
   /**
    * A structure.
    *
-   * @param inCollection whether it is an element of a list or map, which has its own text for a
-   *     wrong type
+   * @param inCollection whether the structure is a list element or map value, which changes
+   *     DynamoDB's type error
    */
   record Struct(String name, boolean inCollection, List<Member> members) implements Shape {
     String className() {
@@ -69,12 +68,12 @@ public sealed interface Shape {
   /**
    * A member of a structure.
    *
-   * @param path the name as the texts of constraints show it
-   * @param constraints in the order in which they are reported
+   * @param path the member's name in constraint errors
+   * @param constraints the constraints, in reporting order
    */
   record Member(String name, String path, Shape shape, List<Constraint> constraints) {}
 
-  /** The package of the service's classes. */
+  /** The package prefix of class names in DynamoDB's error messages. */
   String PACKAGE = "com.amazonaws.dynamodb.v20120810.";
 
   static Member member(String name, Shape shape, Constraint... constraints) {
@@ -82,12 +81,12 @@ public sealed interface Shape {
     return new Member(name, path, shape, List.of(constraints));
   }
 
-  /** A request or a structure that is a member of one. */
+  /** Returns the shape of a request, or of a structure that is a member of another structure. */
   static Struct struct(String name, Member... members) {
     return new Struct(name, false, List.of(members));
   }
 
-  /** A structure within a list or map. */
+  /** Returns the shape of a structure inside a list or map. */
   static Struct element(String name, Member... members) {
     return new Struct(name, true, List.of(members));
   }
@@ -104,30 +103,30 @@ public sealed interface Shape {
     return new MapOf(value, className, false);
   }
 
-  /** An item or a key. */
+  /** Returns the shape of an item or key. */
   static Shape attributes() {
     return new MapOf(Attribute.VALUE, PACKAGE + "AttributeValue", false);
   }
 
-  /** An item or a key within a list. */
+  /** Returns the shape of an item or key inside a list. */
   static Shape innerAttributes() {
     return new MapOf(Attribute.VALUE, PACKAGE + "AttributeValue", true);
   }
 
-  /** ExpressionAttributeNames. */
+  /** Returns the shape of ExpressionAttributeNames. */
   static Shape names() {
     return new MapOf(Scalar.STRING, "java.lang.String", false);
   }
 
-  /** Whether anything below this shape has a constraint. */
-  default boolean constrained() {
+  /** Returns whether any member nested in this shape has a constraint. */
+  default boolean hasConstraints() {
     if (this instanceof Struct struct) {
       return struct.members().stream()
-          .anyMatch(m -> !m.constraints().isEmpty() || m.shape().constrained());
+          .anyMatch(m -> !m.constraints().isEmpty() || m.shape().hasConstraints());
     }
     if (this instanceof ListOf list) {
-      return list.element().constrained();
+      return list.element().hasConstraints();
     }
-    return this instanceof MapOf map && map.value().constrained();
+    return this instanceof MapOf map && map.value().hasConstraints();
   }
 }

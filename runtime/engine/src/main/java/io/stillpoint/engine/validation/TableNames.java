@@ -3,7 +3,7 @@ package io.stillpoint.engine.validation;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Names and ARNs of tables: wherever the service takes a table's name, it takes its ARN too. */
+/** Recognizes table ARNs, which DynamoDB accepts wherever it accepts a table name. */
 public final class TableNames {
   /** Groups: region, account, name. */
   private static final Pattern ARN =
@@ -12,15 +12,16 @@ public final class TableNames {
 
   private TableNames() {}
 
-  /** Whether a text is a table's ARN. */
+  /** Returns whether a string is a table ARN. */
   public static boolean isArn(String text) {
     return text.startsWith("arn:") && ARN.matcher(text).matches();
   }
 
   /**
-   * The parts of an ARN, as groups 1 to 3: region, account, name.
+   * Parses a table ARN.
    *
-   * @return null if the text is no table's ARN
+   * @return a matcher whose groups 1 to 3 are the region, account and table name, or null if the
+   *     string is not a table ARN
    */
   public static Matcher arn(String text) {
     Matcher matcher = ARN.matcher(text);

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Holds a request's JSON against its shape, before anything else is checked. Members that the shape
- * does not know are ignored, null stands for absence, as with the service.
+ * Checks the JSON types of a request against its shape, as the first validation step. As in
+ * DynamoDB, unknown members are ignored and null means absent.
  */
 public final class TypeCheck {
   private static final Map<String, Shape> ATTRIBUTE_TYPES =
@@ -38,11 +38,12 @@ public final class TypeCheck {
           "L",
           Shape.list(Shape.Attribute.VALUE));
 
-  private static final String STRUCTURE = "Start of structure or map found where not expected";
-  private static final String FIELD = "Unexpected field type";
+  private static final String UNEXPECTED_STRUCTURE =
+      "Start of structure or map found where not expected";
+  private static final String UNEXPECTED_FIELD_TYPE = "Unexpected field type";
 
-  /** What the service's Java says of a scalar where it expects a collection in a collection. */
-  private static final String INNER =
+  /** DynamoDB's verbatim message for a scalar in place of a nested collection. */
+  private static final String NESTED_COLLECTION_EXPECTED =
       "class sun.reflect.generics.reflectiveObjects.ParameterizedTypeImpl cannot be cast to class"
           + " java.lang.Class (sun.reflect.generics.reflectiveObjects.ParameterizedTypeImpl and"
           + " java.lang.Class are in module java.base of loader 'bootstrap')";
@@ -50,9 +51,9 @@ public final class TypeCheck {
   private TypeCheck() {}
 
   /**
-   * Checks a request's members.
+   * Checks the types of a request's members.
    *
-   * @throws ServiceException SerializationException for the first member of another type
+   * @throws ServiceException a SerializationException for the first member of the wrong type
    */
   public static void check(Json.Obj request, Shape.Struct shape) {
     for (Shape.Member member : shape.members()) {
@@ -76,7 +77,7 @@ public final class TypeCheck {
       check(
           object(
               json,
-              struct.inCollection() ? "Unexpected value type in payload" : FIELD,
+              struct.inCollection() ? "Unexpected value type in payload" : UNEXPECTED_FIELD_TYPE,
               () -> "class " + struct.className()),
           struct);
     }
@@ -102,9 +103,9 @@ public final class TypeCheck {
         check(element, shape.element());
       }
     } else if (json instanceof Json.Obj) {
-      throw refused(STRUCTURE);
+      throw serializationError(UNEXPECTED_STRUCTURE);
     } else {
-      throw refused(shape.inner() ? INNER : FIELD);
+      throw serializationError(shape.inner() ? NESTED_COLLECTION_EXPECTED : UNEXPECTED_FIELD_TYPE);
     }
   }
 
@@ -112,29 +113,29 @@ public final class TypeCheck {
     Json.Obj map =
         object(
             json,
-            shape.inner() ? INNER : FIELD,
+            shape.inner() ? NESTED_COLLECTION_EXPECTED : UNEXPECTED_FIELD_TYPE,
             () -> "java.util.Map<java.lang.String, " + shape.className() + ">");
     for (Json value : map.members().values()) {
       check(value, shape.value());
     }
   }
 
-  private static Json.Obj object(Json json, String scalarText, Supplier<String> type) {
+  private static Json.Obj object(Json json, String scalarMessage, Supplier<String> type) {
     if (json instanceof Json.Obj object) {
       return object;
     }
     if (json instanceof Json.Arr) {
-      throw refused("Unrecognized collection type " + type.get());
+      throw serializationError("Unrecognized collection type " + type.get());
     }
-    throw refused(scalarText);
+    throw serializationError(scalarMessage);
   }
 
   private static void scalar(Json json, Shape.Scalar shape) {
     if (json instanceof Json.Obj) {
-      throw refused(STRUCTURE);
+      throw serializationError(UNEXPECTED_STRUCTURE);
     }
     if (json instanceof Json.Arr) {
-      throw refused(
+      throw serializationError(
           "Unrecognized collection type class "
               + (shape == Shape.Scalar.BLOB
                   ? "java.nio.ByteBuffer"
@@ -150,8 +151,8 @@ public final class TypeCheck {
         if (json instanceof Json.Num) {
           throw notConvertible(json, shape);
         }
-        if (json instanceof Json.Str text && truth(text.value()) == null) {
-          throw refused("Unexpected token received from parser");
+        if (json instanceof Json.Str text && parseBoolean(text.value()) == null) {
+          throw serializationError("Unexpected token received from parser");
         }
       }
       case INTEGER, LONG -> {
@@ -166,8 +167,8 @@ public final class TypeCheck {
     }
   }
 
-  /** The truth value that the service takes a text for, or null. */
-  public static Boolean truth(String text) {
+  /** Parses a string that DynamoDB accepts as a boolean, or returns null for any other string. */
+  public static Boolean parseBoolean(String text) {
     String upper = text.toUpperCase(Locale.ROOT);
     if (List.of("TRUE", "1", "YES").contains(upper)) {
       return true;
@@ -177,11 +178,11 @@ public final class TypeCheck {
 
   private static void blob(Json json) {
     if (!(json instanceof Json.Str text)) {
-      throw refused("only base-64-encoded strings are convertible to bytes");
+      throw serializationError("only base-64-encoded strings are convertible to bytes");
     }
     String base64 = text.value();
     if (base64.length() % 4 != 0) {
-      throw refused(
+      throw serializationError(
           "Base64 encoded length is expected a multiple of 4 bytes but found: " + base64.length());
     }
     boolean canonical;
@@ -195,7 +196,7 @@ public final class TypeCheck {
       canonical = false;
     }
     if (!canonical) {
-      throw refused("Invalid last non-pad Base64 character dectected");
+      throw serializationError("Invalid last non-pad Base64 character dectected");
     }
   }
 
@@ -208,10 +209,10 @@ public final class TypeCheck {
     } else {
       token = json == Json.Bool.TRUE ? "TRUE_VALUE" : "FALSE_VALUE";
     }
-    return refused(token + " cannot be converted to " + shape.className());
+    return serializationError(token + " cannot be converted to " + shape.className());
   }
 
-  private static ServiceException refused(String message) {
+  private static ServiceException serializationError(String message) {
     return new ServiceException(ErrorType.SERIALIZATION, message);
   }
 }

@@ -4,19 +4,16 @@ import io.stillpoint.engine.json.Json;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
-/** Reads whole numbers out of JSON numbers of any length. */
+/** Converts JSON numbers to {@code long} in bounded time, however large their exponent. */
 public final class WholeNumber {
-  /** No number that fits a long has more characters than this unless most of them are zeros. */
-  private static final int LONGEST = 64;
+  /** Maximum characters of a number. A longer one fits a long only if it is padded with zeros. */
+  private static final int MAX_LENGTH = 64;
 
   private WholeNumber() {}
 
-  /**
-   * The number, rounded down as the service does; null if it does not fit a long. An exponent is
-   * never expanded.
-   */
+  /** Returns the number rounded down, as DynamoDB does, or null if it does not fit a long. */
   public static Long of(Json.Num number) {
-    if (number.text().length() > LONGEST) {
+    if (number.text().length() > MAX_LENGTH) {
       return null;
     }
     BigDecimal value;
@@ -26,7 +23,7 @@ public final class WholeNumber {
       return null;
     }
     long magnitude = (long) value.precision() - value.scale();
-    if (value.signum() == 0 || magnitude < -LONGEST) {
+    if (value.signum() == 0 || magnitude < -MAX_LENGTH) {
       return value.signum() < 0 ? -1L : 0L;
     }
     if (magnitude > 19) {

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.expression;
 
 import static io.stillpoint.engine.expression.Fixtures.NULL;
-import static io.stillpoint.engine.expression.Fixtures.assertRefused;
+import static io.stillpoint.engine.expression.Fixtures.assertRejected;
 import static io.stillpoint.engine.expression.Fixtures.b;
 import static io.stillpoint.engine.expression.Fixtures.bool;
 import static io.stillpoint.engine.expression.Fixtures.bs;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What conditions mean. */
+/** Tests the evaluation of conditions. */
 @Tag("DDB-2")
 @Tag("DDB-3")
 class ConditionTest {
@@ -64,17 +64,17 @@ class ConditionTest {
         arguments("s < :v", s("banana_"), true),
         arguments("b < :v", b(1, 3), true),
         arguments("b > :v", b(1, 2, 0x7F), true),
-        // Across types nothing is ordered or equal.
+        // Values of different types are neither ordered nor equal.
         arguments("s > :v", n(1), false),
         arguments("s = :v", n(1), false),
         arguments("s <> :v", n(1), true),
         arguments("NOT s > :v", n(1), true),
-        // What is missing equals nothing and has no order.
+        // A missing attribute is neither ordered nor equal to anything.
         arguments("absent = :v", n(1), false),
         arguments("absent <> :v", n(1), true),
         arguments("absent < :v", n(1), false),
         arguments("NOT absent < :v", n(1), true),
-        // A list in the item is not ordered; one in the request would be refused.
+        // Ordering a list attribute is false, whereas ordering a list constant is an error.
         arguments("things < :v", n(1), false),
         arguments("tags = :v", ss("green", "red"), true),
         arguments("nums = :v", ns("5.0", "1"), true),
@@ -188,7 +188,7 @@ class ConditionTest {
 
   @Test
   void stringsAreOrderedByTheirUtf8Bytes() {
-    // U+FFFD is EF BF BD, U+1F600 is F0 9F 98 80: after it, though its UTF-16 is before.
+    // U+1F600 sorts after U+FFFD in UTF-8 but before it in UTF-16.
     assertTrue(test(item("s", s("\uD83D\uDE00")), "s > :v", ":v", s("\uFFFD")));
     assertTrue(test(item("s", s("\uD83D\uDE00")), "s < :v", ":v", s("\uD83D\uDE01")));
     assertTrue(test(item("s", s("a\u0000")), "s > :v", ":v", s("a")));
@@ -196,12 +196,12 @@ class ConditionTest {
   }
 
   @Test
-  void theSizeOfAStringIsItsNumberOfUtf16Units() {
+  void measuresStringSizeInUtf16Units() {
     assertTrue(test(item("s", s("é\uD834\uDD1E")), "size(s) = :n", ":n", n(3)));
   }
 
   @Test
-  void namesComeFromThePlaceholders() {
+  void resolvesNamePlaceholders() {
     Placeholders placeholders =
         new Placeholders(names("#d", "a.b", "#and", "and"), item(":v", n(1)));
     Condition condition =
@@ -211,7 +211,7 @@ class ConditionTest {
     assertTrue(condition.test(item("a.b", n(1))));
     assertEquals(Set.of("a.b", "x"), condition.attributes().all());
     assertEquals(Set.of("x"), condition.attributes().nested());
-    assertRefused(
+    assertRejected(
         "Key attributes must be scalars; list random access '[]' and map lookup '.' are not"
             + " allowed: Key: x",
         () -> condition.attributes().requireScalar(List.of("h", "x"), "Key"));

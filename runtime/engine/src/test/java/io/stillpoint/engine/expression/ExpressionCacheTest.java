@@ -1,6 +1,6 @@
 package io.stillpoint.engine.expression;
 
-import static io.stillpoint.engine.expression.Fixtures.assertRefused;
+import static io.stillpoint.engine.expression.Fixtures.assertRejected;
 import static io.stillpoint.engine.expression.Fixtures.item;
 import static io.stillpoint.engine.expression.Fixtures.n;
 import static io.stillpoint.engine.expression.Fixtures.names;
@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One cache for all requests. */
+/** Tests that requests can share cached expressions. */
 @Tag("DDB-2")
 class ExpressionCacheTest {
   private final ExpressionCache cache = new ExpressionCache();
@@ -23,7 +23,7 @@ class ExpressionCacheTest {
   }
 
   @Test
-  void oneTextServesRequestsWithDifferentPlaceholders() {
+  void bindsCachedExpressionToDifferentPlaceholders() {
     Condition one = bind("#n = :v", placeholders(names("#n", "a"), item(":v", n(1))));
     Condition two = bind("#n = :v", placeholders(names("#n", "b"), item(":v", n(2))));
     assertTrue(one.test(item("a", n(1), "b", n(3))));
@@ -33,10 +33,10 @@ class ExpressionCacheTest {
 
   @Test
   @Tag("DDB-9")
-  void aRefusalNamesTheParameterThoughTheTextIsKnown() {
+  void cachesEachExpressionKindSeparately() {
     Placeholders none = placeholders(Map.of(), item());
     bind("attribute_exists(a)", none);
-    assertRefused(
+    assertRejected(
         "Invalid UpdateExpression: Syntax error; token: \"attribute_exists\", near:"
             + " \"attribute_exists(\"",
         () -> cache.update("attribute_exists(a)", none));
@@ -46,7 +46,7 @@ class ExpressionCacheTest {
   }
 
   @Test
-  void staysBoundedAndRightWhenThousandsOfTextsPass() {
+  void boundsCacheSize() {
     for (int i = 0; i < 5_000; i++) {
       Condition condition = bind("a = b" + i, placeholders(Map.of(), item()));
       assertTrue(condition.test(item("a", n(i), "b" + i, n(i))));

@@ -14,10 +14,7 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * What must be true of every expression, tried on random ones. Replay a failure with {@code
- * -Dstillpoint.seed=N}.
- */
+/** Checks properties of random expressions. Replay a failure with {@code -Dstillpoint.seed=N}. */
 @Tag("properties")
 @Tag("DDB-2")
 @Tag("DDB-3")
@@ -45,15 +42,15 @@ class ExpressionPropertyTest {
   }
 
   @Test
-  void whatIsPrintedReadsBackAsItWas() {
+  void printedExpressionParsesToSameTree() {
     for (int i = 0; i < ROUNDS; i++) {
-      assertReadsBack(ExpressionKind.UPDATE, expressions.update());
-      assertReadsBack(ExpressionKind.PROJECTION, expressions.projection());
-      assertReadsBack(ExpressionKind.CONDITION, expressions.condition(3));
+      assertRoundTrip(ExpressionKind.UPDATE, expressions.update());
+      assertRoundTrip(ExpressionKind.PROJECTION, expressions.projection());
+      assertRoundTrip(ExpressionKind.CONDITION, expressions.condition(3));
     }
   }
 
-  private void assertReadsBack(ExpressionKind kind, Syntax syntax) {
+  private void assertRoundTrip(ExpressionKind kind, Syntax syntax) {
     String text = printer.print(syntax);
     if (text.length() <= 4096) {
       Syntax read = read(kind, text);
@@ -61,7 +58,7 @@ class ExpressionPropertyTest {
     }
   }
 
-  /** What a text says, or null if it has too many operators. */
+  /** Parses an expression, or returns null if it has too many operators. */
   private Syntax read(ExpressionKind kind, String text) {
     try {
       return Parser.parse(kind, text);
@@ -83,7 +80,7 @@ class ExpressionPropertyTest {
       Boolean holdsP = test(p, item);
       Boolean holdsQ = test(q, item);
       if (holdsP == null || holdsQ == null) {
-        continue; // the service would refuse it, for example to compare a path with itself
+        continue; // invalid, such as a path compared with itself
       }
       tried++;
       String context = context(printer.print(p) + " | " + printer.print(q) + " for " + item);
@@ -109,7 +106,7 @@ class ExpressionPropertyTest {
   }
 
   @Test
-  void anUpdateChangesNothingButWhatItTouches() {
+  void updateChangesOnlyItsTargets() {
     int applied = 0;
     for (int i = 0; i < ROUNDS; i++) {
       Map<String, AttributeValue> old = expressions.item();
@@ -133,7 +130,7 @@ class ExpressionPropertyTest {
   }
 
   @Test
-  void aProjectionProjectedAgainByNamesIsItself() {
+  void projectionWithoutIndexesIsIdempotent() {
     for (int i = 0; i < ROUNDS; i++) {
       Map<String, AttributeValue> item = expressions.item();
       String text = printer.print(expressions.projection());
@@ -147,13 +144,13 @@ class ExpressionPropertyTest {
   }
 
   @Test
-  void noTextDoesMoreThanBeRefused() {
+  void malformedExpressionRaisesOnlyClientErrors() {
     Assertions.assertTimeout(
         Duration.ofSeconds(60),
         () -> {
           for (int i = 0; i < ROUNDS; i++) {
             for (ExpressionKind kind : ExpressionKind.values()) {
-              runWhatIsLegal(kind, mutated(printer.print(legal(kind))));
+              evaluateIfValid(kind, mutated(printer.print(legal(kind))));
             }
           }
         },
@@ -183,7 +180,7 @@ class ExpressionPropertyTest {
     };
   }
 
-  private void runWhatIsLegal(ExpressionKind kind, String text) {
+  private void evaluateIfValid(ExpressionKind kind, String text) {
     ExpressionCache cache = new ExpressionCache();
     Map<String, AttributeValue> item = expressions.item();
     try {
@@ -201,7 +198,7 @@ class ExpressionPropertyTest {
   }
 
   @Test
-  void noTextOverflowsASmallStack() throws InterruptedException {
+  void deepExpressionFitsSmallStack() throws InterruptedException {
     String[] texts = {
       "(".repeat(4096),
       "(".repeat(2046) + "a<b" + ")".repeat(2046),
@@ -218,12 +215,12 @@ class ExpressionPropertyTest {
             null,
             () -> {
               for (String text : texts) {
-                runWhatIsLegal(ExpressionKind.CONDITION, text);
+                evaluateIfValid(ExpressionKind.CONDITION, text);
               }
-              runWhatIsLegal(
+              evaluateIfValid(
                   ExpressionKind.UPDATE,
                   "SET a = " + "if_not_exists(b, ".repeat(160) + "c" + ")".repeat(160));
-              runWhatIsLegal(ExpressionKind.UPDATE, "SET a = " + "(".repeat(4000));
+              evaluateIfValid(ExpressionKind.UPDATE, "SET a = " + "(".repeat(4000));
             },
             "small stack",
             512 * 1024);

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.function.Executable;
 
-/** Short spellings of values, items and requests. */
+/** Factories and assertions for expression tests. */
 final class Fixtures {
   private Fixtures() {}
 
@@ -59,14 +59,14 @@ final class Fixtures {
     return new AttributeValue.L(List.of(values));
   }
 
-  /** A map value from name, value, name, value… */
+  /** Builds a map value from alternating names and values. */
   static AttributeValue map(Object... pairs) {
     return new AttributeValue.M(item(pairs));
   }
 
   static final AttributeValue NULL = AttributeValue.Null.INSTANCE;
 
-  /** An item from name, value, name, value… */
+  /** Builds an item from alternating names and values. */
   static Map<String, AttributeValue> item(Object... pairs) {
     Map<String, AttributeValue> item = new LinkedHashMap<>();
     for (int i = 0; i < pairs.length; i += 2) {
@@ -75,7 +75,7 @@ final class Fixtures {
     return item;
   }
 
-  /** ExpressionAttributeNames from key, name, key, name… */
+  /** Builds ExpressionAttributeNames from alternating placeholders and names. */
   static Map<String, String> names(String... pairs) {
     Map<String, String> names = new LinkedHashMap<>();
     for (int i = 0; i < pairs.length; i += 2) {
@@ -88,7 +88,7 @@ final class Fixtures {
     return new Placeholders(names, values);
   }
 
-  /** Whether a condition holds for an item; every given value must be used. */
+  /** Evaluates a condition against an item and checks that it uses every given value. */
   static boolean test(Map<String, AttributeValue> item, String expression, Object... values) {
     Placeholders placeholders = placeholders(Map.of(), item(values));
     Condition condition =
@@ -101,15 +101,15 @@ final class Fixtures {
     return new ExpressionCache().update(expression, placeholders(Map.of(), item(values)));
   }
 
-  /** Asserts that something is refused as a ValidationException with exactly this message. */
-  static void assertRefused(String message, Executable executable) {
-    ServiceException refusal = assertThrows(ServiceException.class, executable);
-    Assertions.assertEquals(ErrorType.VALIDATION, refusal.type());
-    Assertions.assertEquals(message, refusal.getMessage());
+  /** Asserts that the call throws a ValidationException with exactly this message. */
+  static void assertRejected(String message, Executable executable) {
+    ServiceException error = assertThrows(ServiceException.class, executable);
+    Assertions.assertEquals(ErrorType.VALIDATION, error.type());
+    Assertions.assertEquals(message, error.getMessage());
   }
 
-  /** Asserts that a refusal's message passes some further assertions. */
-  static void assertRefused(Consumer<String> message, Executable executable) {
+  /** Asserts that the call throws, and passes the error message to further assertions. */
+  static void assertRejected(Consumer<String> message, Executable executable) {
     message.accept(assertThrows(ServiceException.class, executable).getMessage());
   }
 }

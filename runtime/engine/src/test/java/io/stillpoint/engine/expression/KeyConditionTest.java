@@ -1,6 +1,6 @@
 package io.stillpoint.engine.expression;
 
-import static io.stillpoint.engine.expression.Fixtures.assertRefused;
+import static io.stillpoint.engine.expression.Fixtures.assertRejected;
 import static io.stillpoint.engine.expression.Fixtures.b;
 import static io.stillpoint.engine.expression.Fixtures.item;
 import static io.stillpoint.engine.expression.Fixtures.n;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Key conditions; the refusals are recorded answers of the service. */
+/** Tests key conditions. The error messages were recorded from DynamoDB. */
 @Tag("DDB-3")
 class KeyConditionTest {
   private static final KeyAttribute HASH = new KeyAttribute("p", AttributeValue.Type.S);
@@ -49,7 +49,7 @@ class KeyConditionTest {
         "(p = :p AND (c > :c)) | GREATER",
       })
   void readsOneCondition(String expression, Operator operator) {
-    KeyCondition condition = bind(expression).conditions().on(HASH, RANGE);
+    KeyCondition condition = bind(expression).conditions().forKey(HASH, RANGE);
     assertEquals(new KeyCondition(s("k"), new RangeCondition(operator, List.of(n(3)))), condition);
   }
 
@@ -57,15 +57,15 @@ class KeyConditionTest {
   void readsBetweenAndBeginsWithAndHashAlone() {
     assertEquals(
         new RangeCondition(Operator.BETWEEN, List.of(n(3), n(7))),
-        bind("p=:p AnD c BeTwEeN :c aNd :d").conditions().on(HASH, RANGE).range());
+        bind("p=:p AnD c BeTwEeN :c aNd :d").conditions().forKey(HASH, RANGE).range());
     assertEquals(
         new RangeCondition(Operator.BEGINS_WITH, List.of(b(1))),
         bind("p=:p and begins_with(c, :b)")
             .conditions()
-            .on(HASH, new KeyAttribute("c", AttributeValue.Type.B))
+            .forKey(HASH, new KeyAttribute("c", AttributeValue.Type.B))
             .range());
-    assertNull(bind("p = :p").conditions().on(HASH, RANGE).range());
-    assertNull(bind("p = :p").conditions().on(HASH, null).range());
+    assertNull(bind("p = :p").conditions().forKey(HASH, RANGE).range());
+    assertNull(bind("p = :p").conditions().forKey(HASH, null).range());
   }
 
   @ParameterizedTest
@@ -94,9 +94,9 @@ class KeyConditionTest {
         "p=:p AND c>=:c AND c<=:d | Invalid KeyConditionExpression: KeyConditionExpressions must"
             + " only contain one condition per key",
       })
-  void refusesWhatNoQueryCanUse(String expression, String message) {
+  void rejectsUnsupportedKeyCondition(String expression, String message) {
     KeyConditionExpression bound = bind(expression);
-    assertRefused(message, bound::conditions);
+    assertRejected(message, bound::conditions);
   }
 
   @ParameterizedTest
@@ -117,15 +117,15 @@ class KeyConditionTest {
         "p=:empty | One or more parameter values are not valid. The AttributeValue for a key"
             + " attribute cannot contain an empty string value. Key: p",
       })
-  void refusesWhatDoesNotFitTheKey(String expression, String message) {
+  void rejectsConditionThatDoesNotMatchKeySchema(String expression, String message) {
     KeyConditions conditions = bind(expression).conditions();
-    assertRefused(message, () -> conditions.on(HASH, RANGE));
+    assertRejected(message, () -> conditions.forKey(HASH, RANGE));
   }
 
   @Test
   @Tag("DDB-9")
-  void refusesASecondConditionWhereTheKeyIsTheHashAlone() {
+  void rejectsSecondConditionOnHashOnlyKey() {
     KeyConditions conditions = bind("p=:p AND c=:c").conditions();
-    assertRefused("Query key condition not supported", () -> conditions.on(HASH, null));
+    assertRejected("Query key condition not supported", () -> conditions.forKey(HASH, null));
   }
 }

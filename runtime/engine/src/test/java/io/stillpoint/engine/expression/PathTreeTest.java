@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Which two of many paths are refused: what is found on the way into the tree against what
- * comparing every pair finds. Replay a failure with {@code -Dstillpoint.seed=N}.
+ * Compares the trie's overlap and conflict detection with a pairwise reference implementation.
+ * Replay a failure with {@code -Dstillpoint.seed=N}.
  */
 @Tag("DDB-9")
 class PathTreeTest {
@@ -28,7 +28,7 @@ class PathTreeTest {
   private final Random random = new Random(seed);
 
   @Test
-  void namesTheFirstTwoPathsThatOverlapElseThatConflict() {
+  void reportsFirstOverlapBeforeAnyConflict() {
     Map<String, Integer> seen = new TreeMap<>();
     for (int round = 0; round < ROUNDS; round++) {
       List<DocumentPath> paths =
@@ -87,9 +87,9 @@ class PathTreeTest {
     return "overlap";
   }
 
-  /** Comparing every pair of these would take minutes. */
+  /** A quadratic implementation would take minutes on this input. */
   @Test
-  void takesNoLongerForEachPathWhereThereAreMany() {
+  void buildsLargeTreeInLinearTime() {
     List<DocumentPath> paths =
         IntStream.range(0, 200_000)
             .mapToObj(i -> new DocumentPath(List.of(new DocumentPath.Attribute("a" + i))))

@@ -85,7 +85,7 @@ final class Printer {
     return text.toString();
   }
 
-  /** A condition in the parentheses that it needs to stay one, or perhaps in ones it does not. */
+  /** Prints a condition in parentheses where precedence requires them, and at random elsewhere. */
   private String enclosed(Syntax part) {
     boolean needed = part instanceof Syntax.And || part instanceof Syntax.Or;
     return needed || random.nextInt(3) == 0 ? "(" + space() + print(part) + ")" : print(part);

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What projections return; the rows were seen in the service. */
+/** Tests projections against results observed in DynamoDB. */
 @Tag("DDB-2")
 @Tag("DDB-3")
 class ProjectionTest {
@@ -49,14 +49,14 @@ class ProjectionTest {
 
   @ParameterizedTest
   @MethodSource("projections")
-  void picks(String expression, Map<String, AttributeValue> expected) {
+  void selectsPaths(String expression, Map<String, AttributeValue> expected) {
     Projection projection =
         new ExpressionCache().projection(expression, placeholders(Map.of(), item()));
     assertEquals(expected, projection.apply(ITEM));
   }
 
   @Test
-  void aPlaceholderIsOneNameWhateverItHolds() {
+  void treatsPlaceholderWithDotAsOneName() {
     Projection projection =
         new ExpressionCache()
             .projection("#n, a.#b", placeholders(names("#n", "a.b", "#b", "c"), item()));

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
 
-/** Random expressions, items and values over a small world of names, so that paths often hit. */
+/** Generates random expressions, items and values from few names, so that paths often match. */
 final class RandomExpressions {
   /** The placeholders that the expressions may use: {@code #0} to {@code #2} stand for a to c. */
   static final Map<String, String> NAMES = Map.of("#0", "a", "#1", "b", "#2", "c");
@@ -26,7 +26,7 @@ final class RandomExpressions {
     }
   }
 
-  /** The values that the expressions of this generator may use; strings, numbers and binaries. */
+  /** Returns the value placeholders that generated expressions may use. */
   Map<String, AttributeValue> values() {
     return values;
   }
@@ -90,7 +90,7 @@ final class RandomExpressions {
     };
   }
 
-  /** An update of the three attributes, whose paths neither overlap nor conflict. */
+  /** Generates an update of all three attributes whose paths neither overlap nor conflict. */
   Syntax.Update update() {
     List<Syntax.Action> set = new ArrayList<>();
     List<Syntax.Action> remove = new ArrayList<>();

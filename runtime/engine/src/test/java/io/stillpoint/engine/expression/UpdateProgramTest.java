@@ -1,6 +1,6 @@
 package io.stillpoint.engine.expression;
 
-import static io.stillpoint.engine.expression.Fixtures.assertRefused;
+import static io.stillpoint.engine.expression.Fixtures.assertRejected;
 import static io.stillpoint.engine.expression.Fixtures.bs;
 import static io.stillpoint.engine.expression.Fixtures.item;
 import static io.stillpoint.engine.expression.Fixtures.list;
@@ -24,7 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What updates do. Rows on lists, missing items and returned values were seen in the service. */
+/**
+ * Tests the evaluation of updates. The cases for lists, missing items and return values were
+ * observed in DynamoDB.
+ */
 @Tag("DDB-2")
 class UpdateProgramTest {
   private static final Map<String, AttributeValue> KEY = item("p", s("k"));
@@ -75,7 +78,7 @@ class UpdateProgramTest {
             "REMOVE a.y, b[7], c",
             null,
             with("a", map("x", n(3)), "b", list(s("hi")))),
-        // List indexes count the list as it was; what is set behind its end is appended in order.
+        // Indexes refer to the original list; elements set beyond its end are appended in order.
         arguments(
             with("a", list(n(2), n(3), n(4), n(5), n(6), n(7))),
             "REMOVE a[1] SET a[3] = :v",
@@ -121,7 +124,7 @@ class UpdateProgramTest {
     assertEquals(before, old, "the old item must stay as it was");
   }
 
-  static Stream<Arguments> refusals() {
+  static Stream<Arguments> invalidUpdates() {
     String path = "The document path provided in the update expression is invalid for update";
     String type = "An operand in the update expression has an incorrect data type";
     String missing =
@@ -158,18 +161,18 @@ class UpdateProgramTest {
         arguments(with("a", n("9e125")), "SET a = a + :v", n("9e125"), overflow),
         arguments(with("a", n("-9e125")), "SET a = a - :v", n("9e125"), overflow),
         arguments(with("a", n("9e125")), "ADD a :v", n("9e125"), overflow),
-        // The service calls too many digits an overflow as well.
+        // DynamoDB also reports too many digits as an overflow.
         arguments(with("a", n("1e50")), "SET a = a + :v", n(1), overflow),
         arguments(with("a", n("1.1e-130")), "SET a = a - :v", n("1e-130"), underflow));
   }
 
   @ParameterizedTest(name = "{1}")
-  @MethodSource("refusals")
+  @MethodSource("invalidUpdates")
   @Tag("DDB-9")
-  void refusesWhatTheItemCannotTake(
+  void rejectsUpdateThatIsInvalidForItem(
       Map<String, AttributeValue> old, String expression, AttributeValue value, String message) {
     Object[] values = value == null ? new Object[0] : new Object[] {":v", value};
-    assertRefused(message, () -> apply(old, expression, values));
+    assertRejected(message, () -> apply(old, expression, values));
   }
 
   @Test
@@ -186,7 +189,7 @@ class UpdateProgramTest {
   }
 
   @Test
-  void makesAnItemOnlyBySettingOrAdding() {
+  void createsItemOnlyForSetOrAdd() {
     assertEquals(with("a", n(1)), apply(null, "SET a = :v", ":v", n(1)).item());
     assertEquals(with("a", n(1)), apply(null, "ADD a :v REMOVE b", ":v", n(1)).item());
     for (String expression : new String[] {"REMOVE a", "REMOVE a.b, c[0]"}) {
@@ -198,7 +201,7 @@ class UpdateProgramTest {
   }
 
   @Test
-  void returnsWhatStoodAndStandsAtItsPaths() {
+  void returnsOldAndNewValuesOfUpdatedPaths() {
     Map<String, AttributeValue> old =
         with("a", map("b", s("dog"), "c", list(n(1), n(2), n(3))), "d", s("cat"));
     UpdateResult set = apply(old, "SET a.c[1] = :v, a.b = :v, e = :v", ":v", n(8));
@@ -212,17 +215,17 @@ class UpdateProgramTest {
     assertEquals(item("d", s("cat")), removed.updatedOld());
     assertEquals(item(), removed.updatedNew());
 
-    // What moved up to the removed index is returned, what was appended is not.
+    // The element that shifted into the removed index is returned; an appended element is not.
     assertEquals(item("a", map("c", list(n(3)))), apply(old, "REMOVE a.c[1]").updatedNew());
     assertEquals(item(), apply(old, "SET a.c[100] = :v", ":v", n(70)).updatedNew());
 
-    UpdateResult made = apply(null, "SET x = :v", ":v", n(1));
-    assertEquals(item(), made.updatedOld());
-    assertEquals(item("x", n(1)), made.updatedNew());
+    UpdateResult created = apply(null, "SET x = :v", ":v", n(1));
+    assertEquals(item(), created.updatedOld());
+    assertEquals(item("x", n(1)), created.updatedNew());
   }
 
   @Test
-  void saysWhichAttributesItTouches() {
+  void reportsReferencedAttributes() {
     UpdateProgram program = update("SET a.b = q[0], c = r REMOVE d[1] ADD e :v", ":v", n(1));
     assertEquals(Set.of("a", "c", "d", "e"), program.touchedTopLevel());
     assertEquals(Set.of("a", "c", "d", "e", "q", "r"), program.attributes().all());

@@ -31,10 +31,10 @@ class KeyValidationTest {
   private static final AttributeValue BLOB = AttributeValue.b(Bytes.wrap(new byte[] {1}));
   private static final AttributeValue ONE = AttributeValue.n(1);
 
-  private static void refused(String message, Executable check) {
-    ServiceException refused = assertThrows(ServiceException.class, check);
-    assertEquals(ErrorType.VALIDATION, refused.type());
-    assertEquals(message, refused.getMessage());
+  private static void assertRejected(String message, Executable check) {
+    ServiceException error = assertThrows(ServiceException.class, check);
+    assertEquals(ErrorType.VALIDATION, error.type());
+    assertEquals(message, error.getMessage());
   }
 
   private static Map<String, AttributeValue> key(AttributeValue pk, AttributeValue sk) {
@@ -42,41 +42,42 @@ class KeyValidationTest {
   }
 
   @Test
-  void keysAreExactlyTheSchema() {
+  void requiresExactlyTheSchemaAttributes() {
     String mismatch = KeyValidation.SCHEMA_MISMATCH;
     assertDoesNotThrow(() -> KeyValidation.checkKey(TABLE, key(TEXT, BLOB)));
-    refused(mismatch, () -> KeyValidation.checkKey(TABLE, Map.of()));
-    refused(mismatch, () -> KeyValidation.checkKey(TABLE, Map.of("pk", TEXT)));
-    refused(mismatch, () -> KeyValidation.checkKey(TABLE, Map.of("pk", TEXT, "other", BLOB)));
-    refused(
+    assertRejected(mismatch, () -> KeyValidation.checkKey(TABLE, Map.of()));
+    assertRejected(mismatch, () -> KeyValidation.checkKey(TABLE, Map.of("pk", TEXT)));
+    assertRejected(
+        mismatch, () -> KeyValidation.checkKey(TABLE, Map.of("pk", TEXT, "other", BLOB)));
+    assertRejected(
         mismatch,
         () -> KeyValidation.checkKey(TABLE, Map.of("pk", TEXT, "sk", BLOB, "other", ONE)));
-    refused(mismatch, () -> KeyValidation.checkKey(TABLE, key(ONE, BLOB)));
-    refused(mismatch, () -> KeyValidation.checkKey(TABLE, key(TEXT, TEXT)));
+    assertRejected(mismatch, () -> KeyValidation.checkKey(TABLE, key(ONE, BLOB)));
+    assertRejected(mismatch, () -> KeyValidation.checkKey(TABLE, key(TEXT, TEXT)));
   }
 
   @Test
-  void emptyKeysAreRefused() {
-    refused(
+  void rejectsEmptyKeys() {
+    assertRejected(
         "One or more parameter values are not valid. The AttributeValue for a key attribute cannot"
             + " contain an empty string value. Key: pk",
         () -> KeyValidation.checkKey(TABLE, key(AttributeValue.s(""), BLOB)));
-    refused(
+    assertRejected(
         "One or more parameter values are not valid. The AttributeValue for a key attribute cannot"
             + " contain an empty binary value. Key: sk",
         () -> KeyValidation.checkItem(TABLE, key(TEXT, AttributeValue.b(Bytes.EMPTY))));
   }
 
   @Test
-  void longKeysAreRefusedByTheirBytes() {
+  void limitsKeySizeInBytes() {
     AttributeValue hash = AttributeValue.s("é".repeat(1024));
     AttributeValue range = AttributeValue.b(Bytes.wrap(new byte[1024]));
     assertDoesNotThrow(() -> KeyValidation.checkKey(TABLE, key(hash, range)));
-    refused(
+    assertRejected(
         "One or more parameter values were invalid: Size of hashkey has exceeded the maximum size"
             + " limit of2048 bytes",
         () -> KeyValidation.checkKey(TABLE, key(AttributeValue.s("é".repeat(1024) + "x"), range)));
-    refused(
+    assertRejected(
         "One or more parameter values were invalid: Aggregated size of all range keys has exceeded"
             + " the size limit of 1024 bytes",
         () ->
@@ -85,40 +86,40 @@ class KeyValidationTest {
   }
 
   @Test
-  void itemsNameWhatIsMissingOrOfAnotherType() {
+  void reportsMissingOrMistypedKeyAttribute() {
     assertDoesNotThrow(
         () -> KeyValidation.checkItem(TABLE, Map.of("pk", TEXT, "sk", BLOB, "more", ONE)));
-    refused(
+    assertRejected(
         "One or more parameter values were invalid: Missing the key sk in the item",
         () -> KeyValidation.checkItem(TABLE, Map.of("pk", TEXT)));
-    refused(
+    assertRejected(
         "One or more parameter values were invalid: Type mismatch for key pk expected: S actual: N",
         () -> KeyValidation.checkItem(TABLE, key(ONE, BLOB)));
-    refused(
+    assertRejected(
         KeyValidation.SCHEMA_MISMATCH,
         () -> KeyValidation.checkBatchItem(TABLE, Map.of("pk", TEXT, "more", ONE)));
-    refused(
+    assertRejected(
         KeyValidation.SCHEMA_MISMATCH, () -> KeyValidation.checkBatchItem(TABLE, key(ONE, BLOB)));
   }
 
   @Test
-  void startKeysHaveTheKeysOfTableAndIndex() {
+  void requiresTableAndIndexKeysInStartKey() {
     String invalid = "The provided starting key is invalid";
     Map<String, AttributeValue> both = Map.of("pk", TEXT, "sk", BLOB, "gpk", TEXT, "gsk", ONE);
     assertDoesNotThrow(() -> KeyValidation.checkStartKey(TABLE, INDEX, both, false));
     assertDoesNotThrow(() -> KeyValidation.checkStartKey(TABLE, null, key(TEXT, BLOB), true));
-    refused(
+    assertRejected(
         invalid + ": " + KeyValidation.SCHEMA_MISMATCH,
         () -> KeyValidation.checkStartKey(TABLE, null, both, true));
-    refused(invalid, () -> KeyValidation.checkStartKey(TABLE, null, both, false));
-    refused(invalid, () -> KeyValidation.checkStartKey(TABLE, INDEX, key(TEXT, BLOB), true));
-    refused(
+    assertRejected(invalid, () -> KeyValidation.checkStartKey(TABLE, null, both, false));
+    assertRejected(invalid, () -> KeyValidation.checkStartKey(TABLE, INDEX, key(TEXT, BLOB), true));
+    assertRejected(
         KeyValidation.SCHEMA_MISMATCH,
         () -> KeyValidation.checkStartKey(TABLE, null, key(ONE, BLOB), false));
-    refused(
+    assertRejected(
         invalid + ": " + KeyValidation.SCHEMA_MISMATCH,
         () -> KeyValidation.checkStartKey(TABLE, null, key(ONE, BLOB), true));
-    refused(
+    assertRejected(
         invalid,
         () ->
             KeyValidation.checkStartKey(
@@ -126,10 +127,10 @@ class KeyValidationTest {
   }
 
   @Test
-  void batchesNameAnItemOnce() {
+  void rejectsDuplicateKeys() {
     assertDoesNotThrow(
         () -> KeyValidation.checkDistinct(List.of(TEXT, BLOB), KeyValidation.DUPLICATE_KEYS));
-    refused(
+    assertRejected(
         KeyValidation.DUPLICATE_KEYS,
         () ->
             KeyValidation.checkDistinct(

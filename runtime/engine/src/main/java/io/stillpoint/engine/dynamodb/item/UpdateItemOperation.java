@@ -23,7 +23,7 @@ public record UpdateItemOperation(ItemEngine engine) implements Operation {
     Check precondition =
         binder.check(request.conditionExpression(), request.onConditionCheckFailure());
     binder.requireAllUsed();
-    if (program != null && program.assigned() > ItemSize.MAX_ITEM_SIZE) {
+    if (program != null && program.assignedBytes() > ItemSize.MAX_ITEM_SIZE) {
       // Observed in DynamoDB: this check precedes the condition and ignores the stored item.
       throw ServiceException.validation(UpdateAction.TOO_LARGE);
     }

@@ -2,8 +2,8 @@ package io.stillpoint.engine.expression;
 
 import static io.stillpoint.engine.expression.ExpressionKind.FILTER;
 import static io.stillpoint.engine.expression.ExpressionKind.UPDATE;
-import static io.stillpoint.engine.expression.Fixtures.assertRefused;
-import static io.stillpoint.engine.expression.Refusals.bind;
+import static io.stillpoint.engine.expression.Fixtures.assertRejected;
+import static io.stillpoint.engine.expression.TestBindings.bind;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,13 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Expressions that do not parse, each with the service's message. Where a row is not from the
- * Developer Guide it is an answer of the service recorded by a public test suite: dynalite's
- * (test/scan.js, test/updateItem.js), ScyllaDB Alternator's or dynamodb-conformance's.
- */
+/** Tests syntax errors. The package documentation lists the sources of the messages. */
 @Tag("DDB-9")
-class SyntaxRefusalTest {
+class SyntaxErrorTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -46,9 +42,8 @@ class SyntaxRefusalTest {
         "PROJECTION | a,                     | <EOF>   | ,",
         "PROJECTION | a[#c]                  | #c      | [#c]",
       })
-  void namesTheTokenItStumbledOver(
-      ExpressionKind kind, String expression, String token, String near) {
-    assertRefused(
+  void reportsUnexpectedToken(ExpressionKind kind, String expression, String token, String near) {
+    assertRejected(
         "Invalid "
             + kind.parameter()
             + ": Syntax error; token: \""
@@ -94,8 +89,8 @@ class SyntaxRefusalTest {
         "_a = b",
         "attribute_exists()"
       })
-  void refusesTheSyntaxOfConditions(String expression) {
-    assertRefused(
+  void rejectsMalformedCondition(String expression) {
+    assertRejected(
         message ->
             assertTrue(message.startsWith("Invalid FilterExpression: Syntax error; "), message),
         () -> bind(FILTER, expression));
@@ -138,8 +133,8 @@ class SyntaxRefusalTest {
         "SET # = :n",
         "set a = b,"
       })
-  void refusesTheSyntaxOfUpdates(String expression) {
-    assertRefused(
+  void rejectsMalformedUpdate(String expression) {
+    assertRejected(
         message ->
             assertTrue(message.startsWith("Invalid UpdateExpression: Syntax error; "), message),
         () -> bind(UPDATE, expression));
@@ -157,7 +152,7 @@ class SyntaxRefusalTest {
         "set b = list_append(b, if_not_exists(a, :l))",
         "  sEt a=b\n\tremove\r\nc  "
       })
-  void acceptsTheSyntaxOfUpdates(String expression) {
+  void acceptsWellFormedUpdate(String expression) {
     assertDoesNotThrow(() -> bind(UPDATE, expression));
   }
 
@@ -173,19 +168,19 @@ class SyntaxRefusalTest {
         "a=a OR ((a=a OR (a=a OR a=a)))",
         "((c=:c) AND ((p=:p)))"
       })
-  void refusesRedundantParentheses(String expression) {
-    assertRefused(
+  void rejectsRedundantParentheses(String expression) {
+    assertRejected(
         "Invalid FilterExpression: The expression has redundant parentheses;",
         () -> bind(FILTER, expression));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", " ", " \r\n\t"})
-  void refusesNothing(String nothing) {
+  void rejectsBlankExpression(String blank) {
     for (ExpressionKind kind : ExpressionKind.values()) {
-      assertRefused(
+      assertRejected(
           "Invalid " + kind.parameter() + ": The expression can not be empty;",
-          () -> bind(kind, nothing));
+          () -> bind(kind, blank));
     }
   }
 }

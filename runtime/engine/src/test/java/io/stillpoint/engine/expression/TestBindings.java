@@ -18,9 +18,9 @@ import static io.stillpoint.engine.expression.Fixtures.ns;
 import static io.stillpoint.engine.expression.Fixtures.s;
 import static io.stillpoint.engine.expression.Fixtures.ss;
 
-/** Binds expressions that are to be refused to a set of placeholders that fits most of them. */
-final class Refusals {
-  private Refusals() {}
+/** Binds expressions to a standard set of placeholders, for tests of error messages. */
+final class TestBindings {
+  private TestBindings() {}
 
   static void bind(ExpressionKind kind, String expression) {
     bind(kind, expression, placeholders());

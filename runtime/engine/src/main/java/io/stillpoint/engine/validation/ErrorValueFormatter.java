@@ -4,27 +4,27 @@ import io.stillpoint.engine.json.Json;
 import java.util.Map;
 
 /**
- * A member's value as the service shows it in an error: texts as they are, lists in brackets,
- * structures as {@code KeySchemaElement(attributeName=pk, keyType=HASH)}. Long values are cut, so
- * that an answer is never as large as the request.
+ * Formats a request value for a validation error as DynamoDB does: strings verbatim, lists in
+ * brackets, and structures as {@code KeySchemaElement(attributeName=pk, keyType=HASH)}. Long values
+ * are truncated to bound the size of the response.
  */
-final class Echo {
-  private static final int LONGEST = 4096;
+final class ErrorValueFormatter {
+  private static final int MAX_LENGTH = 4096;
 
   private final StringBuilder text = new StringBuilder();
 
-  private Echo() {}
+  private ErrorValueFormatter() {}
 
-  static String of(Json value, Shape shape) {
-    Echo echo = new Echo();
-    echo.append(value, shape);
-    return echo.text.length() <= LONGEST
-        ? echo.text.toString()
-        : echo.text.substring(0, LONGEST) + "…";
+  static String format(Json value, Shape shape) {
+    ErrorValueFormatter formatter = new ErrorValueFormatter();
+    formatter.append(value, shape);
+    return formatter.text.length() <= MAX_LENGTH
+        ? formatter.text.toString()
+        : formatter.text.substring(0, MAX_LENGTH) + "…";
   }
 
   private void append(Json value, Shape shape) {
-    if (text.length() > LONGEST) {
+    if (text.length() > MAX_LENGTH) {
       return;
     }
     if (value instanceof Json.Str string) {
@@ -43,16 +43,16 @@ final class Echo {
       text.append(array.elements().isEmpty() ? "[]" : "]");
     } else if (value instanceof Json.Obj object) {
       if (shape instanceof Shape.Struct struct) {
-        structure(object, struct);
+        appendStructure(object, struct);
       } else {
-        map(object, shape instanceof Shape.MapOf map ? map.value() : Shape.Any.ANY);
+        appendMap(object, shape instanceof Shape.MapOf map ? map.value() : Shape.Any.ANY);
       }
     } else {
       text.append(value == Json.Null.INSTANCE ? "null" : value == Json.Bool.TRUE);
     }
   }
 
-  private void structure(Json.Obj object, Shape.Struct shape) {
+  private void appendStructure(Json.Obj object, Shape.Struct shape) {
     text.append(shape.name()).append('(');
     String separator = "";
     for (Shape.Member member : shape.members()) {
@@ -66,7 +66,7 @@ final class Echo {
     text.append(')');
   }
 
-  private void map(Json.Obj object, Shape value) {
+  private void appendMap(Json.Obj object, Shape value) {
     text.append('{');
     String separator = "";
     for (Map.Entry<String, Json> entry : object.members().entrySet()) {

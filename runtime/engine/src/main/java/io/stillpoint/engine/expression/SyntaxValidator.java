@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the service checks first in an expression that parsed, in the order in which it is written,
- * before it looks at any placeholder: reserved words, list indexes, which functions there are and
- * where they may stand, clauses used twice.
+ * Checks a parsed expression for reserved words, out-of-range list indexes, unknown or misplaced
+ * functions, and repeated update clauses. DynamoDB reports these errors in text order, before it
+ * resolves any placeholder.
  */
-final class PlacementCheck {
-  private static final Set<String> CONDITIONS =
+final class SyntaxValidator {
+  private static final Set<String> CONDITION_FUNCTIONS =
       Set.of(
           "attribute_exists", "attribute_not_exists", "attribute_type", "begins_with", "contains");
-  private static final Set<String> UPDATE_OPERANDS = Set.of("if_not_exists", "list_append");
+  private static final Set<String> UPDATE_FUNCTIONS = Set.of("if_not_exists", "list_append");
 
   private final ExpressionKind kind;
 
-  PlacementCheck(ExpressionKind kind) {
+  SyntaxValidator(ExpressionKind kind) {
     this.kind = kind;
   }
 
@@ -42,7 +42,7 @@ final class PlacementCheck {
     } else if (expression instanceof Syntax.Not not) {
       condition(not.part());
     } else if (expression instanceof Syntax.Call call) {
-      conditionCall(call, CONDITIONS.contains(call.function()));
+      conditionCall(call, CONDITION_FUNCTIONS.contains(call.function()));
     } else if (expression instanceof Syntax.Comparison comparison) {
       operands(List.of(comparison.left(), comparison.right()));
     } else if (expression instanceof Syntax.Between between) {
@@ -71,26 +71,26 @@ final class PlacementCheck {
     }
   }
 
-  private void conditionCall(Syntax.Call call, boolean wellPlaced) {
-    refuseUnknown(call);
-    if (UPDATE_OPERANDS.contains(call.function())) {
+  private void conditionCall(Syntax.Call call, boolean allowedHere) {
+    requireKnownFunction(call);
+    if (UPDATE_FUNCTIONS.contains(call.function())) {
       throw kind.invalid(
           "The function is not allowed in a condition expression; function: " + call.function());
     }
-    if (!wellPlaced) {
+    if (!allowedHere) {
       throw misplaced(call);
     }
     operands(call.arguments());
   }
 
   private void updateCall(Syntax.Call call) {
-    refuseUnknown(call);
-    if (!UPDATE_OPERANDS.contains(call.function())) {
+    requireKnownFunction(call);
+    if (!UPDATE_FUNCTIONS.contains(call.function())) {
       throw kind.invalid(
           "The function is not allowed in an update expression; function: " + call.function());
     }
     for (Syntax argument : call.arguments()) {
-      // Seen in the service: if_not_exists nests, list_append does not.
+      // Observed in DynamoDB: if_not_exists can be nested, but list_append cannot.
       if (argument instanceof Syntax.Call inner && inner.function().equals("list_append")) {
         throw misplaced(inner);
       }
@@ -98,9 +98,11 @@ final class PlacementCheck {
     }
   }
 
-  private void refuseUnknown(Syntax.Call call) {
+  private void requireKnownFunction(Syntax.Call call) {
     String name = call.function();
-    if (!CONDITIONS.contains(name) && !UPDATE_OPERANDS.contains(name) && !name.equals("size")) {
+    if (!CONDITION_FUNCTIONS.contains(name)
+        && !UPDATE_FUNCTIONS.contains(name)
+        && !name.equals("size")) {
       throw kind.invalid("Invalid function name; function: " + name);
     }
   }

@@ -1,21 +1,19 @@
 package io.stillpoint.engine.expression;
 
 import static io.stillpoint.engine.expression.ExpressionKind.FILTER;
-import static io.stillpoint.engine.expression.Fixtures.assertRefused;
-import static io.stillpoint.engine.expression.Refusals.bind;
+import static io.stillpoint.engine.expression.Fixtures.assertRejected;
+import static io.stillpoint.engine.expression.TestBindings.bind;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Conditions and filters that parse and can never be true or false, each with the service's
- * message. Where a row is not from the Developer Guide it is an answer of the service recorded by a
- * public test suite: dynalite's (test/scan.js, test/updateItem.js), ScyllaDB Alternator's or
- * dynamodb-conformance's.
+ * Tests the errors for conditions that parse but are invalid. The package documentation lists the
+ * sources of the messages.
  */
 @Tag("DDB-9")
-class ConditionRefusalTest {
+class InvalidConditionTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -58,8 +56,8 @@ class ConditionRefusalTest {
             + " bounds; lower bound operand: AttributeValue: {B:java.nio.HeapByteBuffer[pos=0 lim=1"
             + " cap=1]}, upper bound operand: AttributeValue: {S:a}",
       })
-  void refusesConditions(String expression, String reason) {
-    assertRefused("Invalid FilterExpression: " + reason, () -> bind(FILTER, expression));
+  void rejectsInvalidCondition(String expression, String reason) {
+    assertRejected("Invalid FilterExpression: " + reason, () -> bind(FILTER, expression));
   }
 
   @ParameterizedTest
@@ -77,8 +75,8 @@ class ConditionRefusalTest {
         "a in (b, attribute_exists(things)) | attribute_exists",
         "NOT size(a) | size",
       })
-  void refusesFunctionsWhereTheyCannotStand(String expression, String function) {
-    assertRefused(
+  void rejectsMisplacedFunction(String expression, String function) {
+    assertRejected(
         "Invalid FilterExpression: The function is not allowed to be used this way in an"
             + " expression; function: "
             + function,
@@ -97,9 +95,9 @@ class ConditionRefusalTest {
         "UPDATE | set a = if_not_exists(c) | if_not_exists | 1",
         "UPDATE | set a = list_append(c, c, c) | list_append | 3",
       })
-  void refusesTheNumberOfOperands(
+  void rejectsWrongOperandCount(
       ExpressionKind kind, String expression, String function, int operands) {
-    assertRefused(
+    assertRejected(
         "Invalid "
             + kind.parameter()
             + ": Incorrect number of operands for operator or function; operator or function: "
@@ -130,9 +128,9 @@ class ConditionRefusalTest {
         "UPDATE | set a = :bs - a | - | BS",
         "UPDATE | set a = a - :m | - | M",
       })
-  void refusesOperandsThatCannotFit(
+  void rejectsWrongOperandType(
       ExpressionKind kind, String expression, String operator, String type) {
-    assertRefused(
+    assertRejected(
         "Invalid "
             + kind.parameter()
             + ": Incorrect operand type for operator or function; operator or function: "
@@ -154,8 +152,8 @@ class ConditionRefusalTest {
         "begins_with(ab.bc[1].a, ab.bc[1].#a) | begins_with | [ab, bc, [1], a]",
         "a IN (b, #a) | IN | [a]",
       })
-  void refusesToCompareAPathWithItself(String expression, String operator, String path) {
-    assertRefused(
+  void rejectsComparisonOfPathWithItself(String expression, String operator, String path) {
+    assertRejected(
         "Invalid FilterExpression: The first operand must be distinct from the remaining operands"
             + " for this operator or function; operator: "
             + operator

@@ -1,21 +1,19 @@
 package io.stillpoint.engine.expression;
 
 import static io.stillpoint.engine.expression.ExpressionKind.UPDATE;
-import static io.stillpoint.engine.expression.Fixtures.assertRefused;
-import static io.stillpoint.engine.expression.Refusals.bind;
+import static io.stillpoint.engine.expression.Fixtures.assertRejected;
+import static io.stillpoint.engine.expression.TestBindings.bind;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Updates that parse and cannot be applied to any item, each with the service's message. Where a
- * row is not from the Developer Guide it is an answer of the service recorded by a public test
- * suite: dynalite's (test/scan.js, test/updateItem.js), ScyllaDB Alternator's or
- * dynamodb-conformance's.
+ * Tests the errors for updates that parse but are invalid for every item. The package documentation
+ * lists the sources of the messages.
  */
 @Tag("DDB-9")
-class UpdateRefusalTest {
+class InvalidUpdateTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -48,8 +46,8 @@ class UpdateRefusalTest {
         "add a.b :m | Incorrect operand type for operator or function; operator: ADD, operand type:"
             + " MAP, typeSet: ALLOWED_FOR_ADD_OPERAND",
       })
-  void refusesUpdates(String expression, String reason) {
-    assertRefused("Invalid UpdateExpression: " + reason, () -> bind(UPDATE, expression));
+  void rejectsInvalidUpdate(String expression, String reason) {
+    assertRejected("Invalid UpdateExpression: " + reason, () -> bind(UPDATE, expression));
   }
 
   @ParameterizedTest
@@ -71,7 +69,7 @@ class UpdateRefusalTest {
       })
   void refusesPathsThatMeet(
       ExpressionKind kind, String problem, String expression, String one, String two) {
-    assertRefused(
+    assertRejected(
         "Invalid "
             + kind.parameter()
             + ": Two document paths "
