@@ -21,7 +21,7 @@
     <module>runtime/format</module>
     <module>sqlite-bundle</module>
     <module>postgres-bundle</module>
-    <module>runtime/deploy</module>
+    <module>runtime/plugins</module>
     <module>runtime/engine</module>
     <module>runtime/http</module>
     <module>console</module>
@@ -96,7 +96,7 @@
       </dependency>
       <dependency>
         <groupId>io.stillpoint</groupId>
-        <artifactId>stillpoint-deploy</artifactId>
+        <artifactId>stillpoint-plugins</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

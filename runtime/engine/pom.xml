@@ -26,10 +26,6 @@
       <artifactId>stillpoint-format</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-deploy</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

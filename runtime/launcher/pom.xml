@@ -23,7 +23,14 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-deploy</artifactId>
+      <artifactId>stillpoint-plugins</artifactId>
+      <!-- The launcher uses only the package io.stillpoint.plugins.jar. -->
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.felix</groupId>
@@ -349,7 +356,7 @@
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.stillpoint</groupId>
-                  <artifactId>stillpoint-deploy</artifactId>
+                  <artifactId>stillpoint-plugins</artifactId>
                   <outputDirectory>${distribution}/bundles/3-engine</outputDirectory>
                 </artifactItem>
                 <artifactItem>
@@ -384,7 +391,7 @@
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.stillpoint</groupId>
-                  <artifactId>stillpoint-deploy</artifactId>
+                  <artifactId>stillpoint-plugins</artifactId>
                   <outputDirectory>${distribution}/lib</outputDirectory>
                 </artifactItem>
                 <artifactItem>

@@ -1,11 +1,11 @@
 package io.stillpoint.console.command;
 
-import io.stillpoint.console.bundles.BackendBundle;
-import io.stillpoint.console.bundles.BackendBundle.ConfiguredInstance;
-import io.stillpoint.console.bundles.BackendBundles;
 import io.stillpoint.console.output.Json;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
+import io.stillpoint.plugins.BackendBundles;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

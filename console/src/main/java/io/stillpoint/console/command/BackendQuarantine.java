@@ -3,7 +3,7 @@ package io.stillpoint.console.command;
 import io.stillpoint.console.output.Json;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.QuarantineSummary;
-import io.stillpoint.engine.admin.RefusedFile;
+import io.stillpoint.plugins.RejectedFile;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.felix.service.command.annotations.GogoCommand;
@@ -68,7 +68,7 @@ public final class BackendQuarantine extends ShellCommand {
               left,
               "It " + one.cause() + "."));
     }
-    for (RefusedFile one : engine.plugins().refused()) {
+    for (RejectedFile one : engine.plugins().rejectedFiles()) {
       rows.add(new Row("deploy/" + one.name(), "REFUSED", 1, 0, one.reason()));
     }
     return rows;

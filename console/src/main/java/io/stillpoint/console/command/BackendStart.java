@@ -1,13 +1,11 @@
 package io.stillpoint.console.command;
 
-import io.stillpoint.console.bundles.BackendBundle;
-import io.stillpoint.console.bundles.BackendBundle.ConfiguredInstance;
-import io.stillpoint.console.bundles.BackendBundles;
 import io.stillpoint.console.output.Json;
 import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
+import io.stillpoint.plugins.BackendBundles;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.felix.service.command.annotations.GogoCommand;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -24,9 +22,6 @@ public final class BackendStart extends ShellCommand {
           "Starts a backend's bundle that was stopped, and waits up to 10 seconds for its"
               + " instances.",
           List.of("backend:start sqlite"));
-
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final BackendBundles bundles;
   private final Engine engine;
@@ -75,8 +70,7 @@ public final class BackendStart extends ShellCommand {
           ? json(backend, "serving", wanted.stream().filter(serving()::contains).toList())
           : backend.title() + " is running already.";
     }
-    engine.plugins().start(backend.bundle().getSymbolicName());
-    List<String> waiting = awaitServing(wanted);
+    List<String> waiting = engine.plugins().start(backend.bundle().getSymbolicName());
     if (waiting.isEmpty() && arguments.wantsJson()) {
       return json(backend, "serving", wanted);
     }
@@ -117,18 +111,5 @@ public final class BackendStart extends ShellCommand {
         .filter(row -> row.reason().isEmpty() && row.status().equals("SERVING"))
         .map(BackendSummary::instance)
         .toList();
-  }
-
-  /** The instances that do not serve when the wait is over. */
-  private List<String> awaitServing(List<String> wanted) {
-    long deadline = System.nanoTime() + PATIENCE_NANOS;
-    while (true) {
-      List<String> serving = serving();
-      List<String> waiting = wanted.stream().filter(one -> !serving.contains(one)).toList();
-      if (waiting.isEmpty() || System.nanoTime() > deadline || Thread.interrupted()) {
-        return waiting;
-      }
-      LockSupport.parkNanos(LOOK_NANOS);
-    }
   }
 }

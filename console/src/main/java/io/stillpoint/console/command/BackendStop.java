@@ -1,10 +1,10 @@
 package io.stillpoint.console.command;
 
-import io.stillpoint.console.bundles.BackendBundle;
-import io.stillpoint.console.bundles.BackendBundles;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.TableSummary;
+import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.BackendBundles;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.stillpoint.console.command;
 
-import io.stillpoint.engine.admin.PluginChange;
+import io.stillpoint.plugins.PluginChange;
 import java.util.List;
 import org.apache.felix.service.command.annotations.GogoCommand;
 import org.osgi.service.component.annotations.Activate;

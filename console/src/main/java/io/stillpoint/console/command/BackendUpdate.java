@@ -1,6 +1,6 @@
 package io.stillpoint.console.command;
 
-import io.stillpoint.engine.admin.PluginChange;
+import io.stillpoint.plugins.PluginChange;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.felix.service.command.annotations.GogoCommand;
@@ -43,7 +43,7 @@ public final class BackendUpdate extends ShellCommand {
     PluginChange change =
         what.contains("/")
             ? engine.plugins().update(Path.of(what), discard)
-            : engine.plugins().updateFromItsPlace(what, discard);
+            : engine.plugins().updateInPlace(what, discard);
     return PluginAnswer.of(change, arguments.wantsJson());
   }
 }

@@ -1,8 +1,8 @@
 package io.stillpoint.console.command;
 
-import io.stillpoint.console.bundles.BackendBundles;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.SnapshotSummary;
+import io.stillpoint.plugins.BackendBundles;
 import java.util.Collection;
 import java.util.List;
 import org.apache.felix.service.command.annotations.GogoCommand;

@@ -1,7 +1,7 @@
 package io.stillpoint.console.command;
 
-import io.stillpoint.console.bundles.BackendBundles;
 import io.stillpoint.console.contract.TckRunner;
+import io.stillpoint.plugins.BackendBundles;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.FileAlreadyExistsException;

@@ -1,12 +1,12 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.engine.admin.Backends;
-import io.stillpoint.engine.admin.Plugins;
 import io.stillpoint.engine.admin.Poller;
 import io.stillpoint.engine.admin.Quarantine;
 import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.plugins.Plugins;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;

@@ -119,7 +119,7 @@ public final class HealthCheck extends ShellCommand {
         .ifPresent(
             plugins ->
                 plugins
-                    .refused()
+                    .rejectedFiles()
                     .forEach(
                         file ->
                             results.add(

@@ -1,9 +1,9 @@
 package io.stillpoint.console.command;
 
-import io.stillpoint.console.bundles.BackendBundle;
-import io.stillpoint.console.bundles.BackendBundle.ConfiguredInstance;
-import io.stillpoint.console.bundles.BackendBundles;
 import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
+import io.stillpoint.plugins.BackendBundles;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.console.output.Json;
-import io.stillpoint.engine.admin.PluginChange;
+import io.stillpoint.plugins.PluginChange;
 import java.util.List;
 
 /** What the commands that change bundles print. */
@@ -27,11 +27,11 @@ final class PluginAnswer {
       text.append(" Serving: ").append(names(change.serving())).append('.');
     }
     if (!change.pause().isZero()) {
-      text.append('\n').append(change.callsUnderWay()).append(" calls were under way");
-      if (change.callsLeft() > 0) {
-        text.append(" (").append(change.callsLeft()).append(" did not end in time)");
+      text.append('\n').append(change.callsInFlight()).append(" calls were under way");
+      if (change.callsAborted() > 0) {
+        text.append(" (").append(change.callsAborted()).append(" did not end in time)");
       }
-      text.append(", ").append(change.callsHeld()).append(" waited, for at most ");
+      text.append(", ").append(change.callsParked()).append(" waited, for at most ");
       text.append(change.pause().toMillis()).append(" ms.");
     }
     if (!change.note().isEmpty()) {
@@ -53,9 +53,9 @@ final class PluginAnswer {
           json.writeStringField("before", row.before());
           json.writeStringField("after", row.after());
           Json.texts(json, "serving", row.serving());
-          json.writeNumberField("callsUnderWay", row.callsUnderWay());
-          json.writeNumberField("callsLeft", row.callsLeft());
-          json.writeNumberField("callsHeld", row.callsHeld());
+          json.writeNumberField("callsUnderWay", row.callsInFlight());
+          json.writeNumberField("callsLeft", row.callsAborted());
+          json.writeNumberField("callsHeld", row.callsParked());
           json.writeNumberField("pauseMillis", row.pause().toMillis());
           json.writeStringField("note", row.note());
         });

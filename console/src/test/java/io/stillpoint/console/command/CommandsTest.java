@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.console.bundles.BackendBundles;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
@@ -17,6 +16,7 @@ import io.stillpoint.engine.admin.SnapshotSummary;
 import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.plugins.BackendBundles;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;

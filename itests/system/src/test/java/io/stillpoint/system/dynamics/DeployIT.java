@@ -34,10 +34,10 @@ class DeployIT {
 
   private static List<String> rejectedFiles(FelixServer server) {
     return ((List<?>)
-            ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Plugins")
-                .call("refused"))
+            ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins")
+                .call("rejectedFiles"))
         .stream()
-            .map(row -> new ServiceHandle(row, "io.stillpoint.engine.admin.RefusedFile"))
+            .map(row -> new ServiceHandle(row, "io.stillpoint.plugins.RejectedFile"))
             .map(row -> row.call("name") + ": " + row.call("reason"))
             .toList();
   }

@@ -80,13 +80,13 @@ class FaultyBackendIT {
   }
 
   private static String rejection(Consumer<ServiceHandle> change) {
-    ServiceHandle plugins = ServiceHandle.of(server.context(), ADMIN + "Plugins");
+    ServiceHandle plugins = ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins");
     return assertThrows(RuntimeException.class, () -> change.accept(plugins)).getMessage();
   }
 
   private static ServiceHandle plugins(String method, Object... arguments) {
-    return ServiceHandle.of(server.context(), ADMIN + "Plugins")
-        .callFor(ADMIN + "PluginChange", method, arguments);
+    return ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins")
+        .callFor("io.stillpoint.plugins.PluginChange", method, arguments);
   }
 
   private static FaultyInstance faulty(String name) {
@@ -194,7 +194,7 @@ class FaultyBackendIT {
         new FutureTask<>(() -> plugins("update", next, false).call("serving"));
     Thread shell = new Thread(command, "shell");
     shell.start();
-    awaitThreadIn("io.stillpoint.engine.plugin.BundleSwitch$Held", "drain");
+    awaitThreadIn("io.stillpoint.plugins.lifecycle.BundleLifecycle$SuspendedBundle", "drain");
     shell.interrupt();
     changing.inject("");
     call.get(20, TimeUnit.SECONDS);

@@ -28,9 +28,9 @@ record FaultyInstance(FelixServer server, DynamoDbClient sdk, String name) {
 
   /** Installs the bundle and returns the server's description of the change. */
   ServiceHandle install(Path folder, String lifecycleFault) throws IOException {
-    return ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Plugins")
+    return ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins")
         .callFor(
-            "io.stillpoint.engine.admin.PluginChange",
+            "io.stillpoint.plugins.PluginChange",
             "install",
             FaultyJar.write(folder.resolve(name + ".jar"), name, lifecycleFault));
   }

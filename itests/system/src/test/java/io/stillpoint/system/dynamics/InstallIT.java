@@ -38,7 +38,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 @Tag("RT-4")
 class InstallIT {
   private static final String VENDOR = "com.example.tables";
-  private static final String CHANGE = "io.stillpoint.engine.admin.PluginChange";
+  private static final String CHANGE = "io.stillpoint.plugins.PluginChange";
   private static final String DEPLOYED_JAR = "deploy/" + VENDOR + ".jar";
   private static final String IDLE_TABLE = "their-still";
   private static final int CONNECTIONS = 8;
@@ -83,7 +83,7 @@ class InstallIT {
   }
 
   private ServiceHandle callPlugins(String method, Object... arguments) {
-    return ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Plugins")
+    return ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins")
         .callFor(CHANGE, method, arguments);
   }
 
@@ -161,7 +161,7 @@ class InstallIT {
     assertTrue(Files.exists(data.resolve(DEPLOYED_JAR)), "the jar is saved in deploy/");
     ServiceHandle change = callPlugins("uninstall", "vendor", false, false);
     long from = System.nanoTime();
-    assertEquals(0, change.call("callsLeft"), "calls that the drain did not wait for");
+    assertEquals(0, change.call("callsAborted"), "calls that the drain did not wait for");
     assertEquals(
         "The tables on second answer 503 until it is installed again.", change.call("note"));
     assertFalse(Files.exists(data.resolve(DEPLOYED_JAR)), "the jar is still in deploy/");

@@ -47,7 +47,7 @@ class UpdateIT {
   private static final int STEP = 200;
 
   private static final String SQLITE = "io.stillpoint.sqlite";
-  private static final String CHANGE = "io.stillpoint.engine.admin.PluginChange";
+  private static final String CHANGE = "io.stillpoint.plugins.PluginChange";
 
   @TempDir private Path data;
   @TempDir private Path jars;
@@ -74,7 +74,7 @@ class UpdateIT {
   }
 
   private ServiceHandle update(Path jar) {
-    return ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Plugins")
+    return ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins")
         .callFor(CHANGE, "update", jar, false);
   }
 
@@ -153,9 +153,9 @@ class UpdateIT {
     assertEquals(version, change.call("after"));
     assertEquals(version, sqlite.version());
     assertEquals(List.of("local"), change.call("serving"));
-    assertEquals(0, change.call("callsLeft"), "calls that the drain did not wait for");
-    inFlight += (int) change.call("callsUnderWay");
-    suspended += (int) change.call("callsHeld");
+    assertEquals(0, change.call("callsAborted"), "calls that the drain did not wait for");
+    inFlight += (int) change.call("callsInFlight");
+    suspended += (int) change.call("callsParked");
     awaitAcknowledged(client);
   }
 

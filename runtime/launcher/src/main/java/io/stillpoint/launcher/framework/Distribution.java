@@ -2,6 +2,7 @@ package io.stillpoint.launcher.framework;
 
 import io.stillpoint.launcher.ExitStatus;
 import io.stillpoint.launcher.LaunchException;
+import io.stillpoint.plugins.jar.BundleFile;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -21,13 +22,6 @@ import java.util.stream.Stream;
 public record Distribution(Path folder, List<BundleFile> bundles) {
   /** System property: the folder that holds lib/ and bundles/, where it is not this jar's own. */
   private static final String HOME = "stillpoint.home";
-
-  /**
-   * A bundle's jar.
-   *
-   * @param startLevel 1 to 9
-   */
-  public record BundleFile(Path jar, int startLevel) {}
 
   /**
    * Lists the distribution that this process runs from.
@@ -75,6 +69,8 @@ public record Distribution(Path folder, List<BundleFile> bundles) {
   private static LaunchException broken(String problem) {
     return new LaunchException(
         ExitStatus.FAILED,
-        "the build is not whole: " + problem + ". Build it again (docs/operating/README.md, Building).");
+        "the build is not whole: "
+            + problem
+            + ". Build it again (docs/operating/README.md, Building).");
   }
 }

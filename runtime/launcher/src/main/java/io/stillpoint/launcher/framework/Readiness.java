@@ -1,8 +1,8 @@
 package io.stillpoint.launcher.framework;
 
-import io.stillpoint.deploy.DeployFolder;
 import io.stillpoint.launcher.ExitStatus;
 import io.stillpoint.launcher.LaunchException;
+import io.stillpoint.plugins.jar.DeployFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -190,7 +190,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
 
   private static List<Path> marks(DeployFolder deploy) {
     try {
-      return deploy.removed().stream().map(deploy::removedMark).toList();
+      return deploy.removed().stream().map(deploy::removalMarker).toList();
     } catch (IOException e) {
       return List.of();
     }

@@ -6,6 +6,7 @@ import io.stillpoint.launcher.data.DataFolder;
 import io.stillpoint.launcher.data.Room;
 import io.stillpoint.launcher.log.FrameworkLog;
 import io.stillpoint.launcher.log.OsgiLog;
+import io.stillpoint.plugins.jar.BundleFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,13 +36,12 @@ public final class ServerFramework {
   private static final Logger LOG = LoggerFactory.getLogger(ServerFramework.class);
 
   private final Framework framework;
-  private final List<Distribution.BundleFile> bundles;
+  private final List<BundleFile> bundles;
   private final int startLevel;
   private final FrameworkLife life = new FrameworkLife();
   private volatile boolean stuck;
 
-  private ServerFramework(
-      Framework framework, List<Distribution.BundleFile> bundles, int startLevel) {
+  private ServerFramework(Framework framework, List<BundleFile> bundles, int startLevel) {
     this.framework = framework;
     this.bundles = bundles;
     this.startLevel = startLevel;
@@ -60,7 +60,7 @@ public final class ServerFramework {
     properties.putAll(places(folder));
     properties.put("stillpoint.bundles", distribution.folder().toString());
     properties.put("stillpoint.kit", distribution.folder().resolveSibling("lib/kit").toString());
-    List<Distribution.BundleFile> bundles = Overlay.over(distribution, folder);
+    List<BundleFile> bundles = bundlesToInstall(distribution, folder);
     try {
       properties.putAll(framework(folder));
       Room.require(folder.cache(), unpacked(bundles));
@@ -70,20 +70,34 @@ public final class ServerFramework {
     }
     properties.putAll(fileInstall(folder));
     int highest =
-        distribution.bundles().stream()
-            .mapToInt(Distribution.BundleFile::startLevel)
-            .max()
-            .orElseThrow();
+        distribution.bundles().stream().mapToInt(BundleFile::startLevel).max().orElseThrow();
     return new ServerFramework(new FrameworkFactory().newFramework(properties), bundles, highest);
   }
 
   /** What they take in the cache: a copy of each, and the jars inside it beside that. */
-  private static long unpacked(List<Distribution.BundleFile> bundles) throws IOException {
+  private static long unpacked(List<BundleFile> bundles) throws IOException {
     long bytes = 0;
-    for (Distribution.BundleFile bundle : bundles) {
+    for (BundleFile bundle : bundles) {
       bytes += 2 * Files.size(bundle.jar());
     }
     return bytes;
+  }
+
+  private static List<BundleFile> bundlesToInstall(Distribution distribution, DataFolder folder)
+      throws LaunchException {
+    try {
+      return DeployOverlay.apply(
+          distribution.bundles(),
+          new DeployFolder(folder.deploy()),
+          folder.etc(),
+          folder.cache().resolve("plugins"));
+    } catch (RejectedJarException e) {
+      throw failed(
+          e.getMessage() + " The server cannot start while the jar is in " + folder.deploy() + ".");
+    } catch (IOException e) {
+      throw new LaunchException(
+          ExitStatus.STORAGE, folder.deploy() + " cannot be read: " + e.getMessage());
+    }
   }
 
   private static Map<String, String> places(DataFolder folder) {
@@ -151,7 +165,7 @@ public final class ServerFramework {
       BundleContext context = framework.getBundleContext();
       context.addBundleListener(life);
       new OsgiLog(context).open();
-      for (Distribution.BundleFile file : bundles) {
+      for (BundleFile file : bundles) {
         install(context, file);
       }
       framework.start();
@@ -188,8 +202,7 @@ public final class ServerFramework {
     }
   }
 
-  private static void install(BundleContext context, Distribution.BundleFile file)
-      throws LaunchException {
+  private static void install(BundleContext context, BundleFile file) throws LaunchException {
     try {
       Bundle bundle = context.installBundle(file.jar().toUri().toString());
       bundle.adapt(BundleStartLevel.class).setStartLevel(file.startLevel());

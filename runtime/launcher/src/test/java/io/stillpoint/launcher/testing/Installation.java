@@ -47,7 +47,7 @@ public final class Installation implements AutoCloseable {
     Path built = distribution();
     Path home = folder.resolve("installation");
     copy(built, home, "bundles/1-framework", ".*");
-    copy(built, home, "bundles/3-engine", "stillpoint-(api|format|deploy)\\.jar");
+    copy(built, home, "bundles/3-engine", "stillpoint-(api|format|plugins)\\.jar");
     copy(built, home, "bundles/4-entrances", "stillpoint-console.jar");
     FakeBundle.writeWithoutComponents(
         home.resolve("bundles/3-engine/stillpoint-engine.jar"),

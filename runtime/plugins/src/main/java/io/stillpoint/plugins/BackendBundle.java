@@ -1,0 +1,63 @@
+package io.stillpoint.plugins;
+
+import java.util.List;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.wiring.BundleCapability;
+import org.osgi.framework.wiring.BundleRevision;
+
+/**
+ * An installed bundle that provides a backend.
+ *
+ * @param backend the backend name, such as {@code sqlite}
+ * @param pid the factory PID of its instance configurations
+ */
+public record BackendBundle(String backend, String pid, Bundle bundle) {
+  /** Returns the backends that a bundle declares through {@link BackendProperties#CAPABILITY}. */
+  public static List<BackendBundle> declaredBy(Bundle bundle) {
+    BundleRevision revision = bundle.adapt(BundleRevision.class);
+    if (revision == null) {
+      return List.of();
+    }
+    List<BackendBundle> backends = new ArrayList<>();
+    for (BundleCapability declared :
+        revision.getDeclaredCapabilities(BackendProperties.CAPABILITY)) {
+      Map<String, Object> attributes = declared.getAttributes();
+      Object name = attributes.getOrDefault(BackendProperties.BACKEND, bundle.getSymbolicName());
+      Object pid =
+          attributes.getOrDefault(BackendProperties.CAPABILITY_PID, bundle.getSymbolicName());
+      backends.add(new BackendBundle(name.toString(), pid.toString(), bundle));
+    }
+    return backends;
+  }
+
+  /** Returns the symbolic name and version, for display. */
+  public String title() {
+    return bundle.getSymbolicName() + " " + bundle.getVersion();
+  }
+
+  /** Returns the bundle state, for display. */
+  public String state() {
+    return switch (bundle.getState()) {
+      case Bundle.ACTIVE -> "ACTIVE";
+      case Bundle.STARTING -> "STARTING";
+      case Bundle.STOPPING -> "STOPPING";
+      case Bundle.RESOLVED -> "STOPPED";
+      case Bundle.INSTALLED -> "UNRESOLVED";
+      default -> "UNINSTALLED";
+    };
+  }
+
+  public boolean isActive() {
+    return bundle.getState() == Bundle.ACTIVE;
+  }
+
+  /**
+   * The configuration of one instance.
+   *
+   * @param instance the instance name; empty if the configuration omits it
+   * @param pid the configuration's PID
+   * @param file the source file; empty if there is none
+   * @param keys the keys that are set; values are omitted because they may be secrets
+   */
+  public record ConfiguredInstance(String instance, String pid, String file, List<String> keys) {}
+}

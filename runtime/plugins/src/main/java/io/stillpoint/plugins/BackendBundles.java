@@ -1,0 +1,148 @@
+package io.stillpoint.plugins;
+
+import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Dictionary;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+
+/**
+ * Describes the installed backend bundles and their instance configurations. It works even while a
+ * backend or the engine is stopped. Thread safe.
+ */
+@Component(service = BackendBundles.class)
+public final class BackendBundles {
+  private static final String FILE_KEY = "felix.fileinstall.filename";
+
+  /** Keys that Config Admin and File Install add. */
+  private static final Set<String> FRAMEWORK_KEYS =
+      Set.of("service.pid", "service.factoryPid", FILE_KEY);
+
+  private final BundleContext context;
+  private final ConfigurationAdmin configurations;
+  private final ServiceComponentRuntime components;
+
+  @Activate
+  public BackendBundles(
+      BundleContext context,
+      @Reference ConfigurationAdmin configurations,
+      @Reference ServiceComponentRuntime components) {
+    this.context = context;
+    this.configurations = configurations;
+    this.components = components;
+  }
+
+  /** Returns all backend bundles, ordered by backend name. */
+  public List<BackendBundle> all() {
+    return Arrays.stream(context.getBundles())
+        .flatMap(bundle -> BackendBundle.declaredBy(bundle).stream())
+        .sorted(Comparator.comparing(BackendBundle::backend))
+        .toList();
+  }
+
+  /** Returns the names of the installed backends. */
+  public List<String> backends() {
+    return all().stream().map(BackendBundle::backend).distinct().toList();
+  }
+
+  /** Finds a bundle by backend name or symbolic name. */
+  public Optional<BackendBundle> find(String backend) {
+    return all().stream()
+        .filter(
+            candidate ->
+                candidate.backend().equals(backend)
+                    || backend.equals(candidate.bundle().getSymbolicName()))
+        .findFirst();
+  }
+
+  /** Returns the configured instances of a backend, whether or not its bundle is active. */
+  public List<ConfiguredInstance> configured(BackendBundle backend) {
+    return configurations(backend)
+        .map(BackendBundles::configured)
+        .sorted(Comparator.comparing(ConfiguredInstance::instance))
+        .toList();
+  }
+
+  /**
+   * Returns the configuration values of an instance. They may contain secrets and must never be
+   * displayed.
+   */
+  public Optional<Map<String, String>> settings(BackendBundle backend, String instance) {
+    return configurations(backend)
+        .map(Configuration::getProperties)
+        .filter(properties -> instance.equals(properties.get("instance")))
+        .findFirst()
+        .map(
+            properties ->
+                Collections.list(properties.keys()).stream()
+                    .filter(key -> !FRAMEWORK_KEYS.contains(key))
+                    .collect(Collectors.toMap(key -> key, key -> properties.get(key).toString())));
+  }
+
+  /** Returns the instance configurations whose factory PID matches no installed backend. */
+  public List<ConfiguredInstance> withoutBundle() {
+    Set<String> installed = all().stream().map(BackendBundle::pid).collect(Collectors.toSet());
+    return configurations("(&(service.factoryPid=*)(instance=*))")
+        .filter(candidate -> !installed.contains(candidate.getFactoryPid()))
+        .map(BackendBundles::configured)
+        .toList();
+  }
+
+  private Stream<Configuration> configurations(BackendBundle backend) {
+    return configurations("(service.factoryPid=" + backend.pid() + ")");
+  }
+
+  private Stream<Configuration> configurations(String filter) {
+    try {
+      Configuration[] found = configurations.listConfigurations(filter);
+      return found == null ? Stream.empty() : Stream.of(found);
+    } catch (IOException | InvalidSyntaxException e) {
+      throw new IllegalStateException("Config Admin cannot list " + filter, e);
+    }
+  }
+
+  private static ConfiguredInstance configured(Configuration configuration) {
+    Dictionary<String, Object> properties = configuration.getProperties();
+    Object instance = properties.get("instance");
+    Object file = properties.get(FILE_KEY);
+    return new ConfiguredInstance(
+        instance == null ? "" : instance.toString(),
+        configuration.getPid(),
+        file == null ? "" : file.toString().replaceFirst("^file:", ""),
+        Collections.list(properties.keys()).stream()
+            .filter(key -> !FRAMEWORK_KEYS.contains(key))
+            .sorted()
+            .toList());
+  }
+
+  /**
+   * Returns the reasons why the components of an instance are inactive; empty if all are active.
+   *
+   * @param pid the PID of the instance's configuration
+   */
+  public List<String> unsatisfied(BackendBundle backend, String pid) {
+    List<String> problems = new ArrayList<>();
+    components.getComponentDescriptionDTOs(backend.bundle()).stream()
+        .filter(component -> Arrays.asList(component.configurationPid).contains(backend.pid()))
+        .flatMap(component -> components.getComponentConfigurationDTOs(component).stream())
+        .filter(candidate -> ComponentDiagnostics.usesConfiguration(candidate, pid))
+        .forEach(candidate -> problems.addAll(ComponentDiagnostics.problems(candidate)));
+    return problems;
+  }
+}

@@ -1,0 +1,91 @@
+package io.stillpoint.plugins.jar;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The {@code deploy/} folder. Each jar in it adds a backend, or overrides the shipped bundle with
+ * the same symbolic name. An empty file {@code <symbolic name>.removed} disables a shipped bundle.
+ * Hidden and other files are ignored.
+ */
+public record DeployFolder(Path path) {
+  private static final String REMOVED = ".removed";
+
+  /** Returns the jars, sorted by file name. */
+  public List<Path> jars() throws IOException {
+    return files(".jar");
+  }
+
+  /** Returns the symbolic names of the disabled shipped bundles. */
+  public List<String> removed() throws IOException {
+    return files(REMOVED).stream()
+        .map(file -> file.getFileName().toString())
+        .map(name -> name.substring(0, name.length() - REMOVED.length()))
+        .toList();
+  }
+
+  public boolean exists() {
+    return Files.isDirectory(path);
+  }
+
+  /** Returns the path at which the server stores the jar of a bundle. */
+  public Path jarOf(String symbolicName) {
+    return path.resolve(symbolicName + ".jar");
+  }
+
+  /** Returns the path of the file that disables a shipped bundle. */
+  public Path removalMarker(String symbolicName) {
+    return path.resolve(symbolicName + REMOVED);
+  }
+
+  private List<Path> files(String suffix) throws IOException {
+    if (!exists()) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(path)) {
+      return files
+          .filter(file -> file.getFileName().toString().endsWith(suffix))
+          .filter(file -> !file.getFileName().toString().startsWith("."))
+          .sorted()
+          .toList();
+    }
+  }
+
+  /**
+   * Checks that a file is a regular file that only root or the folder's owner can modify.
+   *
+   * @throws RejectedJarException if it is not
+   */
+  public void requireSafePermissions(Path file) throws RejectedJarException {
+    try {
+      if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        throw new RejectedJarException(
+            file + " is not a regular file; replace it with a copy of the jar.");
+      }
+      UserPrincipal owner = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS);
+      if (!owner.equals(Files.getOwner(path)) && !owner.getName().equals("root")) {
+        throw new RejectedJarException(
+            file
+                + " belongs to "
+                + owner.getName()
+                + ", who could change it. Use chown to give it to the owner of deploy/.");
+      }
+      Set<PosixFilePermission> modes =
+          Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS);
+      if (modes.contains(PosixFilePermission.GROUP_WRITE)
+          || modes.contains(PosixFilePermission.OTHERS_WRITE)) {
+        throw new RejectedJarException(
+            file + " is writable by other users, who could change it. Run: chmod go-w " + file);
+      }
+    } catch (IOException e) {
+      throw new RejectedJarException(file + " cannot be inspected: " + e.getMessage() + ".");
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.stillpoint.plugins.jar;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import org.osgi.framework.Version;
+
+/**
+ * A backend jar and its parsed manifest.
+ *
+ * @param file the location; install only private copies, which cannot change after verification
+ * @param backend the backend name, such as {@code sqlite}
+ * @param sha256 the digest of the file in lowercase hexadecimal
+ * @param imports the Import-Package clauses
+ * @param requirements the Require-Capability clauses
+ * @param bundles the Require-Bundle clauses
+ */
+public record PluginJar(
+    Path file,
+    String symbolicName,
+    Version version,
+    String backend,
+    String sha256,
+    List<Clause> imports,
+    List<Clause> requirements,
+    List<Clause> bundles) {
+  private static final String CAPABILITY = "stillpoint.backend";
+  private static final int BUFFER_BYTES = 1 << 16;
+
+  public PluginJar {
+    imports = List.copyOf(imports);
+    requirements = List.copyOf(requirements);
+    bundles = List.copyOf(bundles);
+  }
+
+  /** Returns the symbolic name and version, for display. */
+  public String title() {
+    return symbolicName + " " + version;
+  }
+
+  /**
+   * Reads a jar.
+   *
+   * @param displayName the name to use in error messages
+   * @throws RejectedJarException if the file is unreadable, not a bundle or not a backend
+   */
+  public static PluginJar read(Path file, String displayName) throws RejectedJarException {
+    Attributes headers;
+    String sha256;
+    try {
+      headers = headers(file);
+      sha256 = sha256(file);
+    } catch (IOException e) {
+      throw new RejectedJarException(
+          displayName
+              + " cannot be read as a jar ("
+              + e.getMessage()
+              + "). It may be incomplete; copy it again.");
+    }
+    List<Clause> name = Clause.parse(headers.getValue("Bundle-SymbolicName"));
+    if (name.isEmpty()) {
+      throw new RejectedJarException(
+          displayName
+              + " is not an OSGi bundle: its manifest has no Bundle-SymbolicName. See "
+              + "docs/writing-a-backend/README.md.");
+    }
+    String symbolicName = name.get(0).names().get(0);
+    if (!symbolicName.matches("[A-Za-z0-9_.-]{1,200}")) {
+      throw new RejectedJarException(
+          displayName + " has the symbolic name '" + symbolicName + "', which is not allowed.");
+    }
+    String backend =
+        Clause.parse(headers.getValue("Provide-Capability")).stream()
+            .filter(clause -> clause.names().contains(CAPABILITY))
+            .map(clause -> clause.attributes().getOrDefault(CAPABILITY, symbolicName))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new RejectedJarException(
+                        displayName
+                            + " ("
+                            + symbolicName
+                            + ") is not a backend: its manifest provides no capability '"
+                            + CAPABILITY
+                            + "' (docs/writing-a-backend/README.md). Only backends can be installed."));
+    return new PluginJar(
+        file,
+        symbolicName,
+        version(headers, displayName),
+        backend,
+        sha256,
+        Clause.parse(headers.getValue("Import-Package")),
+        Clause.parse(headers.getValue("Require-Capability")),
+        Clause.parse(headers.getValue("Require-Bundle")));
+  }
+
+  /** Returns the symbolic name, or an empty string if the file is unreadable or not a bundle. */
+  public static String symbolicName(Path file) {
+    try {
+      List<Clause> name = Clause.parse(headers(file).getValue("Bundle-SymbolicName"));
+      return name.isEmpty() ? "" : name.get(0).names().get(0);
+    } catch (IOException e) {
+      return "";
+    }
+  }
+
+  /** Returns the main manifest attributes; empty if there is no manifest. */
+  static Attributes headers(Path file) throws IOException {
+    try (JarFile jar = new JarFile(file.toFile(), false)) {
+      Manifest manifest = jar.getManifest();
+      return manifest == null ? new Attributes() : manifest.getMainAttributes();
+    }
+  }
+
+  private static Version version(Attributes headers, String displayName)
+      throws RejectedJarException {
+    String text = headers.getValue("Bundle-Version");
+    try {
+      return Version.parseVersion(text);
+    } catch (IllegalArgumentException e) {
+      throw new RejectedJarException(
+          displayName + " has the Bundle-Version '" + text + "', which is not a valid version.");
+    }
+  }
+
+  /** Returns the SHA-256 of a file in lowercase hexadecimal. */
+  public static String sha256(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      byte[] buffer = new byte[BUFFER_BYTES];
+      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+        digest.update(buffer, 0, read);
+      }
+      return HexFormat.of().formatHex(digest.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("the Java platform must support SHA-256", e);
+    }
+  }
+}

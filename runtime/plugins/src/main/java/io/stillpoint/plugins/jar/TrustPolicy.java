@@ -1,0 +1,172 @@
+package io.stillpoint.plugins.jar;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.CodeSigner;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.Certificate;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Properties;
+import java.util.Set;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which jars may be installed, according to {@code etc/stillpoint.cfg} (RT-8).
+ *
+ * <ul>
+ *   <li>{@code trust=any} (default) accepts every backend.
+ *   <li>{@code trust=pinned} accepts jars whose SHA-256 is listed in {@code trust.sha256}.
+ *   <li>{@code trust=signed} accepts jars in which every entry is signed with a certificate whose
+ *       SHA-256 is listed in {@code trust.certificates}.
+ * </ul>
+ *
+ * <p>Lists are comma-separated hexadecimal digests. An unreadable or invalid configuration rejects
+ * every jar. Shipped bundles are not checked, because a user who can modify them can modify the
+ * server itself.
+ */
+public final class TrustPolicy {
+  private static final String MODE = "trust";
+  private static final String SHA256 = "trust.sha256";
+  private static final String CERTIFICATES = "trust.certificates";
+
+  private final String mode;
+  private final Set<String> pins;
+  private final Set<String> certificates;
+
+  private TrustPolicy(String mode, Set<String> pins, Set<String> certificates) {
+    this.mode = mode;
+    this.pins = pins;
+    this.certificates = certificates;
+  }
+
+  /**
+   * Reads the current policy.
+   *
+   * @param etc the folder that contains {@code stillpoint.cfg}
+   * @throws RejectedJarException if the file is unreadable or the mode is invalid
+   */
+  public static TrustPolicy read(Path etc) throws RejectedJarException {
+    Path file = etc.resolve("stillpoint.cfg");
+    Properties properties = new Properties();
+    // Read as ISO 8859-1 to match Felix File Install.
+    try (InputStream bytes = Files.newInputStream(file)) {
+      properties.load(bytes);
+    } catch (NoSuchFileException e) {
+      return new TrustPolicy("any", Set.of(), Set.of());
+    } catch (IOException | IllegalArgumentException e) {
+      throw new RejectedJarException(
+          file + " cannot be read (" + e.getMessage() + "), so no jar is trusted.");
+    }
+    String mode = properties.getProperty(MODE, "any").strip().toLowerCase(Locale.ROOT);
+    if (!Set.of("any", "pinned", "signed").contains(mode)) {
+      throw new RejectedJarException(
+          file
+              + " sets trust="
+              + mode
+              + ", so no jar is trusted; valid values are any, pinned and signed.");
+    }
+    return new TrustPolicy(mode, digests(properties, SHA256), digests(properties, CERTIFICATES));
+  }
+
+  private static Set<String> digests(Properties properties, String key) {
+    return Arrays.stream(properties.getProperty(key, "").split("[,\\s]+", -1))
+        .map(digest -> digest.replace(":", "").toLowerCase(Locale.ROOT))
+        .filter(digest -> !digest.isEmpty())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /**
+   * Checks a jar against the policy.
+   *
+   * @param displayName the name to use in error messages
+   * @throws RejectedJarException if the jar is not trusted
+   */
+  public void check(PluginJar jar, String displayName) throws RejectedJarException {
+    if (mode.equals("pinned") && !pins.contains(jar.sha256())) {
+      throw new RejectedJarException(
+          displayName
+              + " ("
+              + jar.title()
+              + ") is not among the jars that etc/stillpoint.cfg lists (trust=pinned): its SHA-256"
+              + " is "
+              + jar.sha256()
+              + ". To trust it, add that digest to "
+              + SHA256
+              + "; if it was listed before, the jar was changed.");
+    } else if (mode.equals("signed")) {
+      String problem = signatureProblem(jar.file());
+      if (problem != null) {
+        throw new RejectedJarException(
+            displayName
+                + " ("
+                + jar.title()
+                + ") is not trusted (trust=signed in etc/stillpoint.cfg): "
+                + problem);
+      }
+    }
+  }
+
+  /** Returns why the jar is not fully signed with a trusted certificate, or null if it is. */
+  private String signatureProblem(Path file) {
+    try (JarFile jar = new JarFile(file.toFile(), true)) {
+      for (JarEntry entry : Collections.list(jar.entries())) {
+        // JarFile reports the signers of an entry only after it has been read to the end.
+        try (InputStream in = jar.getInputStream(entry)) {
+          in.transferTo(java.io.OutputStream.nullOutputStream());
+        }
+        if (!entry.isDirectory() && !isSignature(entry.getName())) {
+          String problem = signatureProblem(entry);
+          if (problem != null) {
+            return problem;
+          }
+        }
+      }
+      return null;
+    } catch (SecurityException e) {
+      return "it was changed after it was signed (" + e.getMessage() + ").";
+    } catch (IOException | GeneralSecurityException e) {
+      return "its signature cannot be read (" + e.getMessage() + ").";
+    }
+  }
+
+  private String signatureProblem(JarEntry entry) throws GeneralSecurityException {
+    CodeSigner[] signers = entry.getCodeSigners();
+    if (signers == null || signers.length == 0) {
+      return "its entry " + entry.getName() + " is not signed.";
+    }
+    String untrusted = null;
+    for (CodeSigner signer : signers) {
+      Certificate certificate = signer.getSignerCertPath().getCertificates().get(0);
+      String digest =
+          HexFormat.of()
+              .formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
+      if (certificates.contains(digest)) {
+        return null;
+      }
+      untrusted = digest;
+    }
+    return "it is signed with the certificate of SHA-256 "
+        + untrusted
+        + ", which "
+        + CERTIFICATES
+        + " does not list.";
+  }
+
+  /**
+   * Returns whether an entry is part of the signature and therefore unsigned (JAR specification,
+   * "Signed JAR File").
+   */
+  private static boolean isSignature(String name) {
+    String upper = name.toUpperCase(Locale.ROOT);
+    return upper.matches("META-INF/(MANIFEST\\.MF|SIG-[^/]*|[^/]*\\.(SF|RSA|DSA|EC))");
+  }
+}

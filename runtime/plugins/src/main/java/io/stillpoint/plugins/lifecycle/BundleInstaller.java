@@ -1,0 +1,422 @@
+package io.stillpoint.plugins.lifecycle;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.InstanceControl.Instance;
+import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.PluginChange;
+import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.plugins.jar.RejectedJarException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleException;
+
+/**
+ * Installs, updates and uninstalls backend bundles. An install or update checks its preconditions,
+ * stages the jar in {@code deploy/}, changes the bundle, and then commits the staged jar for the
+ * next server start.
+ *
+ * <p>Not thread safe; {@link PluginManager} serializes the changes.
+ */
+final class BundleInstaller {
+  private final FrameworkOperations framework;
+  private final BundleLifecycle lifecycle;
+  private final RequirementChecker requirements;
+  private final JarStore jars;
+
+  BundleInstaller(
+      FrameworkOperations framework,
+      BundleLifecycle lifecycle,
+      RequirementChecker requirements,
+      JarStore jars) {
+    this.framework = framework;
+    this.lifecycle = lifecycle;
+    this.requirements = requirements;
+    this.jars = jars;
+  }
+
+  /** A bundle change. Returns null if there was nothing to do. */
+  @FunctionalInterface
+  private interface Step {
+    PluginChange run() throws RejectedJarException, BundleException, InterruptedException;
+  }
+
+  /** Installs and starts a new bundle. */
+  PluginChange install(PluginJar jar)
+      throws RejectedJarException, BundleException, InterruptedException {
+    return applyAndPersist(
+        jar,
+        () -> {
+          if (framework.find(jar.symbolicName()) != null) {
+            throw new RejectedJarException(
+                "A bundle "
+                    + jar.symbolicName()
+                    + " is already installed; use backend:update to replace it.");
+          }
+          checkRequirements(jar);
+        },
+        () -> installAndStart(jar));
+  }
+
+  private PluginChange installAndStart(PluginJar jar)
+      throws RejectedJarException, BundleException, InterruptedException {
+    Bundle bundle = framework.install(jar.file(), jar.symbolicName());
+    try {
+      framework.start(bundle);
+    } catch (BundleException e) {
+      framework.uninstall(bundle);
+      throw new RejectedJarException(
+          jar.title()
+              + " failed to start: "
+              + FrameworkOperations.reason(e)
+              + " It was uninstalled.");
+    }
+    jars.setInstalled(bundle, jar);
+    String pid = BackendBundle.declaredBy(bundle).get(0).pid();
+    // Also wait for configuration files that Config Admin has not picked up yet.
+    List<String> instances =
+        Stream.concat(
+                lifecycle.instances(bundle, instance -> true).stream(),
+                jars.folders().configuredInstances(pid).stream())
+            .distinct()
+            .toList();
+    String notServing = lifecycle.awaitServing(bundle, instances);
+    return change(
+        jar,
+        "",
+        lifecycle.serving(bundle),
+        instances.isEmpty()
+            ? "It has no instance yet. To add one, create etc/"
+                + pid
+                + "-<label>.cfg (docs/operating/README.md)."
+            : notServing);
+  }
+
+  /**
+   * Replaces the bundle that has the jar's symbolic name.
+   *
+   * @param expected the bundle that the jar must match, or null for any
+   */
+  PluginChange update(PluginJar jar, boolean discard, Bundle expected)
+      throws RejectedJarException, BundleException, InterruptedException {
+    return applyAndPersist(
+        jar,
+        () -> requireUpdatable(jar, discard, expected),
+        () -> replace(jar, framework.find(jar.symbolicName())));
+  }
+
+  @FunctionalInterface
+  private interface Precondition {
+    void require() throws RejectedJarException;
+  }
+
+  private PluginChange applyAndPersist(PluginJar jar, Precondition condition, Step step)
+      throws RejectedJarException, BundleException, InterruptedException {
+    return deleteCopyIfUnused(
+        jar,
+        () -> {
+          condition.require();
+          JarStore.Staged staged = jars.stage(jar);
+          try {
+            return persist(step.run(), jar, staged);
+          } finally {
+            jars.delete(staged.temporary());
+          }
+        });
+  }
+
+  /** Runs a step, and deletes the private copy of the jar if the step fails or changes nothing. */
+  private PluginChange deleteCopyIfUnused(PluginJar jar, Step step)
+      throws RejectedJarException, BundleException, InterruptedException {
+    PluginChange change = null;
+    try {
+      change = step.run();
+      return change;
+    } finally {
+      if (change == null) {
+        jars.delete(jar.file());
+      }
+    }
+  }
+
+  /**
+   * Updates a bundle from its own, overwritten jar. A shipped jar is not copied to {@code deploy/},
+   * where it would hide later upgrades of the distribution.
+   */
+  PluginChange updateInPlace(Bundle bundle, boolean discard)
+      throws RejectedJarException, BundleException, InterruptedException, IOException {
+    Path source = jars.sourceOf(bundle);
+    if (!jars.isShipped(source)) {
+      return update(jars.copyTrusted(source), discard, bundle);
+    }
+    PluginJar jar = jars.copy(source);
+    return deleteCopyIfUnused(
+        jar,
+        () -> {
+          requireUpdatable(jar, discard, bundle);
+          try {
+            return replace(jar, bundle);
+          } catch (AdminException e) {
+            throw new AdminException(
+                e.getMessage() + " The next server start would still load " + source + ".");
+          }
+        });
+  }
+
+  /**
+   * Installs or updates a bundle from a jar in {@code deploy/}.
+   *
+   * @return null if the same content is already installed
+   */
+  PluginChange deploy(Path file)
+      throws RejectedJarException, BundleException, InterruptedException, IOException {
+    jars.folders().deploy().requireSafePermissions(file);
+    PluginJar jar = jars.copyTrusted(file);
+    Bundle installed = framework.find(jar.symbolicName());
+    if (installed == null) {
+      return install(jar);
+    }
+    if (jars.isInstalled(installed, jar)) {
+      // Keep the copy for a later rollback.
+      jars.setInstalled(installed, jar);
+      jars.deleteIfDuplicate(file, jar.symbolicName());
+      return null;
+    }
+    return update(jar, false, null);
+  }
+
+  /**
+   * Handles the removal of a jar from {@code deploy/} as a restart would: reverts to the shipped
+   * bundle, or uninstalls if there is none.
+   *
+   * @return null if there was nothing to do
+   */
+  PluginChange undeploy(String symbolicName)
+      throws RejectedJarException, BundleException, InterruptedException, IOException {
+    Bundle bundle = framework.find(symbolicName);
+    if (bundle == null) {
+      return null;
+    }
+    Path shipped = jars.shipped(symbolicName);
+    if (shipped == null) {
+      return uninstall(bundle, false, false);
+    }
+    PluginJar jar = jars.copy(shipped);
+    return deleteCopyIfUnused(
+        jar,
+        () -> {
+          if (jars.isInstalled(bundle, jar)) {
+            return null;
+          }
+          requireNoDataLoss(bundle, false, "an update loses them permanently");
+          return replace(jar, bundle);
+        });
+  }
+
+  /**
+   * Writes the running version back to {@code deploy/}, after the operator deleted a rejected jar
+   * that had overwritten it.
+   *
+   * @return null if the bundle is no longer installed
+   */
+  PluginChange restoreJar(String symbolicName) throws RejectedJarException, IOException {
+    Bundle bundle = framework.find(symbolicName);
+    if (bundle == null) {
+      return null;
+    }
+    PluginJar jar = jars.installedJar(bundle);
+    JarStore.Staged staged = jars.stage(jar);
+    try {
+      jars.commit(jar, staged);
+    } finally {
+      jars.delete(staged.temporary());
+    }
+    return change(
+        jar,
+        jar.version().toString(),
+        lifecycle.serving(bundle),
+        "It is still running, and its jar was restored to deploy/.");
+  }
+
+  private void requireUpdatable(PluginJar jar, boolean discard, Bundle expected)
+      throws RejectedJarException {
+    Bundle bundle = toUpdate(jar, expected);
+    checkRequirements(jar);
+    requireNoDataLoss(bundle, discard, "an update loses them permanently");
+  }
+
+  private Bundle toUpdate(PluginJar jar, Bundle expected) throws RejectedJarException {
+    Bundle bundle = framework.find(jar.symbolicName());
+    if (bundle == null) {
+      throw new RejectedJarException(
+          "No bundle " + jar.symbolicName() + " is installed; use backend:install to install it.");
+    }
+    if (expected != null && expected != bundle) {
+      throw new RejectedJarException(
+          "The jar file of "
+              + expected.getSymbolicName()
+              + " now contains a different bundle, "
+              + jar.title()
+              + ".");
+    }
+    if (jars.isInstalled(bundle, jar)) {
+      throw new RejectedJarException(jar.title() + " is already installed with identical content.");
+    }
+    return bundle;
+  }
+
+  private void checkRequirements(PluginJar jar) throws RejectedJarException {
+    List<String> missing = requirements.missing(jar);
+    if (!missing.isEmpty()) {
+      throw new RejectedJarException(
+          jar.title() + " cannot run in this server. " + String.join(" ", missing));
+    }
+  }
+
+  private void requireNoDataLoss(Bundle bundle, boolean discard, String loss)
+      throws RejectedJarException {
+    List<String> lost = lifecycle.instances(bundle, Instance::inMemory);
+    if (!lost.isEmpty() && !discard) {
+      throw new RejectedJarException(
+          String.join(", ", lost)
+              + " keeps its tables in memory: "
+              + loss
+              + ". Use --discard to proceed.");
+    }
+  }
+
+  private PluginChange replace(PluginJar jar, Bundle bundle)
+      throws RejectedJarException, BundleException, InterruptedException {
+    String before = bundle.getVersion().toString();
+    if (bundle.getState() != Bundle.ACTIVE) {
+      // An inactive bundle has no calls to drain.
+      framework.update(bundle, jar.file());
+      jars.setInstalled(bundle, jar);
+      return change(
+          jar,
+          before,
+          List.of(),
+          "The bundle remains stopped. To start it, run backend:start " + jar.backend() + ".");
+    }
+    BundleLifecycle.Result result =
+        lifecycle.replace(bundle, jar.file(), jars.installedJar(bundle).file());
+    if (!result.problem().isEmpty()) {
+      throw new AdminException(
+          jar.title()
+              + " was rejected. "
+              + result.problem()
+              + (result.rollbackProblem().isEmpty()
+                  ? " " + before + " is serving again."
+                  : " "
+                      + before
+                      + " is not serving after the rollback either: its tables return 503. "
+                      + result.rollbackProblem()));
+    }
+    jars.setInstalled(bundle, jar);
+    return result.toChange(jar.symbolicName(), jar.backend(), before, jar.version().toString());
+  }
+
+  /**
+   * Drains and uninstalls a bundle.
+   *
+   * @param discard whether in-memory instances may lose their tables
+   * @param allowHome whether the bundle may be the one that provides the home instance
+   */
+  PluginChange uninstall(Bundle bundle, boolean discard, boolean allowHome)
+      throws RejectedJarException, BundleException, InterruptedException {
+    requireNoDataLoss(bundle, discard, "uninstalling loses them permanently");
+    List<String> lost = lifecycle.instances(bundle, Instance::inMemory);
+    List<String> instances = lifecycle.instances(bundle, instance -> true);
+    String name = bundle.getSymbolicName();
+    List<String> home = lifecycle.instances(bundle, Instance::home);
+    if (!allowHome && !home.isEmpty()) {
+      throw new RejectedJarException(
+          "'"
+              + home.get(0)
+              + "' is the home instance, which holds the metadata store. Without its bundle, "
+              + "tables cannot be created, deleted or listed. The server also cannot start "
+              + "until you copy the bundle to deploy/ or, for a shipped bundle, delete deploy/"
+              + jars.folders().deploy().removalMarker(name).getFileName()
+              + ". Use --yes to proceed.");
+    }
+    String backend = BackendBundle.declaredBy(bundle).get(0).backend();
+    String before = bundle.getVersion().toString();
+    BundleLifecycle.Result result = lifecycle.stop(bundle, () -> framework.uninstall(bundle));
+    if (!result.problem().isEmpty()) {
+      throw new AdminException(
+          name + " " + before + " could not be uninstalled: " + result.problem());
+    }
+    jars.forget(bundle);
+    PluginChange change =
+        result
+            .toChange(name, backend, before, "")
+            .withNote(
+                (describeTables(lost, " were discarded.")
+                        + " "
+                        + describeTables(
+                            instances.stream()
+                                .filter(instance -> !lost.contains(instance))
+                                .toList(),
+                            " return 503 until it is reinstalled."))
+                    .strip());
+    try {
+      jars.persistUninstall(name);
+      return change;
+    } catch (IOException e) {
+      return change.withNote(
+          "deploy/ cannot be written ("
+              + e.getMessage()
+              + "), so a restart will reinstall the bundle.");
+    }
+  }
+
+  /** Drains and stops a bundle. */
+  void stop(Bundle bundle) throws InterruptedException {
+    String problem = lifecycle.stop(bundle, () -> {}).problem();
+    if (!problem.isEmpty()) {
+      throw new AdminException(bundle.getSymbolicName() + " failed to stop: " + problem);
+    }
+  }
+
+  void start(Bundle bundle) {
+    try {
+      framework.start(bundle);
+    } catch (BundleException e) {
+      throw FrameworkOperations.failure(bundle.getSymbolicName() + " failed to start", e);
+    }
+  }
+
+  private static String describeTables(List<String> instances, String consequence) {
+    return instances.isEmpty() ? "" : "The tables on " + String.join(", ", instances) + consequence;
+  }
+
+  private static PluginChange change(
+      PluginJar jar, String before, List<String> serving, String note) {
+    return new PluginChange(
+        jar.symbolicName(),
+        jar.backend(),
+        before,
+        jar.version().toString(),
+        serving,
+        0,
+        0,
+        0,
+        Duration.ZERO,
+        note);
+  }
+
+  private PluginChange persist(PluginChange change, PluginJar jar, JarStore.Staged staged) {
+    try {
+      jars.commit(jar, staged);
+      return change;
+    } catch (IOException e) {
+      return change.withNote(
+          "The jar could not be saved in deploy/ ("
+              + e.getMessage()
+              + "), so a restart will undo this change.");
+    }
+  }
+}

@@ -1,0 +1,219 @@
+package io.stillpoint.plugins.lifecycle;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.InstanceControl;
+import io.stillpoint.engine.admin.InstanceControl.Instance;
+import io.stillpoint.engine.admin.InstanceControl.Suspension;
+import io.stillpoint.plugins.PluginChange;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops or replaces a bundle under load (RT-3). It suspends new requests, drains those in flight,
+ * stops, updates and restarts the bundle, and resumes the requests once the instances serve again.
+ * The old version stops before the new one starts, so an embedded database is never open twice.
+ */
+final class BundleLifecycle {
+  static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+
+  /** How long to wait for the instances of a started bundle to serve. */
+  static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Logger LOG = LoggerFactory.getLogger(BundleLifecycle.class);
+
+  private final FrameworkOperations framework;
+  private final InstanceControl engine;
+
+  BundleLifecycle(FrameworkOperations framework, InstanceControl engine) {
+    this.framework = framework;
+    this.engine = engine;
+  }
+
+  /**
+   * The outcome of a stop or replacement; {@link PluginChange} explains the counters.
+   *
+   * @param serving the instances that were serving beforehand
+   * @param problem why the change failed; empty on success
+   * @param rollbackProblem why the rollback failed too; otherwise empty
+   * @param threads the threads still running the bundle's code right after it stopped
+   */
+  record Result(
+      List<String> serving,
+      int inFlight,
+      int aborted,
+      int parked,
+      Duration pause,
+      String problem,
+      String rollbackProblem,
+      List<Thread> threads) {
+    /** Builds the report for the operator, waiting briefly for leftover threads to exit. */
+    PluginChange toChange(String bundle, String backend, String before, String after)
+        throws InterruptedException {
+      return new PluginChange(
+          bundle,
+          backend,
+          before,
+          after,
+          after.isEmpty() ? List.of() : serving,
+          inFlight,
+          aborted,
+          parked,
+          pause,
+          ThreadLeakDetector.describeLeaks(threads));
+    }
+  }
+
+  /** An action on a stopped bundle. */
+  @FunctionalInterface
+  interface Change {
+    void apply() throws BundleException;
+  }
+
+  /** Returns the names of a bundle's instances that match a filter. */
+  List<String> instances(Bundle bundle, Predicate<Instance> filter) {
+    return engine.instances(bundle.getBundleId()).stream()
+        .filter(filter)
+        .map(Instance::name)
+        .toList();
+  }
+
+  List<String> serving(Bundle bundle) {
+    return instances(bundle, Instance::isServing);
+  }
+
+  /**
+   * Replaces an active bundle, and rolls back to {@code oldJar} if the new version fails to serve.
+   */
+  Result replace(Bundle bundle, Path newJar, Path oldJar) throws InterruptedException {
+    try (SuspendedBundle suspended = new SuspendedBundle(bundle)) {
+      suspended.drain();
+      String problem =
+          restart(bundle, suspended, () -> framework.update(bundle, newJar), "The new bundle");
+      String rollbackProblem = "";
+      if (FrameworkOperations.isStuck(bundle)) {
+        rollbackProblem = "A rollback is impossible while the bundle's code is blocked.";
+      } else if (!problem.isEmpty()) {
+        LOG.warn("Rolling back {}: {}", bundle.getSymbolicName(), problem);
+        suspended.classes =
+            ThreadLeakDetector.uniqueClasses(bundle, framework.otherBundles(bundle));
+        rollbackProblem =
+            restart(bundle, suspended, () -> framework.update(bundle, oldJar), "The old bundle");
+      }
+      return suspended.result(problem, rollbackProblem);
+    }
+  }
+
+  /** Drains and stops a bundle, then applies {@code afterStop}. */
+  Result stop(Bundle bundle, Change afterStop) throws InterruptedException {
+    try (SuspendedBundle suspended = new SuspendedBundle(bundle)) {
+      suspended.drain();
+      String problem = "";
+      try {
+        stop(bundle, suspended);
+        afterStop.apply();
+      } catch (BundleException e) {
+        problem = FrameworkOperations.reason(e);
+      }
+      return suspended.result(problem, "");
+    }
+  }
+
+  private String restart(Bundle bundle, SuspendedBundle suspended, Change change, String subject)
+      throws InterruptedException {
+    try {
+      stop(bundle, suspended);
+      change.apply();
+      framework.start(bundle);
+    } catch (BundleException e) {
+      return subject + " failed to start: " + FrameworkOperations.reason(e);
+    }
+    return awaitServing(bundle, suspended.instances);
+  }
+
+  private void stop(Bundle bundle, SuspendedBundle suspended) throws BundleException {
+    framework.stop(bundle);
+    suspended.threads.addAll(ThreadLeakDetector.threadsRunning(suspended.classes));
+  }
+
+  /** Waits for instances to serve. Returns why some did not, or an empty string if all do. */
+  String awaitServing(Bundle bundle, List<String> instances) throws InterruptedException {
+    List<String> problems = new ArrayList<>();
+    for (String name : engine.awaitServing(bundle.getBundleId(), instances, START_TIMEOUT)) {
+      String reason =
+          engine.instances(bundle.getBundleId()).stream()
+              .filter(instance -> instance.name().equals(name) && !instance.isServing())
+              .map(Instance::problem)
+              .findFirst()
+              .orElse("It has registered no services; see the server log.");
+      problems.add(
+          "'" + name + "' did not serve within " + START_TIMEOUT.toSeconds() + " s: " + reason);
+    }
+    return String.join(" ", problems);
+  }
+
+  /**
+   * Suspends the serving instances of a bundle until closed, and collects the statistics of the
+   * change.
+   */
+  private final class SuspendedBundle implements AutoCloseable {
+    private final List<String> instances;
+    private final long startNanos;
+    private final Map<String, Suspension> suspensions = new LinkedHashMap<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private Set<String> classes;
+    private int inFlight;
+    private int aborted;
+
+    SuspendedBundle(Bundle bundle) {
+      instances = serving(bundle);
+      classes = ThreadLeakDetector.uniqueClasses(bundle, framework.otherBundles(bundle));
+      startNanos = System.nanoTime();
+      try {
+        for (String instance : instances) {
+          suspensions.put(instance, engine.suspend(instance));
+          inFlight += suspensions.get(instance).inFlight();
+        }
+      } catch (RuntimeException e) {
+        close();
+        throw e;
+      }
+    }
+
+    void drain() throws InterruptedException {
+      Deadline deadline = Deadline.after(DRAIN_TIMEOUT);
+      for (String instance : instances) {
+        int remaining = suspensions.get(instance).drain(deadline);
+        if (remaining > 0) {
+          LOG.warn(
+              "{} calls on the backend instance '{}' did not finish within {} s; stopping its"
+                  + " bundle anyway.",
+              remaining,
+              instance,
+              DRAIN_TIMEOUT.toSeconds());
+          aborted += remaining;
+        }
+      }
+    }
+
+    Result result(String problem, String rollbackProblem) {
+      int parked = suspensions.values().stream().mapToInt(Suspension::parked).sum();
+      Duration pause =
+          suspensions.isEmpty() ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - startNanos);
+      return new Result(
+          instances, inFlight, aborted, parked, pause, problem, rollbackProblem, threads);
+    }
+
+    @Override
+    public void close() {
+      suspensions.values().forEach(Suspension::close);
+    }
+  }
+}

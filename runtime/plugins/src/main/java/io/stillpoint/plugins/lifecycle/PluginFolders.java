@@ -1,0 +1,106 @@
+package io.stillpoint.plugins.lifecycle;
+
+import io.stillpoint.plugins.jar.DeployFolder;
+import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.support.config.InstanceConfiguration;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.osgi.framework.BundleContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The folders that plugin management uses.
+ *
+ * @param etc the configuration files
+ * @param deploy the jars that add to or override the shipped bundles
+ * @param copies private copies of installed jars; safe to delete while the server is stopped
+ * @param bundles the shipped jars, or null if the launcher did not provide the location
+ */
+record PluginFolders(Path etc, DeployFolder deploy, Path copies, Path bundles) {
+  private static final Logger LOG = LoggerFactory.getLogger(PluginFolders.class);
+
+  /**
+   * Reads the locations from framework properties, defaulting to subfolders of {@code
+   * stillpoint.data}.
+   */
+  static PluginFolders of(BundleContext context) {
+    String data = context.getProperty("stillpoint.data");
+    Path root = Path.of(data == null ? "stillpoint-data" : data).toAbsolutePath();
+    return new PluginFolders(
+        folder(context, "stillpoint.etc", root.resolve("etc")),
+        new DeployFolder(folder(context, "stillpoint.deploy", root.resolve("deploy"))),
+        folder(context, "stillpoint.cache", root.resolve("cache")).resolve("plugins"),
+        folder(context, "stillpoint.bundles", null));
+  }
+
+  /** Returns the distribution's jar for a bundle, or null. */
+  Path shipped(String symbolicName) throws IOException {
+    if (bundles == null) {
+      return null;
+    }
+    try (Stream<Path> files = Files.walk(bundles)) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".jar")).toList()) {
+        if (PluginJar.symbolicName(file).equals(symbolicName)) {
+          return file;
+        }
+      }
+      return null;
+    }
+  }
+
+  /**
+   * Returns the sorted instance names in a backend's configuration files, including files that
+   * Config Admin has not loaded yet.
+   *
+   * @param pid the backend's factory PID
+   */
+  List<String> configuredInstances(String pid) {
+    Set<String> names = new TreeSet<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(etc, pid + "-*.cfg")) {
+      files.forEach(file -> instance(file).ifPresent(names::add));
+    } catch (IOException e) {
+      LOG.debug("etc/ cannot be read: {}", e.getMessage());
+    }
+    return List.copyOf(names);
+  }
+
+  /** Reads the instance name from a file. The backend itself reports a missing or invalid name. */
+  private static Optional<String> instance(Path file) {
+    Properties properties = new Properties();
+    // Read as ISO 8859-1 to match Felix File Install.
+    try (InputStream in = Files.newInputStream(file)) {
+      properties.load(in);
+      return Optional.of(
+          InstanceConfiguration.requireName(properties.getProperty("instance", "").strip()));
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.debug("{} names no instance: {}", file, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private static Path folder(BundleContext context, String property, Path defaultPath) {
+    String value = context.getProperty(property);
+    return value == null ? defaultPath : Path.of(value);
+  }
+
+  PluginFolders createMissing() {
+    try {
+      Files.createDirectories(deploy.path());
+      Files.createDirectories(copies);
+      return this;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

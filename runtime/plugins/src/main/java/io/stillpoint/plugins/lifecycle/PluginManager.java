@@ -1,0 +1,276 @@
+package io.stillpoint.plugins.lifecycle;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.DetachedTask;
+import io.stillpoint.engine.admin.InstanceControl;
+import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
+import io.stillpoint.plugins.PluginChange;
+import io.stillpoint.plugins.Plugins;
+import io.stillpoint.plugins.RejectedFile;
+import io.stillpoint.plugins.jar.RejectedJarException;
+import io.stillpoint.support.concurrent.Threads;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements {@link Plugins} and polls {@code deploy/}. One lock serializes the bundle changes from
+ * both sources.
+ */
+@Component(service = Plugins.class, immediate = true)
+public final class PluginManager implements Plugins {
+  private static final Logger LOG = LoggerFactory.getLogger(PluginManager.class);
+
+  /** The audit log, shared with the shell. */
+  private static final Logger AUDIT = LoggerFactory.getLogger("stillpoint.audit");
+
+  /** Allows two polls and an install within one second (RT-2). */
+  private static final long POLL_INTERVAL_MILLIS = 200;
+
+  private static final long LOCK_TIMEOUT_SECONDS = 5;
+
+  private final InstanceControl engine;
+  private final BackendBundles bundles;
+  private final JarStore jars;
+  private final BundleInstaller installer;
+  private final ReentrantLock changeLock = new ReentrantLock();
+  private final DeployWatcher watcher;
+  private final ScheduledExecutorService poller =
+      Executors.newSingleThreadScheduledExecutor(Threads.factory("stillpoint-deploy"));
+
+  @Activate
+  public PluginManager(
+      BundleContext context, @Reference InstanceControl engine, @Reference BackendBundles bundles) {
+    this.engine = engine;
+    this.bundles = bundles;
+    jars = new JarStore(PluginFolders.of(context));
+    FrameworkOperations framework = new FrameworkOperations(context);
+    installer =
+        new BundleInstaller(
+            framework,
+            new BundleLifecycle(framework, engine),
+            new RequirementChecker(context),
+            jars);
+    try {
+      jars.deleteStaleCopies();
+    } catch (IOException e) {
+      LOG.warn("Old copies of jars cannot be deleted: {}", e.getMessage());
+    }
+    watcher = new DeployWatcher(jars.folders().deploy(), new FolderDeployer(framework));
+    ScheduledFuture<?> unused =
+        poller.scheduleWithFixedDelay(
+            this::poll, POLL_INTERVAL_MILLIS, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Applies changes in {@code deploy/}. Skips the poll while a command is changing a bundle. */
+  private void poll() {
+    if (!changeLock.tryLock()) {
+      return;
+    }
+    try {
+      watcher.poll();
+    } catch (IOException | RuntimeException e) {
+      // An uncaught exception would silently cancel the schedule.
+      LOG.error("Cannot scan deploy/", e);
+    } finally {
+      changeLock.unlock();
+    }
+  }
+
+  /** Applies and audits the changes that the watcher detects. */
+  private final class FolderDeployer implements DeployWatcher.Deployer {
+    private final FrameworkOperations framework;
+
+    FolderDeployer(FrameworkOperations framework) {
+      this.framework = framework;
+    }
+
+    @Override
+    public String onAdded(Path jar) {
+      return apply(
+          "deploy/" + jar.getFileName() + " was added",
+          () -> installer.deploy(jar),
+          " Remove the jar from deploy/: the next server start would load it or fail.");
+    }
+
+    @Override
+    public String onRejectedRemoved(String symbolicName) {
+      return apply(
+          "the rejected jar of " + symbolicName + " was removed from deploy/",
+          () -> installer.restoreJar(symbolicName),
+          " The bundle keeps running until the server stops.");
+    }
+
+    @Override
+    public String onRemoved(String symbolicName) {
+      return apply(
+          "the jar of " + symbolicName + " was removed from deploy/",
+          () -> installer.undeploy(symbolicName),
+          " The bundle keeps running until the server stops.");
+    }
+
+    private String apply(String description, Action action, String consequence) {
+      try {
+        PluginChange change = runExclusively(description, action);
+        if (change != null) {
+          AUDIT.info(
+              "{} | done: {} '{}' to '{}' {} | by the folder's owner",
+              description,
+              change.bundle(),
+              change.before(),
+              change.after(),
+              change.note());
+        }
+        return "";
+      } catch (AdminException e) {
+        AUDIT.info("{} | refused: {} | by the folder's owner", description, e.getMessage());
+        return e.getMessage() + consequence;
+      }
+    }
+
+    @Override
+    public boolean isInstalled(String symbolicName) {
+      return framework.find(symbolicName) != null;
+    }
+  }
+
+  @Override
+  public List<RejectedFile> rejectedFiles() {
+    return watcher.rejectedFiles();
+  }
+
+  @Deactivate
+  public void close() {
+    poller.shutdownNow();
+  }
+
+  @FunctionalInterface
+  private interface Action {
+    PluginChange run()
+        throws RejectedJarException, BundleException, InterruptedException, IOException;
+  }
+
+  private void acquireLock(String description) {
+    try {
+      if (changeLock.tryLock(LOCK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        return;
+      }
+    } catch (InterruptedException e) {
+      throw interrupted();
+    }
+    throw new AdminException(
+        "Another bundle change is in progress. Nothing was changed; retry '"
+            + description
+            + "' when it has finished.");
+  }
+
+  private static AdminException interrupted() {
+    Thread.currentThread().interrupt();
+    return new AdminException("Interrupted: the server is being stopped.");
+  }
+
+  /**
+   * Runs an action under the lock, on a thread that a closing shell cannot interrupt. A
+   * half-finished change would leave instances stopped.
+   */
+  private PluginChange runExclusively(String description, Action action) {
+    acquireLock(description);
+    try {
+      return DetachedTask.run("stillpoint-bundles", () -> apply(action));
+    } finally {
+      changeLock.unlock();
+    }
+  }
+
+  private static PluginChange apply(Action action) {
+    try {
+      return action.run();
+    } catch (RejectedJarException e) {
+      throw new AdminException(e.getMessage() + " Nothing was changed.");
+    } catch (BundleException e) {
+      throw FrameworkOperations.failure("The OSGi framework rejected the change", e);
+    } catch (IOException e) {
+      throw new AdminException("deploy/ cannot be read or written: " + e.getMessage());
+    } catch (InterruptedException e) {
+      throw interrupted();
+    }
+  }
+
+  @Override
+  public PluginChange install(Path jar) {
+    return runExclusively("install " + jar, () -> installer.install(jars.copyTrusted(jar)));
+  }
+
+  @Override
+  public PluginChange uninstall(String backend, boolean discard, boolean allowHome) {
+    return runExclusively(
+        "uninstall " + backend,
+        () -> installer.uninstall(find(backend).bundle(), discard, allowHome));
+  }
+
+  @Override
+  public void stop(String backend) {
+    PluginChange unused =
+        runExclusively(
+            "stop " + backend,
+            () -> {
+              installer.stop(find(backend).bundle());
+              return null;
+            });
+  }
+
+  @Override
+  public List<String> start(String backend) {
+    PluginChange unused =
+        runExclusively(
+            "start " + backend,
+            () -> {
+              installer.start(find(backend).bundle());
+              return null;
+            });
+    BackendBundle started = find(backend);
+    List<String> names =
+        bundles.configured(started).stream().map(ConfiguredInstance::instance).toList();
+    try {
+      return engine.awaitServing(
+          started.bundle().getBundleId(), names, BundleLifecycle.START_TIMEOUT);
+    } catch (InterruptedException e) {
+      throw interrupted();
+    }
+  }
+
+  @Override
+  public PluginChange update(Path jar, boolean discard) {
+    return runExclusively(
+        "update " + jar, () -> installer.update(jars.copyTrusted(jar), discard, null));
+  }
+
+  @Override
+  public PluginChange updateInPlace(String backend, boolean discard) {
+    return runExclusively(
+        "update " + backend, () -> installer.updateInPlace(find(backend).bundle(), discard));
+  }
+
+  private BackendBundle find(String backend) {
+    return bundles
+        .find(backend)
+        .orElseThrow(
+            () ->
+                new AdminException(
+                    "No backend '" + backend + "' is installed. Nothing was changed."));
+  }
+}
