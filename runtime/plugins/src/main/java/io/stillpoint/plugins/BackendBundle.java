@@ -1,6 +1,9 @@
 package io.stillpoint.plugins;
 
+import io.stillpoint.api.backend.BackendProperties;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.wiring.BundleCapability;
 import org.osgi.framework.wiring.BundleRevision;

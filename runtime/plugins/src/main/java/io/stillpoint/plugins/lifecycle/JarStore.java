@@ -1,5 +1,6 @@
 package io.stillpoint.plugins.lifecycle;
 
+import io.stillpoint.plugins.jar.DeployOverlay;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.TrustPolicy;

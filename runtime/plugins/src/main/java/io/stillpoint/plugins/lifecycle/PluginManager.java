@@ -5,6 +5,7 @@ import io.stillpoint.engine.admin.DetachedTask;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
+import io.stillpoint.plugins.BackendBundles;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.Plugins;
 import io.stillpoint.plugins.RejectedFile;
