@@ -21,12 +21,12 @@
       <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-engine</artifactId>
     </dependency>
-    <!-- Travels inside the bundle; see docs/decisions/http-netty.md. -->
+    <!-- Embedded in the bundle; see docs/decisions/http-netty.md. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
       <exclusions>
-        <!-- Content coding and TLS: the endpoint has neither. -->
+        <!-- The endpoint uses neither compression nor TLS. -->
         <exclusion>
           <groupId>io.netty</groupId>
           <artifactId>netty-codec-compression</artifactId>
@@ -57,7 +57,7 @@
       <groupId>org.osgi</groupId>
       <artifactId>org.osgi.annotation.versioning</artifactId>
     </dependency>
-    <!-- The framework's API for the component; the framework itself is the launcher's. -->
+    <!-- Provides the OSGi API at compile time; the launcher supplies the framework. -->
     <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.framework</artifactId>

@@ -5,33 +5,38 @@ import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The server's HTTP endpoint, registered as a service while the HTTP bundle is active, also when it
- * could not listen. Its service properties say the same as text, so that a reader needs no class of
- * this bundle.
+ * Reports the state of the HTTP listener. The service is registered while the HTTP bundle is
+ * active, even if binding failed. Its properties are plain strings, so a consumer does not have to
+ * import this package.
  */
 @ProviderType
 public interface Endpoint {
   /** Service property: {@link #LISTENING} or {@link #FAILED}. */
   String STATUS = "stillpoint.http.status";
 
-  /** Service property, present while it listens: the address, such as http://127.0.0.1:8000. */
+  /**
+   * Service property: the listener's URL, such as http://127.0.0.1:8000. Present while listening.
+   */
   String ADDRESS = "stillpoint.http.address";
 
-  /** Service property, present when it failed: one sentence for people, with the next step. */
+  /**
+   * Service property: why the listener failed and what the operator can do. Present after a
+   * failure.
+   */
   String REASON = "stillpoint.http.reason";
 
   /**
-   * Service property, present when the last change of configuration was refused and the one before
-   * is still in force: key, problem and allowed form.
+   * Service property: why the latest configuration change was rejected. Present while the previous
+   * configuration remains in effect.
    */
-  String REFUSED_CONFIGURATION = "stillpoint.http.configuration.refused";
+  String REJECTED_CONFIGURATION = "stillpoint.http.configuration.refused";
 
-  /** A value of {@link #STATUS}: requests are answered at {@link #ADDRESS}. */
+  /** Value of {@link #STATUS} while the server accepts requests at {@link #ADDRESS}. */
   String LISTENING = "LISTENING";
 
-  /** A value of {@link #STATUS}: nothing listens; {@link #REASON} says why. */
+  /** Value of {@link #STATUS} if the listener could not start; see {@link #REASON}. */
   String FAILED = "FAILED";
 
-  /** Where clients connect, or empty when it does not listen. Any thread; never blocks. */
+  /** Returns the listener's URL, or empty if it is not listening. Thread-safe and non-blocking. */
   Optional<URI> address();
 }

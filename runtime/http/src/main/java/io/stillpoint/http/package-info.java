@@ -1,4 +1,4 @@
-/** The DynamoDB wire protocol over HTTP: where the server listens. */
+/** Exports the service that reports the state and address of the HTTP listener. */
 @Export
 @Version("0.1.0")
 package io.stillpoint.http;

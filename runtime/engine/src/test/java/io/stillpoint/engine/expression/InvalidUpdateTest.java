@@ -67,7 +67,7 @@ class InvalidUpdateTest {
         "PROJECTION | overlap | a, a.b[2].c | [a] | [a, b, [2], c]",
         "PROJECTION | conflict | a.b, a[1] | [a, b] | [a, [1]]",
       })
-  void refusesPathsThatMeet(
+  void rejectsOverlappingAndConflictingPaths(
       ExpressionKind kind, String problem, String expression, String one, String two) {
     assertRejected(
         "Invalid "

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("DDB-9")
 class JsonReaderTest {
   @Test
-  void readsWhatWasSent() {
+  void parsesAllValueTypes() {
     Json.Obj json =
         Parsed.json(
             Bytes.utf8(
@@ -83,7 +83,7 @@ class JsonReaderTest {
         "{\"a\":1}//",
         "\uFEFF{}"
       })
-  void whatIsNoJsonObjectIsRefusedAsTheServiceDoes(String text) {
+  void rejectsBodyThatIsNotJsonObject(String text) {
     ServiceException refused =
         assertThrows(ServiceException.class, () -> Parsed.json(Bytes.utf8(text)));
     assertEquals(ErrorType.SERIALIZATION, refused.type());
@@ -91,7 +91,7 @@ class JsonReaderTest {
   }
 
   @Test
-  void otherEncodingsAreRefused() {
+  void rejectsEncodingsOtherThanUtf8() {
     byte[][] bodies = {
       "{}".getBytes(StandardCharsets.UTF_16LE),
       "{}".getBytes(StandardCharsets.UTF_16BE),
@@ -105,7 +105,7 @@ class JsonReaderTest {
   }
 
   @Test
-  void depthIsTheServicesErrorNeverAStackOverflow() {
+  void rejectsDeepNestingWithoutStackOverflow() {
     int inner = JsonReader.MAX_DEPTH - 1;
     Parsed.json(Bytes.utf8("{\"a\":" + "[".repeat(inner) + "]".repeat(inner) + "}"));
     for (String open : List.of("[", "{\"a\":")) {

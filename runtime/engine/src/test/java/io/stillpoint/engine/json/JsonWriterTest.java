@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class JsonWriterTest {
   @Test
-  void separatesWhatItIsGiven() {
+  void insertsCommasBetweenValues() {
     JsonWriter json = new JsonWriter().object();
     json.name("Items").array().raw(Bytes.utf8("{\"a\":{\"S\":\"b\"}}"));
     json.value(Map.of("n", AttributeValue.n(1))).object().endObject().endArray();

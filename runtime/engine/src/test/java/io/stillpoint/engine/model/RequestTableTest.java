@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The rows of the table that no table, expression or dispatcher decides, against the model. The
- * system tests send all of them over HTTP.
+ * Runs the invalid-request fixtures that the request records can reject on their own. The system
+ * tests send all fixtures over HTTP.
  */
 @Tag("DDB-8")
 @Tag("DDB-9")
@@ -58,19 +58,19 @@ class RequestTableTest {
 
   @ParameterizedTest
   @MethodSource("rowsWithoutTables")
-  void theServicesErrorIsGiven(Row row) {
-    ServiceException refused =
+  void returnsDynamoDbError(Row row) {
+    ServiceException error =
         assertThrows(
             ServiceException.class,
             () -> OPERATIONS.get(row.operation()).apply(Parsed.json(row.expandedBody())));
     assertAll(
-        () -> assertEquals(row.expandedMessage(), refused.getMessage()),
-        () -> assertEquals(row.type(), refused.type().wireName()),
-        () -> assertEquals(row.status(), refused.type().status()));
+        () -> assertEquals(row.expandedMessage(), error.getMessage()),
+        () -> assertEquals(row.type(), error.type().wireName()),
+        () -> assertEquals(row.status(), error.type().status()));
   }
 
   @Test
-  void theTableIsLargeAndMostlyTheServicesOwn() {
+  void mostFixturesHaveExternalSource() {
     List<Row> rows = RequestTable.rows(FOLDER);
     Set<String> sources =
         Set.of(

@@ -28,11 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the HTTP server from the bundle's start to its stop and registers an {@link Endpoint} that
- * tells how that went. Engines come and go while it listens.
+ * Runs the HTTP server while the bundle is active and publishes its state as an {@link Endpoint}.
+ * The listener stays open while the engine bundle restarts.
  *
- * <p>A configuration that is refused, and an address that cannot be had, never take down a server
- * that listens: it goes on as it was, and {@link Endpoint#REFUSED_CONFIGURATION} says why.
+ * <p>If a new configuration is invalid or its address cannot be bound, the running server keeps its
+ * previous settings and {@link Endpoint#REJECTED_CONFIGURATION} gives the reason.
  */
 @Component(
     name = Settings.PID,
@@ -47,7 +47,7 @@ public final class HttpComponent {
   private final ServiceRegistration<Endpoint> registration;
   private volatile HttpServer server;
 
-  /** Why nothing listens, or why the last change was refused; null when all is well. */
+  /** The error from the latest configuration attempt, or null if it succeeded. */
   private String problem;
 
   @Reference(
@@ -86,22 +86,23 @@ public final class HttpComponent {
         .ifPresent(unknown -> LOG.warn("etc/{}.cfg: {}", Settings.PID, unknown));
     HttpServer running = server;
     if (running != null && !Settings.hasKnownKey(configuration)) {
-      // A file that was removed, or that an editor has emptied and not written yet.
+      // The file was deleted, or an editor truncated it before saving.
       LOG.info(
-          "etc/{}.cfg has no setting: those in force stay until the next start.", Settings.PID);
+          "etc/{}.cfg contains no settings; keeping the current ones until the next restart.",
+          Settings.PID);
       return;
     }
     try {
-      Settings wanted = Settings.of(configuration, context::getProperty);
-      if (running != null && sameAddress(running.settings(), wanted)) {
-        running.apply(wanted);
-        if (running.settings().threads() != wanted.threads()) {
-          LOG.info("threads={} is used from the next start of the server on.", wanted.threads());
+      Settings requested = Settings.of(configuration, context::getProperty);
+      if (running != null && sameAddress(running.settings(), requested)) {
+        running.apply(requested);
+        if (running.settings().threads() != requested.threads()) {
+          LOG.info("threads={} takes effect at the next restart.", requested.threads());
         }
         return;
       }
-      // The new address is taken before the old one is given up.
-      HttpServer next = new HttpServer(wanted, () -> handler);
+      // Bind the new address first, so that a failure leaves the old listener running.
+      HttpServer next = new HttpServer(requested, () -> handler);
       server = next;
       LOG.info("The DynamoDB API listens on {}.", next.address());
       if (running != null) {
@@ -110,15 +111,15 @@ public final class HttpComponent {
     } catch (SettingsException | BindException e) {
       problem = e.getMessage();
       if (server == null) {
-        LOG.error("The DynamoDB API does not listen. {}", problem);
+        LOG.error("Cannot start the DynamoDB endpoint. {}", problem);
       } else {
-        LOG.error("The changed configuration is refused, the last good one stays. {}", problem);
+        LOG.error("Rejected the new HTTP configuration; keeping the previous one. {}", problem);
       }
     }
   }
 
-  private static boolean sameAddress(Settings now, Settings wanted) {
-    return now.host().equals(wanted.host()) && now.port() == wanted.port();
+  private static boolean sameAddress(Settings current, Settings requested) {
+    return current.host().equals(requested.host()) && current.port() == requested.port();
   }
 
   private Dictionary<String, Object> serviceProperties() {
@@ -132,7 +133,7 @@ public final class HttpComponent {
     properties.put(Endpoint.STATUS, Endpoint.LISTENING);
     properties.put(Endpoint.ADDRESS, running.address().toString());
     if (problem != null) {
-      properties.put(Endpoint.REFUSED_CONFIGURATION, problem);
+      properties.put(Endpoint.REJECTED_CONFIGURATION, problem);
     }
     return FrameworkUtil.asDictionary(properties);
   }

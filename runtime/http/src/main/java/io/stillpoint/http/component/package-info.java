@@ -1,2 +1,2 @@
-/** The bundle's component: configuration in, an {@link io.stillpoint.http.Endpoint} service out. */
+/** Connects the HTTP server to Declarative Services and Configuration Admin. */
 package io.stillpoint.http.component;

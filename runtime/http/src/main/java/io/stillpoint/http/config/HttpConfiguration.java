@@ -4,60 +4,61 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /**
- * The keys of the configuration {@value Settings#PID}, with their defaults, for Metatype tools.
- * {@link Settings} reads them and states what it refuses.
+ * Declares the keys and defaults of the {@value Settings#PID} configuration for OSGi Metatype.
+ * {@link Settings} parses and validates the values.
  */
 @ObjectClassDefinition(
     id = Settings.PID,
     name = "Stillpoint HTTP endpoint",
-    description = "Where the DynamoDB API listens, and what it grants its clients.")
+    description = "Address, limits and timeouts of the DynamoDB endpoint.")
 public @interface HttpConfiguration {
   @AttributeDefinition(
       description =
-          "Loopback address to listen on: 127.0.0.1, another 127.x.y.z, ::1 or localhost. The"
-              + " framework property stillpoint.http.host goes before it.")
+          "Loopback address to listen on: 127.x.y.z, ::1 or localhost. The framework "
+              + "property stillpoint.http.host overrides it.")
   String host() default "127.0.0.1";
 
   @AttributeDefinition(
       description =
-          "TCP port, 1 to 65535, or 0 for any free port. The framework property"
-              + " stillpoint.http.port (--port) goes before it.")
+          "TCP port, or 0 for any free port. The framework property stillpoint.http.port "
+              + "(--port) overrides it.")
   int port() default 8000;
 
   @AttributeDefinition(
       description =
-          "Further names that a Host header may carry, separated by commas, without port. Known"
-              + " without being listed: localhost, 127.0.0.1, ::1 and the address it listens on.")
+          "Additional Host header names to accept, comma-separated and without a port. "
+              + "localhost, 127.0.0.1, ::1 and the listening address are always accepted.")
   String hosts() default "";
 
-  @AttributeDefinition(description = "Region that the health answer to GET / names.")
+  @AttributeDefinition(description = "Region reported in the health response to GET /.")
   String region() default "us-east-1";
 
   @AttributeDefinition(description = "Event loop threads, 1 to 256, or 0 for one per processor.")
   int threads() default 0;
 
-  @AttributeDefinition(description = "Largest request body, in bytes; DynamoDB's is 16777216.")
+  @AttributeDefinition(
+      description = "Maximum request body size in bytes. DynamoDB's limit is 16777216.")
   int maxBodyBytes() default 16 * 1024 * 1024;
 
   @AttributeDefinition(
       description =
-          "Open connections; one more is answered 503 and closed. Never more than half of the files"
-              + " that the process may open (ulimit -n).")
+          "Maximum open connections; further ones receive 503 and are closed. Capped at "
+              + "half of the file descriptor limit (ulimit -n).")
   int maxConnections() default 4096;
 
   @AttributeDefinition(
-      description = "Unanswered requests of one connection; beyond it nothing is read from it.")
+      description = "Maximum in-flight requests per connection before reading pauses.")
   int maxPipelinedRequests() default 64;
 
   @AttributeDefinition(
-      description = "Unanswered requests of all connections; one more is answered 503.")
+      description = "Maximum in-flight requests in total; further ones receive 503.")
   int maxQueuedRequests() default 10_000;
 
   @AttributeDefinition(
       description =
-          "Bytes of request bodies received and answers not yet sent, of all connections, without"
-              + " the large answers that the engine counts itself; a request that needs more is"
-              + " answered 503. 0 stands for a quarter of the heap, 128 MB at most.")
+          "Maximum bytes of buffered requests and responses, excluding responses charged "
+              + "to the engine's memory budget; further requests receive 503. 0 means a quarter"
+              + " of the heap, up to 128 MB.")
   long maxQueuedBytes() default 0;
 
   @AttributeDefinition(
@@ -74,19 +75,19 @@ public @interface HttpConfiguration {
 
   @AttributeDefinition(
       description =
-          "Milliseconds that a client may take to receive one answer whole; a tenth of it without a"
-              + " single byte when large answers that wait for their clients take much memory.")
+          "Milliseconds that a client may take to read a response. Under memory pressure,"
+              + " a client that reads nothing for a tenth of this time is disconnected.")
   int writeTimeoutMillis() default 30_000;
 
   @AttributeDefinition(
       description =
-          "Milliseconds that the engine may take to answer; then the client gets a 500, since the"
-              + " outcome is not known.")
+          "Milliseconds that the engine may take to respond. After that the client "
+              + "receives 500, because the outcome is unknown.")
   int replyTimeoutMillis() default 60_000;
 
   @AttributeDefinition(
       description =
-          "Milliseconds that requests in flight may take to finish when the server stops; more"
-              + " than 10000 counts as 10000, since the databases are closed after that.")
+          "Milliseconds that in-flight requests may take to finish at shutdown. Capped at"
+              + " 10000 to leave time for closing the databases.")
   int stopTimeoutMillis() default 5_000;
 }

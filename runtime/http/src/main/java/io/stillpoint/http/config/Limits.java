@@ -1,9 +1,6 @@
 package io.stillpoint.http.config;
 
-/**
- * What clients are granted. Times are in milliseconds, sizes in bytes; {@link HttpConfiguration}
- * says what each bounds.
- */
+/** The endpoint's resource limits and timeouts. {@link HttpConfiguration} describes each one. */
 public record Limits(
     int maxBodyBytes,
     int maxConnections,
@@ -17,10 +14,10 @@ public record Limits(
     int replyTimeoutMillis,
     int stopTimeoutMillis) {
 
-  /** The shortest of the times that the sweep of connections enforces. */
+  /** Returns the shortest connection timeout, which determines how often timeouts are checked. */
   public int shortestTimeoutMillis() {
     int reading = Math.min(headerTimeoutMillis, bodyTimeoutMillis);
-    int answering = Math.min(writeTimeoutMillis, replyTimeoutMillis);
-    return Math.min(idleTimeoutMillis, Math.min(reading, answering));
+    int responding = Math.min(writeTimeoutMillis, replyTimeoutMillis);
+    return Math.min(idleTimeoutMillis, Math.min(reading, responding));
   }
 }

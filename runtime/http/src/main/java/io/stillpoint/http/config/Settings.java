@@ -14,24 +14,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The endpoint's configuration, checked.
+ * The validated configuration of the HTTP endpoint.
  *
- * @param host a loopback address in the form that a socket takes: 127.x.y.z or ::1
- * @param port 0 to 65535
- * @param hosts further names for Host headers, lower case, without port
- * @param region named by the health answer
- * @param threads event loop threads, at least 1
- * @param limits what clients are granted
+ * @param host a loopback address literal: 127.x.y.z or ::1
+ * @param port 1 to 65535, or 0 for any free port
+ * @param hosts additional Host header names, in lower case and without a port
+ * @param region the region reported in the health response
+ * @param threads the number of event loops, at least 1
+ * @param limits the resource limits and timeouts
  */
 public record Settings(
     String host, int port, Set<String> hosts, String region, int threads, Limits limits) {
   /** The PID of the configuration. */
   public static final String PID = "io.stillpoint.http";
 
-  /** Framework property that goes before the configured host. */
+  /** Framework property that overrides the configured host. */
   public static final String HOST_PROPERTY = "stillpoint.http.host";
 
-  /** Framework property that goes before the configured port. */
+  /** Framework property that overrides the configured port. */
   public static final String PORT_PROPERTY = "stillpoint.http.port";
 
   private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
@@ -42,15 +42,15 @@ public record Settings(
   private static final Pattern REGION = Pattern.compile("[a-z0-9-]{1,64}");
   private static final int MAX_MILLIS = 24 * 60 * 60 * 1000;
 
-  /** Half of what a server has to stop in: then its process ends, whether or not it has stopped. */
+  /** Half of the launcher's shutdown deadline; the backends need the rest to close. */
   private static final int MAX_STOP_MILLIS = 10_000;
 
   /**
-   * Reads a configuration; keys that are absent have the defaults of {@link HttpConfiguration}.
+   * Parses a configuration, using the defaults of {@link HttpConfiguration} for absent keys.
    *
-   * @param values the configuration; numbers may be texts
-   * @param property looks up a framework property, or null
-   * @throws SettingsException naming the first key whose value is refused
+   * @param values the configuration properties; numbers may be given as strings
+   * @param property returns a framework property, or null if it is unset
+   * @throws SettingsException for the first invalid value
    */
   public static Settings of(Map<String, ?> values, UnaryOperator<String> property)
       throws SettingsException {
@@ -78,19 +78,16 @@ public record Settings(
         limits);
   }
 
-  /**
-   * What to tell the operator of keys that mean nothing, most likely misspelt ones; empty if there
-   * are none.
-   */
+  /** Returns a warning that lists unrecognized keys, or empty if there are none. */
   public static Optional<String> unknownKeys(Map<String, ?> values) {
-    InstanceConfiguration asked = new InstanceConfiguration(values);
+    InstanceConfiguration configuration = new InstanceConfiguration(values);
     for (Method key : HttpConfiguration.class.getDeclaredMethods()) {
-      asked.text(key.getName(), "");
+      configuration.text(key.getName(), "");
     }
-    return asked.unknownKeys();
+    return configuration.unknownKeys();
   }
 
-  /** Whether any key is one of {@link HttpConfiguration}'s. */
+  /** Returns whether the configuration sets any key of {@link HttpConfiguration}. */
   public static boolean hasKnownKey(Map<String, ?> values) {
     return Arrays.stream(HttpConfiguration.class.getDeclaredMethods())
         .anyMatch(key -> values.containsKey(key.getName()));
@@ -98,10 +95,10 @@ public record Settings(
 
   private static int stopMillis(int configured) {
     if (configured > MAX_STOP_MILLIS) {
-      // Not refused: the first version took it.
+      // Clamp instead of rejecting, because version 0.1 accepted larger values.
       LOG.warn(
-          "etc/{}.cfg: stopTimeoutMillis is {}, of which {} are used: the databases are closed"
-              + " after that.",
+          "etc/{}.cfg: stopTimeoutMillis is {}; using {} to leave time for closing the "
+              + "databases.",
           PID,
           configured,
           MAX_STOP_MILLIS);
@@ -109,7 +106,7 @@ public record Settings(
     return Math.min(configured, MAX_STOP_MILLIS);
   }
 
-  /** 0 stands for a quarter of the heap, and no more than 128 MB. */
+  /** Resolves 0 to the default: a quarter of the heap, up to 128 MB. */
   private static long queuedBytes(long configured) {
     return configured > 0
         ? configured
@@ -135,7 +132,7 @@ public record Settings(
       if (LOOPBACK_4.matcher(text).matches()) {
         return text;
       }
-      // No access keys exist yet (DDB-10), so whoever reaches the port may read and write.
+      // Requests are not authenticated (DDB-10), so any client that can connect has full access.
       throw new SettingsException(
           key
               + " is \""
@@ -151,13 +148,13 @@ public record Settings(
         if (name.isEmpty()) {
           continue;
         }
-        // One colon is a port; an IPv6 address has more.
+        // A single colon introduces a port; an IPv6 address has several.
         boolean port = name.indexOf(':') >= 0 && name.indexOf(':') == name.lastIndexOf(':');
         if (port || !NAME.matcher(name).matches()) {
           throw new SettingsException(
               "hosts has \""
                   + name
-                  + "\", which is no host name. Use names or addresses without scheme and port,"
+                  + "\", which is not a host name. Use names or addresses without scheme and port,"
                   + " separated by commas.");
         }
         names.add(name);
@@ -174,40 +171,38 @@ public record Settings(
       return region;
     }
 
-    long overridable(String key, String override, long otherwise, long least, long most)
+    long overridable(String key, String override, long defaultValue, long min, long max)
         throws SettingsException {
       String text = property.apply(override);
-      return text == null
-          ? number(key, otherwise, least, most)
-          : number(override, text, least, most);
+      return text == null ? number(key, defaultValue, min, max) : number(override, text, min, max);
     }
 
-    long number(String key, long otherwise, long least, long most) throws SettingsException {
+    long number(String key, long defaultValue, long min, long max) throws SettingsException {
       Object value = values.get(key);
-      return value == null ? otherwise : number(key, value, least, most);
+      return value == null ? defaultValue : number(key, value, min, max);
     }
 
-    private static long number(String key, Object value, long least, long most)
+    private static long number(String key, Object value, long min, long max)
         throws SettingsException {
       String text = value.toString().trim();
       try {
         long number = Long.parseLong(text);
-        if (number >= least && number <= most) {
+        if (number >= min && number <= max) {
           return number;
         }
       } catch (NumberFormatException e) {
-        // The refusal below names the value.
+        // Reported below, like an out-of-range value.
       }
       throw new SettingsException(
-          key + " is \"" + text + "\". Use a whole number from " + least + " to " + most + ".");
+          key + " is \"" + text + "\". Use a whole number from " + min + " to " + max + ".");
     }
 
-    private String text(String key, String otherwise) {
+    private String text(String key, String defaultValue) {
       Object value = values.get(key);
       if (value instanceof String[] list) {
         return String.join(",", list);
       }
-      return value == null ? otherwise : value.toString();
+      return value == null ? defaultValue : value.toString();
     }
   }
 }

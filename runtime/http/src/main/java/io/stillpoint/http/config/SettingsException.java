@@ -1,6 +1,8 @@
 package io.stillpoint.http.config;
 
-/** A configuration that is refused: the message names the key, the problem and the allowed form. */
+/**
+ * Signals an invalid configuration. The message gives the key, its value and the allowed values.
+ */
 public final class SettingsException extends Exception {
   private static final long serialVersionUID = 1L;
 

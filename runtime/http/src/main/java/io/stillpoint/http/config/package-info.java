@@ -1,2 +1,2 @@
-/** The endpoint's configuration: keys, checks, limits. */
+/** Declares and validates the configuration of the HTTP endpoint. */
 package io.stillpoint.http.config;

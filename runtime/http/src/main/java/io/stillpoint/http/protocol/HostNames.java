@@ -5,41 +5,43 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The names under which clients may address the server. A browser that was led here by a foreign
- * name (DNS rebinding) sends that name in its Host header, so unknown names are refused.
- *
- * <p>Immutable; any thread.
+ * The allowlist for the Host header. It prevents DNS rebinding, in which a web page reaches a
+ * loopback server under the attacker's domain name. Immutable and thread-safe.
  */
 public final class HostNames {
-  private final Set<String> known;
+  private final Set<String> allowed;
 
   /**
-   * @param bound the address that the server listens on
-   * @param more further names, lower case, without port
+   * Creates an allowlist that always includes the standard loopback names.
+   *
+   * @param listenAddress the address on which the server listens
+   * @param additionalNames more names, in lower case and without a port
    */
-  public HostNames(String bound, Set<String> more) {
-    known = new HashSet<>(Set.of("localhost", "127.0.0.1", "::1"));
-    known.add(bound);
-    known.addAll(more);
+  public HostNames(String listenAddress, Set<String> additionalNames) {
+    allowed = new HashSet<>(Set.of("localhost", "127.0.0.1", "::1"));
+    allowed.add(listenAddress);
+    allowed.addAll(additionalNames);
   }
 
-  /** Whether a Host header's value (name, perhaps a port) is one of ours. */
-  public boolean knows(String header) {
+  /** Returns whether a Host header value, with or without a port, is allowed. */
+  public boolean allows(String header) {
     String name = header.trim();
     if (name.startsWith("[")) {
       int end = name.indexOf(']');
-      return end > 0 && isPort(name, end + 1) && contains(name.substring(1, end));
+      return end > 0 && isOptionalPort(name, end + 1) && contains(name.substring(1, end));
     }
     int colon = name.indexOf(':');
-    return colon < 0 ? contains(name) : isPort(name, colon) && contains(name.substring(0, colon));
+    return colon < 0
+        ? contains(name)
+        : isOptionalPort(name, colon) && contains(name.substring(0, colon));
   }
 
   private boolean contains(String name) {
-    return known.contains(name.toLowerCase(Locale.ROOT));
+    return allowed.contains(name.toLowerCase(Locale.ROOT));
   }
 
-  /** Whether the rest of the text is nothing, or a colon and digits. */
-  private static boolean isPort(String text, int from) {
+  /** Returns whether the text from the given offset is empty or a colon followed by digits. */
+  private static boolean isOptionalPort(String text, int from) {
     if (from == text.length()) {
       return true;
     }

@@ -1,11 +1,11 @@
 package io.stillpoint.http.protocol;
 
-/** The content types of requests and answers. */
+/** The content types of requests and responses. */
 public enum MediaType {
-  /** What every SDK sends. */
+  /** The type that the AWS SDKs send. */
   JSON_1_0("application/x-amz-json-1.0"),
   JSON_1_1("application/x-amz-json-1.1"),
-  /** No Content-Type header, as the service's answers to what is no API request. */
+  /** No Content-Type header, as in DynamoDB's responses to non-API requests. */
   NONE("");
 
   private final String text;
@@ -14,13 +14,14 @@ public enum MediaType {
     this.text = text;
   }
 
-  /** The type as a header's value; empty for {@link #NONE}. */
+  /** Returns the header value, or an empty string for {@link #NONE}. */
   public String text() {
     return text;
   }
 
   /**
-   * The JSON type that a Content-Type header names, its parameters left aside; else {@link #NONE}.
+   * Parses a Content-Type header, ignoring parameters. Returns {@link #NONE} if it is null or
+   * unknown.
    */
   public static MediaType of(String header) {
     if (header == null) {

@@ -5,11 +5,11 @@ import java.security.SecureRandom;
 import java.util.SplittableRandom;
 
 /**
- * Makes request ids as the service's are: 52 upper-case letters and digits (five bits each). Seeded
- * once by the system's random source; not for secrets. Not thread-safe: one for each event loop.
+ * Generates request IDs in DynamoDB's format: 52 upper-case letters and digits. The IDs are not
+ * suitable as secrets. Not thread-safe: each event loop has its own generator.
  */
 public final class RequestIds {
-  /** Characters of an id. */
+  /** The number of characters in an ID. */
   public static final int LENGTH = 52;
 
   private static final byte[] DIGITS =
@@ -18,7 +18,7 @@ public final class RequestIds {
 
   private final SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
 
-  /** An id that no other request has. */
+  /** Returns a new random ID. */
   public String next() {
     byte[] id = new byte[LENGTH];
     long bits = 0;

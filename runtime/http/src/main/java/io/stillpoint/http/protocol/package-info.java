@@ -1,2 +1,4 @@
-/** The service's habits on the wire: which requests it takes, and the bytes of its answers. */
+/**
+ * Implements DynamoDB's HTTP conventions: header validation, protocol errors and response encoding.
+ */
 package io.stillpoint.http.protocol;

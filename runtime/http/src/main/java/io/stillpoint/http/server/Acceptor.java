@@ -9,35 +9,35 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.stillpoint.http.protocol.DirectResponse;
 import io.stillpoint.http.protocol.MediaType;
-import io.stillpoint.http.protocol.Refusal;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes accepted connections and spreads them over the event loops in turn. */
-// Netty tells of a failed write, close or registration by closing the channel.
+/** Assigns accepted connections to event loops round-robin and enforces the connection limit. */
+// Netty reports a failed write, close or registration by closing the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Acceptor extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
 
   private static final int MAX_REQUEST_LINE = 8 * 1024;
   private static final int MAX_HEADER = 32 * 1024;
-  private static final int MAX_PIECE = 64 * 1024;
+  private static final int MAX_CHUNK = 64 * 1024;
   private static final int RETRY_MILLIS = 1000;
 
-  /** Connections above the bound that may hold a file until they are refused and closed. */
-  private static final int MAX_REFUSED = 16;
+  /** Maximum over-limit connections that may hold a file descriptor while their 503 is sent. */
+  private static final int MAX_REJECTED = 16;
 
   private final HttpServer server;
-  private final List<Loop> loops;
+  private final List<EventLoopContext> loops;
   private int next;
 
-  /** Refused, and not closed yet. Only used on the listener's event loop. */
-  private int refused;
+  /** Rejected connections that are still open. Confined to the listener's event loop. */
+  private int rejected;
 
-  Acceptor(HttpServer server, List<Loop> loops) {
+  Acceptor(HttpServer server, List<EventLoopContext> loops) {
     this.server = server;
     this.loops = loops;
   }
@@ -45,42 +45,43 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object accepted) {
     SocketChannel channel = (SocketChannel) accepted;
-    Loop loop = loops.get(next);
+    EventLoopContext loop = loops.get(next);
     next = (next + 1) % loops.size();
-    // Before it is counted: where the client has gone already this may fail.
+    // Set options before counting the connection: this throws if the client has disconnected.
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-    int most = server.mostConnections();
-    if (server.connectionOpened(most)) {
-      channel.pipeline().addLast(new Take(loop));
+    int limit = server.maxConnections();
+    if (server.tryAddConnection(limit)) {
+      channel.pipeline().addLast(new HttpInitializer(loop));
     } else {
-      refusing(context, channel);
-      channel.pipeline().addLast(new Refuse(loop, most));
+      trackRejected(context, channel);
+      channel.pipeline().addLast(new RejectingInitializer(loop, limit));
     }
     loop.eventLoop().register(channel);
   }
 
-  /** Accepts no more while many wait to be refused: the others are in the system's queue. */
-  private void refusing(ChannelHandlerContext context, SocketChannel channel) {
-    refused++;
-    if (refused == MAX_REFUSED) {
+  /**
+   * Counts a rejected connection until it closes, and pauses accepting while there are too many.
+   */
+  private void trackRejected(ChannelHandlerContext context, SocketChannel channel) {
+    rejected++;
+    if (rejected == MAX_REJECTED) {
       context.channel().config().setAutoRead(false);
     }
     Runnable closed =
         () -> {
-          refused--;
-          if (refused == MAX_REFUSED - 1) {
+          rejected--;
+          if (rejected == MAX_REJECTED - 1) {
             context.channel().config().setAutoRead(true);
           }
         };
     channel.closeFuture().addListener(future -> context.executor().execute(closed));
   }
 
-  /** No more file descriptors, most likely: trying again at once would only burn the processor. */
+  /** Pauses accepting after a failure, usually a lack of file descriptors, to avoid a busy loop. */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    LOG.error(
-        "A connection could not be accepted; the next is tried in {} ms.", RETRY_MILLIS, cause);
+    LOG.error("Cannot accept a connection; retrying in {} ms.", RETRY_MILLIS, cause);
     if (context.channel().config().isAutoRead()) {
       context.channel().config().setAutoRead(false);
       context
@@ -92,11 +93,11 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Sets a connection up on its own event loop. */
-  private final class Take extends ChannelInitializer<SocketChannel> {
-    private final Loop loop;
+  /** Installs the HTTP pipeline of an admitted connection. */
+  private final class HttpInitializer extends ChannelInitializer<SocketChannel> {
+    private final EventLoopContext loop;
 
-    Take(Loop loop) {
+    HttpInitializer(EventLoopContext loop) {
       this.loop = loop;
     }
 
@@ -109,7 +110,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
                   new HttpDecoderConfig()
                       .setMaxInitialLineLength(MAX_REQUEST_LINE)
                       .setMaxHeaderSize(MAX_HEADER)
-                      .setMaxChunkSize(MAX_PIECE)),
+                      .setMaxChunkSize(MAX_CHUNK)),
               new Connection(server, loop));
       if (server.isStopping()) {
         channel.close();
@@ -117,31 +118,33 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Tells a client on its own event loop that there are too many, and closes its connection. */
-  private static final class Refuse extends ChannelInitializer<SocketChannel> {
-    private final Loop loop;
-    private final int most;
+  /** Sends a 503 on a connection that exceeds the limit, then closes it. */
+  private static final class RejectingInitializer extends ChannelInitializer<SocketChannel> {
+    private final EventLoopContext loop;
+    private final int limit;
 
-    Refuse(Loop loop, int most) {
+    RejectingInitializer(EventLoopContext loop, int limit) {
       this.loop = loop;
-      this.most = most;
+      this.limit = limit;
     }
 
     @Override
     protected void initChannel(SocketChannel channel) {
-      Refusal refusal =
-          Refusal.unavailable(
+      DirectResponse error =
+          DirectResponse.unavailable(
               MediaType.JSON_1_0,
-              "The server has " + most + " open connections, which is its bound. Try again later.");
-      ByteBuf answer =
+              "The server has "
+                  + limit
+                  + " open connections, which is its limit. Try again later.");
+      ByteBuf encoded =
           loop.encoder.encode(
               channel.alloc(),
-              refusal.response().status(),
-              refusal.type(),
-              refusal.response().body().array(),
+              error.response().status(),
+              error.type(),
+              error.response().body().array(),
               loop.ids.next(),
               true);
-      channel.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
+      channel.writeAndFlush(encoded).addListener(ChannelFutureListener.CLOSE);
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.stillpoint.http.server;
 
-/** The server cannot listen: the message is one sentence for people, with the next step. */
+/** Signals that the listener cannot bind. The message tells the operator why and what to do. */
 public final class BindException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -10,48 +10,48 @@ import io.netty.util.ReferenceCountUtil;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.http.config.Limits;
-import io.stillpoint.http.protocol.Refusal;
+import io.stillpoint.http.protocol.DirectResponse;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client connection: collects requests, hands them to the engine as they are complete, and
- * sends the answers in the order of the requests, whatever order the engine answers in.
+ * Handles one client connection. Dispatches each complete request to the engine and sends the
+ * responses in request order, even if the engine completes them out of order.
  *
- * <p>Everything runs on the connection's event loop.
+ * <p>Confined to the connection's event loop.
  */
-// Netty tells of a failed write or close by closing the channel; channelInactive deals with it.
+// Netty reports a failed write or close by closing the channel; see channelInactive.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Connection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-  /** What does not fit into a socket's buffers, so that it stays until the client reads. */
-  private static final int LARGE_ANSWER = 64 * 1024;
+  /** A larger response exceeds the socket buffers and stays in memory until the client reads it. */
+  private static final int LARGE_RESPONSE_BYTES = 64 * 1024;
 
-  /** The part of the bound on bytes from which on unread answers are a burden to others. */
-  private static final int MANY_UNREAD = 8;
+  /** Memory pressure begins when unread responses exceed maxQueuedBytes divided by this number. */
+  private static final int MEMORY_PRESSURE_DIVISOR = 8;
 
   private final HttpServer server;
-  private final Loop loop;
-  private final ConnectionClock clock = new ConnectionClock(System.nanoTime());
+  private final EventLoopContext loop;
+  private final ConnectionTimeouts timeouts = new ConnectionTimeouts(System.nanoTime());
   private ChannelHandlerContext ctx;
-  private Outbox outbox;
+  private PipelinedResponseQueue responses;
 
-  /** Decoded but not looked at: what was read with the request that filled the pipeline. */
-  private final ArrayDeque<Object> waiting = new ArrayDeque<>();
+  /** Decoded HTTP messages that arrived after the pipelining limit was reached. */
+  private final ArrayDeque<Object> deferred = new ArrayDeque<>();
 
-  /** The request of which not all is here, or null. */
-  private Arrival arrival;
+  /** The request being received, or null between requests. */
+  private InboundRequest inbound;
 
-  /** Nothing more is taken from the client; what arrives is dropped. */
+  /** Whether further input is discarded. */
   private boolean inputDone;
 
-  /** Inside {@link #process}: answers are sent by its caller. */
-  private boolean busy;
+  /** True inside {@link #process}, which sends ready responses itself before it returns. */
+  private boolean processing;
 
-  Connection(HttpServer server, Loop loop) {
+  Connection(HttpServer server, EventLoopContext loop) {
     this.server = server;
     this.loop = loop;
   }
@@ -59,20 +59,20 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     ctx = context;
-    outbox = new Outbox(context, loop, server.budget(), clock);
+    responses = new PipelinedResponseQueue(context, loop, server.budget(), timeouts);
     loop.add(this);
   }
 
-  /** How many parts of requests are decoded and have to wait. */
-  int waiting() {
-    return waiting.size();
+  /** Returns the number of decoded messages that await processing. */
+  int deferredCount() {
+    return deferred.size();
   }
 
   boolean inEventLoop() {
     return ctx.executor().inEventLoop();
   }
 
-  /** Runs a task on the event loop; any thread. */
+  /** Runs a task on the event loop. May be called from any thread. */
   void execute(Runnable task) {
     ctx.executor().execute(task);
   }
@@ -81,12 +81,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    clock.messageRead();
-    if (takesNoMore()) {
+    timeouts.onMessage();
+    if (discardsInput()) {
       ReferenceCountUtil.release(message);
-    } else if (arrival == null && (!waiting.isEmpty() || isFull())) {
-      waiting.add(message);
-      // At once: Netty reads up to 16 buffers before it says that a read is complete.
+    } else if (inbound == null && (!deferred.isEmpty() || isFull())) {
+      deferred.add(message);
+      // Stop reading now: Netty reads up to 16 buffers before it calls channelReadComplete.
       ctx.channel().config().setAutoRead(false);
     } else {
       process(message);
@@ -95,231 +95,237 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
-    clock.readComplete(arrival == null && !inputDone);
-    outbox.flush();
+    timeouts.onReadComplete(inbound == null && !inputDone);
+    responses.flush();
     updateReading();
   }
 
-  /** Whether the next request has to wait: too many unanswered, or answers that no one takes. */
+  /** Returns whether the pipelining limit or a full write buffer delays the next request. */
   private boolean isFull() {
-    return outbox.size() >= server.settings().limits().maxPipelinedRequests()
+    return responses.size() >= server.settings().limits().maxPipelinedRequests()
         || !ctx.channel().isWritable();
   }
 
-  private boolean takesNoMore() {
-    return inputDone || (arrival == null && server.isStopping());
+  private boolean discardsInput() {
+    return inputDone || (inbound == null && server.isStopping());
   }
 
   private void updateReading() {
-    // A body is read on whatever happens, so that a request that has begun also ends.
-    boolean read = inputDone || arrival != null || (waiting.isEmpty() && !isFull());
+    // Always finish reading a request that has started.
+    boolean read = inputDone || inbound != null || (deferred.isEmpty() && !isFull());
     if (ctx.channel().config().isAutoRead() != read) {
       ctx.channel().config().setAutoRead(read);
     }
   }
 
   private void process(Object message) {
-    busy = true;
+    processing = true;
     try {
       if (message instanceof HttpRequest request) {
-        clock.headRead();
-        arrival = arrival(System.nanoTime());
-        arrival.head(request);
+        timeouts.onHeaders();
+        inbound = newRequest(System.nanoTime());
+        inbound.onHeaders(request);
       }
-      if (message instanceof HttpContent content && arrival != null && !arrival.isOver()) {
-        arrival.content(content);
+      if (message instanceof HttpContent content && inbound != null && !inbound.isComplete()) {
+        inbound.onContent(content);
       }
-      if (arrival != null && arrival.isOver()) {
-        take();
+      if (inbound != null && inbound.isComplete()) {
+        completeRequest();
       }
     } finally {
-      busy = false;
+      processing = false;
       ReferenceCountUtil.release(message);
     }
-    advance();
+    sendReady();
   }
 
-  private Arrival arrival(long now) {
-    return new Arrival(new Exchange(this, loop.ids.next(), now), server);
+  private InboundRequest newRequest(long now) {
+    return new InboundRequest(new Exchange(this, loop.ids.next(), now), server);
   }
 
-  /** Answers the request that has arrived, or hands it to the engine. */
-  private void take() {
-    Arrival arrived = arrival;
-    arrival = null;
-    Exchange exchange = arrived.end();
-    outbox.add(exchange);
+  /** Queues the completed request, then responds directly or dispatches it to the engine. */
+  private void completeRequest() {
+    InboundRequest request = inbound;
+    inbound = null;
+    Exchange exchange = request.finish();
+    responses.add(exchange);
     inputDone |= !exchange.keepAlive;
-    Refusal refusal = arrived.refusal();
-    if (refusal != null) {
-      exchange.type = refusal.type();
-      exchange.accept(refusal.response());
+    DirectResponse direct = request.directResponse();
+    if (direct != null) {
+      exchange.type = direct.type();
+      exchange.accept(direct.response());
     } else {
-      dispatch(exchange, arrived);
+      dispatch(exchange, request);
     }
   }
 
-  private void dispatch(Exchange exchange, Arrival arrived) {
+  private void dispatch(Exchange exchange, InboundRequest request) {
     RequestHandler handler = server.handler();
     if (handler == null) {
       exchange.accept(
-          Refusal.unavailable(
+          DirectResponse.unavailable(
                   exchange.type,
-                  "The server's engine is not running (no RequestHandler service; look at the"
-                      + " bundle io.stillpoint.engine). The request was not applied.")
+                  "The engine is not running, so the request was not applied. Check the state of "
+                      + "the bundle io.stillpoint.engine.")
               .response());
       return;
     }
     try {
-      handler.handle(arrived.request(), exchange);
+      handler.handle(request.request(), exchange);
     } catch (RuntimeException | Error e) {
-      // A broken engine must not take the connection's event loop with it.
-      LOG.error("The engine failed to take request {} ({}).", exchange.id(), arrived, e);
+      // An engine failure must not propagate into the event loop.
+      LOG.error("The engine failed to accept request {} ({}).", exchange.id(), request, e);
       if (exchange.get() == null) {
-        exchange.accept(Refusal.internal(exchange.type, "Internal server error").response());
+        exchange.accept(DirectResponse.internal(exchange.type, "Internal server error").response());
       }
     }
   }
 
-  /** Stands in for a null that the engine answered with. */
-  Response noResponse(Exchange exchange) {
-    LOG.error("The engine answered request {} with null.", exchange.id());
-    return Refusal.internal(exchange.type, "Internal server error").response();
+  /** Logs a null response from the engine and returns a 500 in its place. */
+  Response replaceNullResponse(Exchange exchange) {
+    LOG.error("The engine returned a null response for request {}.", exchange.id());
+    return DirectResponse.internal(exchange.type, "Internal server error").response();
   }
 
   // ---- output
 
-  /** An answer has reached the event loop. */
-  void answered(Exchange exchange) {
+  /**
+   * Accounts for a response that has reached the event loop, and sends it if it is next in order.
+   */
+  void onResponse(Exchange exchange) {
     exchange.ready = true;
     Response response = exchange.get();
     if (exchange.counted) {
-      // The body is the engine's now, and the answer is ours until it is sent.
+      // Replace the request body's reservation with one for the response.
       long bytes = response.body().length();
-      long held = response.held() == null ? bytes : 0;
-      server.budget().addBytes(held - exchange.held);
-      exchange.held = held;
-      exchange.unread = bytes > LARGE_ANSWER ? bytes : 0;
-      server.budget().addUnread(exchange.unread);
+      long reserved = response.held() == null ? bytes : 0;
+      server.budget().addBytes(reserved - exchange.reservedBytes);
+      exchange.reservedBytes = reserved;
+      exchange.unreadBytes = bytes > LARGE_RESPONSE_BYTES ? bytes : 0;
+      server.budget().addUnread(exchange.unreadBytes);
     } else {
-      // The connection has gone meanwhile, or the answer is no engine's.
+      // The connection has closed, or the request was rejected before it was counted.
       response.release();
     }
-    if (!busy && ctx.channel().isActive()) {
-      advance();
-      resume();
-      outbox.flushSoon();
+    if (!processing && ctx.channel().isActive()) {
+      sendReady();
+      processDeferred();
+      responses.flushSoon();
     }
   }
 
-  /** Sends what can be sent in order, and the 100 of a request whose turn it is. */
-  private void advance() {
-    boolean last = inputDone || (server.isStopping() && arrival == null);
-    outbox.send(last);
-    if (arrival != null && outbox.isEmpty() && arrival.takeContinue()) {
-      outbox.sendContinue();
+  /**
+   * Sends the responses that are ready, then 100 Continue if the inbound request is next in order.
+   */
+  private void sendReady() {
+    boolean last = inputDone || (server.isStopping() && inbound == null);
+    responses.send(last);
+    if (inbound != null && responses.isEmpty() && inbound.takeContinue()) {
+      responses.sendContinue();
     }
   }
 
-  /** Looks at what was read but had to wait. */
-  private void resume() {
-    while (!waiting.isEmpty() && (arrival != null || !isFull())) {
-      if (takesNoMore()) {
-        ReferenceCountUtil.release(waiting.poll());
+  /** Processes deferred messages until the pipeline is full again. */
+  private void processDeferred() {
+    while (!deferred.isEmpty() && (inbound != null || !isFull())) {
+      if (discardsInput()) {
+        ReferenceCountUtil.release(deferred.poll());
       } else {
-        process(waiting.poll());
+        process(deferred.poll());
       }
     }
     updateReading();
   }
 
-  void sent(Exchange exchange) {
-    outbox.sent(exchange);
+  void onSent(Exchange exchange) {
+    responses.onSent(exchange);
   }
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
-    if (!busy && ctx.channel().isWritable()) {
-      resume();
-      outbox.flushSoon();
+    if (!processing && ctx.channel().isWritable()) {
+      processDeferred();
+      responses.flushSoon();
     }
   }
 
-  // ---- the end
+  // ---- timeouts and shutdown
 
-  /** The server stops: no further request is taken; the connection ends with its last answer. */
-  void finish() {
-    if (arrival == null) {
+  /** Stops accepting requests at shutdown. The connection closes after its last response. */
+  void drain() {
+    if (inbound == null) {
       inputDone = true;
-      resume();
-      if (outbox.isIdle()) {
+      processDeferred();
+      if (responses.isIdle()) {
         close();
       }
     }
   }
 
-  /** Cuts off what has taken too long. */
-  void sweep(long now) {
+  /** Enforces the engine's reply timeout and the connection's timeouts. */
+  void checkTimeouts(long now) {
     Limits limits = server.settings().limits();
-    if (server.isStopping() && arrival == null && outbox.isIdle()) {
+    if (server.isStopping() && inbound == null && responses.isIdle()) {
       close();
       return;
     }
-    Exchange head = outbox.unansweredHead();
-    if (head != null && ConnectionClock.isOver(head.received(), limits.replyTimeoutMillis(), now)) {
+    Exchange head = responses.oldestAwaitingEngine();
+    if (head != null
+        && ConnectionTimeouts.hasElapsed(head.receivedNanos(), limits.replyTimeoutMillis(), now)) {
       LOG.error(
-          "The engine has not answered request {} within {} ms; its client gets a 500.",
+          "The engine did not respond to request {} within {} ms; returning 500.",
           head.id(),
           limits.replyTimeoutMillis());
       head.accept(
-          Refusal.internal(
+          DirectResponse.internal(
                   head.type,
-                  "The engine has not answered in time. Whether the request was applied is not"
-                      + " known.")
+                  "The request timed out in the engine. It is not known whether it was applied.")
               .response());
     }
-    clock.look(outbox.taken(), now);
-    boolean burdened = server.budget().unread() > limits.maxQueuedBytes() / MANY_UNREAD;
-    if (burdened && clock.isStalled(limits, now)) {
-      LOG.warn(
-          "A client that does not read its answers is cut off: they take memory that others need.");
+    timeouts.sampleProgress(responses.writtenBytes(), now);
+    boolean memoryPressure =
+        server.budget().unreadBytes() > limits.maxQueuedBytes() / MEMORY_PRESSURE_DIVISOR;
+    if (memoryPressure && timeouts.isStalled(limits, now)) {
+      LOG.warn("Disconnecting a client that is not reading its responses, to free memory.");
       close();
       return;
     }
-    boolean bodyLate =
-        arrival != null && ConnectionClock.isOver(arrival.began(), limits.bodyTimeoutMillis(), now);
-    switch (clock.verdict(limits, now, outbox.isIdle(), bodyLate)) {
-      case FINE -> {}
+    boolean bodyTimedOut =
+        inbound != null
+            && ConnectionTimeouts.hasElapsed(
+                inbound.receivedNanos(), limits.bodyTimeoutMillis(), now);
+    switch (timeouts.check(limits, now, responses.isIdle(), bodyTimedOut)) {
+      case NONE -> {}
       case CLOSE -> close();
-      case TIMED_OUT -> timedOut(now);
+      case TIMED_OUT -> sendRequestTimeout(now);
     }
   }
 
-  /** A request that has begun and does not end. */
-  private void timedOut(long now) {
+  /** Responds with 408 to a partially received request. */
+  private void sendRequestTimeout(long now) {
     if (inputDone) {
       return;
     }
-    if (arrival == null) {
-      arrival = arrival(now);
+    if (inbound == null) {
+      inbound = newRequest(now);
     }
-    busy = true;
-    arrival.cutOff(Refusal.badHttp(408, "The request did not arrive in time."));
-    take();
-    busy = false;
-    advance();
-    outbox.flush();
+    processing = true;
+    inbound.abort(DirectResponse.badHttp(408, "The request did not arrive in time."));
+    completeRequest();
+    processing = false;
+    sendReady();
+    responses.flush();
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event == ChannelInputShutdownEvent.INSTANCE) {
-      // The client has sent all it wants to; it may still read.
-      if (arrival != null || outbox.isIdle() || outbox.isLingering()) {
+      // The client closed its output but may still read responses.
+      if (inbound != null || responses.isIdle() || responses.isLingering()) {
         close();
       } else {
         inputDone = true;
-        outbox.closeAfterLast();
+        responses.closeAfterLast();
       }
     }
   }
@@ -328,22 +334,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
   public void channelInactive(ChannelHandlerContext context) {
     loop.remove(this);
     inputDone = true;
-    if (arrival != null) {
-      outbox.release(arrival.end());
-      arrival = null;
+    if (inbound != null) {
+      responses.release(inbound.finish());
+      inbound = null;
     }
-    waiting.forEach(ReferenceCountUtil::release);
-    waiting.clear();
-    outbox.abandon();
+    deferred.forEach(ReferenceCountUtil::release);
+    deferred.clear();
+    responses.abandon();
     server.connectionClosed();
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (cause instanceof IOException) {
-      LOG.debug("A client's connection broke: {}", cause.toString());
+      LOG.debug("Lost a client connection: {}", cause.toString());
     } else {
-      LOG.error("A connection failed and is closed.", cause);
+      LOG.error("Closing a connection after an unexpected error.", cause);
     }
     close();
   }

@@ -13,29 +13,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's threads: event loops, each with its {@link Loop}.
+ * Starts and stops the server's event loops.
  *
- * <p>Not one of Netty's groups: a group announces its end on a global thread of Netty's, which
- * lives on for a second and keeps the class loader of a bundle that has stopped.
+ * <p>This class replaces Netty's EventLoopGroup, which signals termination on a global thread. That
+ * thread lives for another second and would retain the class loader of a stopped bundle.
  */
-// The end of the threads is awaited, not their futures.
+// stop() joins the threads instead of waiting for their futures.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class EventLoops {
   private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
   private static final int STOP_MILLIS = 2000;
 
   static {
-    // Netty's samples, a stack trace for every 128th buffer, take 2.5 % of the loops' time.
+    // Netty's leak sampling costs 2.5% of event loop time.
     if (System.getProperty("io.netty.leakDetection.level") == null) {
       ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
     }
   }
 
-  private final List<Loop> loops = new ArrayList<>();
+  private final List<EventLoopContext> loops = new ArrayList<>();
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
   EventLoops(HttpServer server, int threads) {
-    // Daemons: how long the process lives is the framework's business.
+    // Netty's own factory is needed here: its threads support fast thread-locals and buffer caches.
     ThreadFactory daemons = new DefaultThreadFactory(HttpServer.THREAD_NAME, true);
     ThreadFactory factory =
         task -> {
@@ -45,23 +45,24 @@ final class EventLoops {
         };
     for (int i = 0; i < threads; i++) {
       loops.add(
-          new Loop(server, new SingleThreadIoEventLoop(null, factory, NioIoHandler.newFactory())));
+          new EventLoopContext(
+              server, new SingleThreadIoEventLoop(null, factory, NioIoHandler.newFactory())));
     }
   }
 
-  List<Loop> all() {
+  List<EventLoopContext> all() {
     return loops;
   }
 
-  /** Ends the threads; returns when they have ended, or after two seconds each. */
+  /** Stops the event loops and waits up to two seconds for each thread to exit. */
   void stop() {
-    for (Loop loop : loops) {
+    for (EventLoopContext loop : loops) {
       loop.eventLoop().shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
     }
     boolean interrupted = Thread.interrupted();
     for (Thread thread : threads) {
       try {
-        // Not the loop's termination, which is announced while its thread still runs.
+        // The termination future completes while the thread is still running, so join the thread.
         thread.join(STOP_MILLIS);
         if (thread.isAlive()) {
           LOG.error("The thread {} did not end within {} ms.", thread.getName(), STOP_MILLIS);

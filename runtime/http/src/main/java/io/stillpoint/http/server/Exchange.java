@@ -11,9 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request and its answer. It is the reply callback that the engine gets (any thread, first
- * answer wins), the task that carries the answer to the event loop, and the listener of its write:
- * one object instead of four. The reference is the answer, null until there is one.
+ * Tracks one request until its response has been written.
+ *
+ * <p>To save allocations, one object serves as the engine's reply callback, the task that passes
+ * the response to the event loop, and the write listener. The atomic reference holds the first
+ * response supplied, or null until then.
  */
 final class Exchange extends AtomicReference<Response>
     implements Consumer<Response>, Runnable, ChannelFutureListener {
@@ -22,75 +24,72 @@ final class Exchange extends AtomicReference<Response>
 
   private final transient Connection connection;
   private final String id;
-  private final long received;
+  private final long receivedNanos;
 
-  /** Below: the event loop's only. */
+  /** The response's content type. This field and those below are confined to the event loop. */
   MediaType type = MediaType.JSON_1_0;
 
   boolean keepAlive = true;
 
-  /** Whether the client may still be sending when the answer closes the connection. */
+  /** Whether to drain input before closing, because the client may still be sending. */
   boolean linger;
 
-  /** Whether the answer is on the event loop, so that it may be sent in its turn. */
+  /** Whether the response has reached the event loop and can be sent. */
   boolean ready;
 
-  /** Whether it is counted in the budget's requests. */
+  /** Whether this exchange counts toward the limit on in-flight requests. */
   boolean counted;
 
-  /** Bytes that it is counted with in the budget. */
-  long held;
+  /** Bytes reserved from the {@link QueueBudget}. */
+  long reservedBytes;
 
-  /** Bytes of its answer, if that is large, from when it is ready until the client has it. */
-  long unread;
+  /** The size of the response if it is large and not yet written; otherwise 0. */
+  long unreadBytes;
 
-  Exchange(Connection connection, String id, long received) {
+  Exchange(Connection connection, String id, long receivedNanos) {
     this.connection = connection;
     this.id = id;
-    this.received = received;
+    this.receivedNanos = receivedNanos;
   }
 
   String id() {
     return id;
   }
 
-  /** When its header was complete, by {@link System#nanoTime}. */
-  long received() {
-    return received;
+  /** Returns the {@link System#nanoTime} at which the headers were complete. */
+  long receivedNanos() {
+    return receivedNanos;
   }
 
-  /** Takes the answer; a second one is logged and dropped. Any thread, does not block. */
+  /** Accepts the response, or logs and drops a duplicate. Thread-safe and non-blocking. */
   @Override
   public void accept(Response response) {
-    Response answer = response == null ? connection.noResponse(this) : response;
-    if (!compareAndSet(null, answer)) {
-      LOG.error(
-          "Request {} was answered twice. The second answer (status {}) was dropped.",
-          id,
-          answer.status());
-      answer.release();
+    Response result = response == null ? connection.replaceNullResponse(this) : response;
+    if (!compareAndSet(null, result)) {
+      LOG.error("Dropped a second response to request {} (status {}).", id, result.status());
+      result.release();
       return;
     }
     if (connection.inEventLoop()) {
-      connection.answered(this);
+      connection.onResponse(this);
       return;
     }
     try {
       connection.execute(this);
     } catch (RejectedExecutionException e) {
-      // The server has stopped; its connections are closed and nobody waits for this answer.
-      LOG.debug("Request {} was answered after the server had stopped.", id);
-      answer.release();
+      // The server has stopped and closed the connection.
+      LOG.debug("Dropped the response to request {}: the server has stopped.", id);
+      result.release();
     }
   }
 
   @Override
   public void run() {
-    connection.answered(this);
+    connection.onResponse(this);
   }
 
   @Override
   public void operationComplete(ChannelFuture future) {
-    connection.sent(this);
+    connection.onSent(this);
   }
 }

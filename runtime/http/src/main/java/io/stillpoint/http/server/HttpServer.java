@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens on one address and serves the DynamoDB API there until it is closed.
+ * Serves the DynamoDB API on one address until it is closed.
  *
- * <p>Its event loops are daemon threads named stillpoint-http-*: how long the process lives is the
- * framework's business. All methods may be called from any thread but an event loop.
+ * <p>The event loops are daemon threads named {@code stillpoint-http-*}. Public methods may be
+ * called from any thread except an event loop.
  */
 public final class HttpServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
@@ -34,8 +34,8 @@ public final class HttpServer implements AutoCloseable {
   private static final int FORCED_STOP_MILLIS = 2000;
 
   private final Supplier<RequestHandler> handler;
-  private final int files = OpenFiles.forConnections();
-  private final Budget budget = new Budget();
+  private final int descriptorLimit = OpenFiles.connectionLimit();
+  private final QueueBudget budget = new QueueBudget();
   private final AtomicInteger open = new AtomicInteger();
   private final CountDownLatch allClosed = new CountDownLatch(1);
   private final EventLoops loops;
@@ -45,18 +45,18 @@ public final class HttpServer implements AutoCloseable {
   private volatile boolean stopping;
 
   /**
-   * Starts to listen.
+   * Binds the address and starts serving.
    *
-   * @param handler gives the engine of the moment, or null when there is none; called for each
-   *     request on an event loop, so it must not block
-   * @throws BindException when the address cannot be had; nothing is left behind
+   * @param handler returns the current engine, or null if there is none; called on an event loop
+   *     for each request, so it must not block
+   * @throws BindException if the address cannot be bound; no thread or socket is left open
    */
   public HttpServer(Settings settings, Supplier<RequestHandler> handler) throws BindException {
     this.settings = settings;
     this.handler = handler;
     this.hostNames = new HostNames(settings.host(), settings.hosts());
     loops = new EventLoops(this, settings.threads());
-    Loop first = loops.all().get(0);
+    EventLoopContext first = loops.all().get(0);
     listener = new NioServerSocketChannel();
     listener.config().setOption(ChannelOption.SO_REUSEADDR, true);
     listener.config().setOption(ChannelOption.SO_BACKLOG, BACKLOG);
@@ -70,31 +70,30 @@ public final class HttpServer implements AutoCloseable {
       listener.close().awaitUninterruptibly(FORCED_STOP_MILLIS);
       loops.stop();
       FastThreadLocal.removeAll();
-      throw new BindException(reason(settings, bound.cause()), bound.cause());
+      throw new BindException(describeBindFailure(settings, bound.cause()), bound.cause());
     }
-    loops.all().forEach(Loop::start);
-    // Building channels left Netty's thread-locals on the caller's thread, which outlives this
-    // bundle and would keep its class loader.
+    loops.all().forEach(EventLoopContext::scheduleSweep);
+    // Creating channels leaves Netty thread-locals on the calling thread. They would retain this
+    // bundle's class loader after the bundle stops.
     FastThreadLocal.removeAll();
   }
 
-  private static String reason(Settings settings, Throwable cause) {
+  private static String describeBindFailure(Settings settings, Throwable cause) {
     String where = "Port " + settings.port() + " on " + settings.host();
     String text = String.valueOf(cause.getMessage());
     if (text.contains("in use")) {
       return where + " is in use. Choose another with --port.";
     }
     if (text.contains("ermission denied")) {
-      return where
-          + " needs privileges that this process has not. Choose one from 1024 with --port.";
+      return where + " requires elevated privileges. Choose port 1024 or higher with --port.";
     }
     if (text.contains("assign requested address")) {
       return settings.host() + " is not an address of this machine. Use 127.0.0.1.";
     }
-    return where + " cannot be listened on: " + text + ". Choose another with --port.";
+    return where + " cannot be bound: " + text + ". Choose another with --port.";
   }
 
-  /** Where it listens. */
+  /** Returns the listener's URL. */
   public URI address() {
     int port = ((InetSocketAddress) listener.localAddress()).getPort();
     String host = settings.host().contains(":") ? "[" + settings.host() + "]" : settings.host();
@@ -102,8 +101,8 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /**
-   * Puts other limits, names and region in force, for open connections too. Host, port and threads
-   * stay those it was made with.
+   * Applies new limits, host names and region, including to open connections. The address and
+   * thread count do not change.
    */
   public void apply(Settings changed) {
     hostNames = new HostNames(settings.host(), changed.hosts());
@@ -117,27 +116,27 @@ public final class HttpServer implements AutoCloseable {
             changed.limits());
   }
 
-  /** What is in force. */
+  /** Returns the settings in effect. */
   public Settings settings() {
     return settings;
   }
 
-  /** Unanswered requests of all connections at this moment. */
+  /** Returns the number of in-flight requests across all connections. */
   public int queuedRequests() {
     return budget.requests();
   }
 
-  /** Bytes of unanswered requests and unsent answers at this moment. */
+  /** Returns the bytes of buffered request bodies and unsent responses. */
   public long queuedBytes() {
     return budget.bytes();
   }
 
-  /** Open connections at this moment. */
+  /** Returns the number of open connections. */
   public int connections() {
     return open.get();
   }
 
-  List<Loop> loops() {
+  List<EventLoopContext> loops() {
     return loops.all();
   }
 
@@ -145,7 +144,7 @@ public final class HttpServer implements AutoCloseable {
     return hostNames;
   }
 
-  Budget budget() {
+  QueueBudget budget() {
     return budget;
   }
 
@@ -157,14 +156,14 @@ public final class HttpServer implements AutoCloseable {
     return stopping;
   }
 
-  /** How many connections there may be. */
-  int mostConnections() {
-    return Math.min(settings.limits().maxConnections(), files);
+  /** Returns the configured connection limit, capped by the available file descriptors. */
+  int maxConnections() {
+    return Math.min(settings.limits().maxConnections(), descriptorLimit);
   }
 
-  /** Counts a connection unless there are as many as the bound already. */
-  boolean connectionOpened(int bound) {
-    if (open.incrementAndGet() <= bound) {
+  /** Counts a new connection, or returns false if the limit has been reached. */
+  boolean tryAddConnection(int limit) {
+    if (open.incrementAndGet() <= limit) {
       return true;
     }
     connectionClosed();
@@ -178,37 +177,36 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /**
-   * Stops: accepts nothing more, lets the requests in flight finish within the configured time
-   * (their answers say {@code Connection: close}), closes what is left and ends its threads.
-   * Returns after at most that time and five seconds; a second call does nothing.
+   * Stops accepting connections, waits up to the stop timeout for in-flight requests, then closes
+   * the remaining connections and stops the event loops. Each connection's last response carries
+   * {@code Connection: close}. Repeated calls have no effect.
    */
   @Override
   public void close() {
     if (stopping) {
       return;
     }
-    // First, so that whoever finds the port closed can rely on it.
+    // Set the flag first, so that no new request starts once the port is closed.
     stopping = true;
     listener.close().awaitUninterruptibly(FORCED_STOP_MILLIS);
-    for (Loop loop : loops.all()) {
-      loop.eventLoop().execute(() -> loop.connections().forEach(Connection::finish));
+    for (EventLoopContext loop : loops.all()) {
+      loop.eventLoop().execute(() -> loop.connections().forEach(Connection::drain));
     }
     try {
       int grace = settings.limits().stopTimeoutMillis();
       if (open.get() > 0 && !allClosed.await(grace, TimeUnit.MILLISECONDS)) {
         LOG.warn(
-            "{} requests did not finish within {} ms; {} connections are cut off.",
+            "{} requests did not finish within {} ms; closing {} connections.",
             budget.requests(),
             grace,
             open.get());
       }
     } catch (InterruptedException e) {
-      // Whoever interrupts wants it sooner: the rest is cut off.
+      // An interrupt ends the grace period early.
       Thread.currentThread().interrupt();
     }
     loops.stop();
-    // Netty's thread-locals on the caller's thread, as above, would keep this bundle's class
-    // loader.
+    // Release the calling thread's Netty thread-locals, as in the constructor.
     FastThreadLocal.removeAll();
   }
 }

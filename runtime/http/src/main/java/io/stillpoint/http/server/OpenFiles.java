@@ -7,30 +7,32 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How many connections this process has files for. Clients get half of them: were they to take all,
- * the databases, the log and the shell could open none.
+ * Derives a connection limit from the process's file descriptor limit. Connections may use half of
+ * the descriptors; the rest are reserved for databases, logs and the shell.
  */
 final class OpenFiles {
   private static final Path LIMITS = Path.of("/proc/self/limits");
-  private static final Pattern MOST = Pattern.compile("(?m)^Max open files +(\\d{1,9}) ");
+  private static final Pattern SOFT_LIMIT = Pattern.compile("(?m)^Max open files +(\\d{1,9}) ");
 
   private OpenFiles() {}
 
-  /** For connections; where the system does not say how many files there are, without a bound. */
-  static int forConnections() {
+  /**
+   * Returns the connection limit, or {@link Integer#MAX_VALUE} if the descriptor limit is unknown.
+   */
+  static int connectionLimit() {
     try {
-      return forConnections(Files.readString(LIMITS));
+      return connectionLimit(Files.readString(LIMITS));
     } catch (IOException e) {
       // Not Linux.
       return Integer.MAX_VALUE;
     }
   }
 
-  /**
-   * @param limits as Linux shows a process's
-   */
-  static int forConnections(String limits) {
-    Matcher most = MOST.matcher(limits);
-    return most.find() ? Math.max(1, Integer.parseInt(most.group(1)) / 2) : Integer.MAX_VALUE;
+  /** Computes the connection limit from the contents of {@code /proc/self/limits}. */
+  static int connectionLimit(String limits) {
+    Matcher softLimit = SOFT_LIMIT.matcher(limits);
+    return softLimit.find()
+        ? Math.max(1, Integer.parseInt(softLimit.group(1)) / 2)
+        : Integer.MAX_VALUE;
   }
 }

@@ -1,9 +1,8 @@
 /**
- * The HTTP server: connections on event loops, requests in their order, and the bounds on both.
+ * Implements the HTTP/1.1 server on Netty, with pipelining, resource limits and timeouts.
  *
- * <p>Everything of one connection happens on its event loop; only {@link
- * io.stillpoint.http.server.Budget} and the answer of an {@link io.stillpoint.http.server.Exchange}
- * are touched by other threads. Buffers are allocated on event loops only: Netty's pools keep
- * thread-locals, which on the engine's threads would outlive this bundle.
+ * <p>Each connection is confined to one event loop. Other threads touch only the {@link
+ * QueueBudget} and the response of an {@link Exchange}. Buffers are allocated only on event loops:
+ * Netty's pools use thread-locals, which on engine threads would outlive this bundle.
  */
 package io.stillpoint.http.server;

@@ -28,7 +28,10 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.launch.Framework;
 
-/** The component in a real framework, without the component runtime: what it registers and when. */
+/**
+ * Tests the component's Endpoint service in a real framework, calling its lifecycle methods
+ * directly.
+ */
 @Timeout(60)
 class HttpComponentTest {
   @TempDir Path storage;
@@ -74,7 +77,7 @@ class HttpComponentTest {
   }
 
   @Test
-  void itRegistersWhereItListens() throws Exception {
+  void publishesListeningAddress() throws Exception {
     component = new HttpComponent(context, Map.of("port", 0));
     assertEquals("LISTENING", property("stillpoint.http.status"));
     assertTrue(address().toString().matches("http://127\\.0\\.0\\.1:\\d+"));
@@ -83,7 +86,7 @@ class HttpComponentTest {
   }
 
   @Test
-  void aPortInUseIsAReasonAndItListensAfterAChange() throws Exception {
+  void reportsPortInUseAndRecoversAfterChange() throws Exception {
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = other.getLocalPort();
       component = new HttpComponent(context, Map.of("port", port));
@@ -102,7 +105,7 @@ class HttpComponentTest {
 
   @Test
   @Tag("DDB-10")
-  void itDoesNotListenBeyondTheLoopbackInterface() {
+  void rejectsNonLoopbackAddress() {
     component = new HttpComponent(context, Map.of("port", 0, "host", "0.0.0.0"));
     assertEquals("FAILED", property("stillpoint.http.status"));
     assertTrue(((String) property("stillpoint.http.reason")).contains("loopback"));
@@ -110,7 +113,7 @@ class HttpComponentTest {
 
   @Test
   @Tag("OPS-5")
-  void onlyAnotherAddressBindsAnew() throws Exception {
+  void rebindsOnlyWhenAddressChanges() throws Exception {
     component = new HttpComponent(context, Map.of("port", 0));
     URI before = address();
     component.modified(Map.of("port", 0, "maxConnections", 7));
@@ -123,7 +126,7 @@ class HttpComponentTest {
 
   @Test
   @Tag("OPS-5")
-  void anotherNumberOfThreadsWaitsForTheNextStart() throws Exception {
+  void acceptsThreadCountChangeWhileRunning() throws Exception {
     component = new HttpComponent(context, Map.of("port", 0));
     URI before = address();
     component.modified(Map.of("port", before.getPort(), "threads", 7));
@@ -134,7 +137,7 @@ class HttpComponentTest {
 
   @Test
   @Tag("OPS-5")
-  void aFileWithoutASettingLeavesWhatIsInForce() throws Exception {
+  void keepsSettingsWhenFileIsEmpty() throws Exception {
     component = new HttpComponent(context, Map.of("port", 0));
     URI before = address();
     component.modified(Map.of());
@@ -146,7 +149,7 @@ class HttpComponentTest {
 
   @Test
   @Tag("OPS-5")
-  void aRefusedChangeLeavesTheLastGoodConfiguration() throws Exception {
+  void keepsSettingsAfterInvalidChange() throws Exception {
     component = new HttpComponent(context, Map.of("port", 0));
     URI before = address();
     component.modified(Map.of("port", "many"));

@@ -21,7 +21,7 @@ class SettingsTest {
   }
 
   @Test
-  void theDefaultsAreThoseThatMetatypeShows() throws Exception {
+  void defaultsMatchMetatype() throws Exception {
     Map<String, Object> shown = new HashMap<>();
     for (Method key : HttpConfiguration.class.getDeclaredMethods()) {
       shown.put(key.getName(), key.getDefaultValue());
@@ -33,7 +33,7 @@ class SettingsTest {
   }
 
   @Test
-  void textsAreReadAsNumbersAndLists() throws Exception {
+  void parsesStringsAsNumbersAndLists() throws Exception {
     Settings settings =
         of(Map.of("port", " 8123 ", "hosts", "A.example, ::2", "maxQueuedRequests", "7"));
     assertEquals(8123, settings.port());
@@ -42,32 +42,32 @@ class SettingsTest {
     assertEquals(Set.of("x", "y"), of(Map.of("hosts", new String[] {"x", "y"})).hosts());
   }
 
-  /** A configuration of an earlier version may have more. */
+  /** A version 0.1 configuration may contain a larger value. */
   @Test
-  void aStopTakesNoMoreThanTheDatabasesLeaveIt() throws Exception {
+  void capsStopTimeout() throws Exception {
     assertEquals(10_000, of(Map.of("stopTimeoutMillis", 30_000)).limits().stopTimeoutMillis());
     assertEquals(9_000, of(Map.of("stopTimeoutMillis", 9_000)).limits().stopTimeoutMillis());
   }
 
   @Test
-  void keysThatMeanNothingAreNamed() {
+  void reportsUnknownKeys() {
     assertEquals(Optional.empty(), Settings.unknownKeys(Map.of("port", 1, "service.pid", "p")));
     String unknown = Settings.unknownKeys(Map.of("prot", 1, "hosts", "x")).orElseThrow();
     assertTrue(unknown.startsWith("prot is not known and ignored. The keys are body"), unknown);
   }
 
   @Test
-  void frameworkPropertiesGoFirst() throws Exception {
+  void frameworkPropertiesOverrideConfiguration() throws Exception {
     Map<String, String> framework =
         Map.of(Settings.PORT_PROPERTY, "9001", Settings.HOST_PROPERTY, "::1");
     Settings settings = Settings.of(Map.of("port", 8000, "host", "127.0.0.1"), framework::get);
     assertEquals(9001, settings.port());
     assertEquals("::1", settings.host());
-    SettingsException refused =
+    SettingsException error =
         assertThrows(
             SettingsException.class,
             () -> Settings.of(Map.of(), Map.of(Settings.PORT_PROPERTY, "x")::get));
-    assertTrue(refused.getMessage().startsWith("stillpoint.http.port is \"x\""));
+    assertTrue(error.getMessage().startsWith("stillpoint.http.port is \"x\""));
   }
 
   @ParameterizedTest
@@ -92,11 +92,11 @@ class SettingsTest {
     "hosts,x:8000,without scheme and port",
     "region,'a b',us-east-1",
   })
-  void aBadValueIsRefusedWithKeyProblemAndAllowedForm(String key, String value, String form) {
-    SettingsException refused = assertThrows(SettingsException.class, () -> of(Map.of(key, value)));
-    assertTrue(refused.getMessage().startsWith(key + " "), refused.getMessage());
-    assertTrue(refused.getMessage().contains("\"" + value + "\""), refused.getMessage());
-    assertTrue(refused.getMessage().contains(form), refused.getMessage());
+  void reportsKeyValueAndAllowedRange(String key, String value, String form) {
+    SettingsException error = assertThrows(SettingsException.class, () -> of(Map.of(key, value)));
+    assertTrue(error.getMessage().startsWith(key + " "), error.getMessage());
+    assertTrue(error.getMessage().contains("\"" + value + "\""), error.getMessage());
+    assertTrue(error.getMessage().contains(form), error.getMessage());
   }
 
   @ParameterizedTest
@@ -111,15 +111,14 @@ class SettingsTest {
     "127.0.0.256",
     "''"
   })
-  void onlyTheLoopbackInterfaceIsListenedOn(String host) {
-    SettingsException refused =
-        assertThrows(SettingsException.class, () -> of(Map.of("host", host)));
-    assertTrue(refused.getMessage().contains("loopback"), refused.getMessage());
+  void rejectsNonLoopbackHost(String host) {
+    SettingsException error = assertThrows(SettingsException.class, () -> of(Map.of("host", host)));
+    assertTrue(error.getMessage().contains("loopback"), error.getMessage());
   }
 
   @ParameterizedTest
   @CsvSource({"localhost,127.0.0.1", "LOCALHOST,127.0.0.1", "127.0.0.2,127.0.0.2", "[::1],::1"})
-  void loopbackHasManyNames(String host, String bound) throws Exception {
+  void normalizesLoopbackNames(String host, String bound) throws Exception {
     assertEquals(bound, of(Map.of("host", host)).host());
   }
 }

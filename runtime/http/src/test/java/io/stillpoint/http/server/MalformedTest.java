@@ -5,21 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.http.server.RawClient.Answer;
+import io.stillpoint.http.server.RawClient.RawResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is not HTTP, or breaks its bounds: one clear answer, then the connection ends. */
+/** Tests that malformed or oversized HTTP receives one error and closes the connection. */
 @Tag("DDB-9")
 class MalformedTest extends ServerTest {
-  private void refused(int status, String request) throws Exception {
+  private void assertRejected(int status, String request) throws Exception {
     RawClient client = connect();
-    Answer answer = client.ask(request);
-    assertEquals(status, answer.status(), answer.text());
-    assertEquals("close", answer.header("connection"));
-    assertFalse(answer.text().contains("Exception:"), answer.text());
+    RawResponse response = client.call(request);
+    assertEquals(status, response.status(), response.text());
+    assertEquals("close", response.header("connection"));
+    assertFalse(response.text().contains("Exception:"), response.text());
     client.endOutput();
     assertTrue(client.isClosedByServer());
     assertEquals(0, engine.waiting());
@@ -34,100 +34,102 @@ class MalformedTest extends ServerTest {
     "505,POST / HTTP/2.0",
     "505,POST / HTTP/3.7",
   })
-  void aBadRequestLine(int status, String line) throws Exception {
+  void rejectsMalformedRequestLine(int status, String line) throws Exception {
     start();
-    refused(status, post("Wait", "{}").replaceFirst("POST / HTTP/1.1", line));
+    assertRejected(status, post("Wait", "{}").replaceFirst("POST / HTTP/1.1", line));
   }
 
   @Test
-  void aBadHeader() throws Exception {
+  void rejectsMalformedHeader() throws Exception {
     start();
-    refused(400, post("Wait", "{}", "no colon"));
-    refused(400, post("Wait", "{}", "na me: x"));
-    refused(400, post("Wait", "{}", "a: b\0c"));
+    assertRejected(400, post("Wait", "{}", "no colon"));
+    assertRejected(400, post("Wait", "{}", "na me: x"));
+    assertRejected(400, post("Wait", "{}", "a: b\0c"));
   }
 
   @ParameterizedTest
   @CsvSource({"-1", "x", "1 2", "99999999999999999999"})
-  void aBadContentLength(String length) throws Exception {
+  void rejectsMalformedContentLength(String length) throws Exception {
     start();
-    refused(400, post("Wait", "{}").replace("Content-Length: 2", "Content-Length: " + length));
+    assertRejected(
+        400, post("Wait", "{}").replace("Content-Length: 2", "Content-Length: " + length));
   }
 
   @Test
-  void lengthsThatDisagree() throws Exception {
+  void rejectsConflictingLengths() throws Exception {
     start();
-    refused(400, post("Wait", "{}", "Content-Length: 3"));
-    refused(400, post("Wait", "{}", "Transfer-Encoding: chunked"));
+    assertRejected(400, post("Wait", "{}", "Content-Length: 3"));
+    assertRejected(400, post("Wait", "{}", "Transfer-Encoding: chunked"));
   }
 
   @Test
-  void otherTransferCodings() throws Exception {
+  void rejectsUnsupportedTransferEncoding() throws Exception {
     start();
     String request = post("Wait", "{}").replace("Content-Length: 2", "Transfer-Encoding: gzip");
-    assertTrue(connect().ask(request).status() >= 400);
+    assertTrue(connect().call(request).status() >= 400);
     assertEquals(0, engine.waiting());
   }
 
   @Test
-  void aBadChunk() throws Exception {
+  void rejectsMalformedChunk() throws Exception {
     start();
     String head = post("Wait", "").replace("Content-Length: 0", "Transfer-Encoding: chunked");
-    refused(400, head + "xyz\r\n{}\r\n0\r\n\r\n");
-    refused(400, head + "2\r\n{}zzzz\r\n0\r\n\r\n");
-    refused(400, head + "-2\r\n{}\r\n0\r\n\r\n");
+    assertRejected(400, head + "xyz\r\n{}\r\n0\r\n\r\n");
+    assertRejected(400, head + "2\r\n{}zzzz\r\n0\r\n\r\n");
+    assertRejected(400, head + "-2\r\n{}\r\n0\r\n\r\n");
   }
 
   @Test
-  void giantHeaders() throws Exception {
+  void rejectsOversizedHeaders() throws Exception {
     start();
-    refused(431, post("Wait", "{}", "X: " + "x".repeat(40_000)));
-    refused(431, post("Wait", "{}", "X: 0123456789\r\n".repeat(4000).trim()));
-    refused(414, post("Wait", "{}").replaceFirst("POST /", "POST /" + "x".repeat(10_000)));
+    assertRejected(431, post("Wait", "{}", "X: " + "x".repeat(40_000)));
+    assertRejected(431, post("Wait", "{}", "X: 0123456789\r\n".repeat(4000).trim()));
+    assertRejected(414, post("Wait", "{}").replaceFirst("POST /", "POST /" + "x".repeat(10_000)));
   }
 
   @Test
-  void otherExpectations() throws Exception {
+  void rejectsUnsupportedExpectation() throws Exception {
     start();
-    refused(417, post("Wait", "{}", "Expect: a-miracle"));
+    assertRejected(417, post("Wait", "{}", "Expect: a-miracle"));
   }
 
   @Test
-  void anOversizedBodyIsRefusedByItsHeader() throws Exception {
+  void rejectsOversizedContentLength() throws Exception {
     start("maxBodyBytes", 1024);
     RawClient client = connect();
     String request = post("Wait", "x".repeat(1025));
-    Answer answer = client.ask(request.substring(0, request.length() - 1025));
-    assertEquals(413, answer.status());
-    assertEquals("", answer.text());
-    assertEquals("close", answer.header("connection"));
+    RawResponse response = client.call(request.substring(0, request.length() - 1025));
+    assertEquals(413, response.status());
+    assertEquals("", response.text());
+    assertEquals("close", response.header("connection"));
     assertEquals(0, engine.waiting());
-    assertEquals(200, connect().ask(post("Echo", "x".repeat(1024))).status());
+    assertEquals(200, connect().call(post("Echo", "x".repeat(1024))).status());
   }
 
   @Test
-  void anOversizedBodyInChunksIsRefusedOnTheWay() throws Exception {
+  void rejectsOversizedChunkedBody() throws Exception {
     start("maxBodyBytes", 1024);
     String head = post("Wait", "").replace("Content-Length: 0", "Transfer-Encoding: chunked");
-    refused(413, head + "400\r\n" + "x".repeat(1024) + "\r\n1\r\nx\r\n");
-    // Also when the request is refused anyway and its body thrown away.
-    refused(413, head.replace("localhost", "evil.test") + "800\r\n" + "x".repeat(2048) + "\r\n");
+    assertRejected(413, head + "400\r\n" + "x".repeat(1024) + "\r\n1\r\nx\r\n");
+    // The limit also applies while the body of a rejected request is being discarded.
+    assertRejected(
+        413, head.replace("localhost", "evil.test") + "800\r\n" + "x".repeat(2048) + "\r\n");
   }
 
   @Test
-  void aClientThatIsStillSendingReadsThe413() throws Exception {
+  void delivers413WhileClientIsSending() throws Exception {
     start();
     RawClient client = connect();
     String request = post("Wait", "x".repeat(17 * 1024 * 1024));
-    assertEquals(413, client.ask(request).status());
+    assertEquals(413, client.call(request).status());
   }
 
   @Test
-  void theRequestsBeforeAMalformedOneAreAnswered() throws Exception {
+  void servesRequestsPipelinedBeforeMalformedOne() throws Exception {
     start();
     RawClient client = connect();
     client.send(post("Wait", "{}") + "rubbish\r\n\r\n" + post("Echo", "{}"));
-    engine.next().answer("{\"a\":1}");
+    engine.next().respond("{\"a\":1}");
     assertEquals("{\"a\":1}", client.read().text());
     assertEquals(400, client.read().status());
     client.endOutput();

@@ -15,14 +15,14 @@ class OpenFilesTest {
       """;
 
   @Test
-  void connections_get_half_of_what_the_process_may_open_now() {
-    assertEquals(512, OpenFiles.forConnections(LIMITS.formatted("1024")));
-    assertEquals(1, OpenFiles.forConnections(LIMITS.formatted("1")));
+  void allowsHalfOfDescriptorLimit() {
+    assertEquals(512, OpenFiles.connectionLimit(LIMITS.formatted("1024")));
+    assertEquals(1, OpenFiles.connectionLimit(LIMITS.formatted("1")));
   }
 
   @Test
-  void without_a_limit_there_is_no_bound() {
-    assertEquals(Integer.MAX_VALUE, OpenFiles.forConnections(LIMITS.formatted("unlimited")));
-    assertEquals(Integer.MAX_VALUE, OpenFiles.forConnections(""));
+  void isUnlimitedWithoutDescriptorLimit() {
+    assertEquals(Integer.MAX_VALUE, OpenFiles.connectionLimit(LIMITS.formatted("unlimited")));
+    assertEquals(Integer.MAX_VALUE, OpenFiles.connectionLimit(""));
   }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.http.server.RawClient.Answer;
+import io.stillpoint.http.server.RawClient.RawResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,11 +13,11 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Many requests on one connection: their order, their number, and how the connection ends. */
+/** Tests HTTP pipelining, keep-alive and 100 Continue. */
 @Tag("DDB-9")
 class PipelineTest extends ServerTest {
   @Test
-  void answersComeInTheOrderOfTheRequestsWhateverTheEnginesOrder() throws Exception {
+  void sendsResponsesInRequestOrder() throws Exception {
     long seed = Long.getLong("stillpoint.seed", System.nanoTime());
     System.out.println("PipelineTest: -Dstillpoint.seed=" + seed);
     start();
@@ -36,7 +36,7 @@ class PipelineTest extends ServerTest {
     List<Thread> threads = new ArrayList<>();
     for (int t = 0; t < 4; t++) {
       List<TestEngine.Pending> share = pending.subList(t * count / 4, (t + 1) * count / 4);
-      threads.add(new Thread(() -> share.forEach(p -> p.answer(p.request().body().utf8()))));
+      threads.add(new Thread(() -> share.forEach(p -> p.respond(p.request().body().utf8()))));
     }
     threads.forEach(Thread::start);
     for (int i = 0; i < count; i++) {
@@ -48,7 +48,7 @@ class PipelineTest extends ServerTest {
   }
 
   @Test
-  void aFullPipelineIsNotReadFurtherUntilAnAnswerLeaves() throws Exception {
+  void pausesReadingWhilePipelineIsFull() throws Exception {
     start("maxPipelinedRequests", 3);
     RawClient client = connect();
     StringBuilder requests = new StringBuilder();
@@ -57,29 +57,29 @@ class PipelineTest extends ServerTest {
     }
     client.send(requests.toString());
     List<TestEngine.Pending> first = List.of(engine.next(), engine.next(), engine.next());
-    // The other connection's answer shows that the loop has had its turn since.
-    assertEquals(200, connect().ask(post("Echo", "{}")).status());
+    // A round trip on another connection gives the server time to read further.
+    assertEquals(200, connect().call(post("Echo", "{}")).status());
     assertEquals(0, engine.waiting());
-    // The echo is given back a moment after its client has read it.
+    // The server releases the echo request shortly after the client has read its response.
     await("three to be counted", () -> server().queuedRequests() == 3);
-    // Not the oldest: the pipeline stays full.
-    first.get(1).answer("{\"i\":1}");
-    assertEquals(200, connect().ask(post("Echo", "{}")).status());
+    // Completing a request other than the oldest leaves the pipeline full.
+    first.get(1).respond("{\"i\":1}");
+    assertEquals(200, connect().call(post("Echo", "{}")).status());
     assertEquals(0, engine.waiting());
-    first.get(0).answer("{\"i\":0}");
+    first.get(0).respond("{\"i\":0}");
     assertEquals("{\"i\":0}", client.read().text());
     assertEquals("{\"i\":1}", client.read().text());
-    first.get(2).answer("{\"i\":2}");
+    first.get(2).respond("{\"i\":2}");
     assertEquals("{\"i\":2}", client.read().text());
     for (int i = 3; i < 10; i++) {
       TestEngine.Pending pending = engine.next();
-      pending.answer(pending.request().body().utf8());
+      pending.respond(pending.request().body().utf8());
       assertEquals("{\"i\":" + i + "}", client.read().text());
     }
   }
 
   @Test
-  void aPipelineOfImmediateAnswersLongerThanTheBoundIsServed() throws Exception {
+  void servesPipelineLongerThanLimit() throws Exception {
     start("maxPipelinedRequests", 2);
     RawClient client = connect();
     StringBuilder requests = new StringBuilder();
@@ -93,85 +93,85 @@ class PipelineTest extends ServerTest {
   }
 
   @Test
-  void refusalsKeepTheirPlaceInTheOrder() throws Exception {
+  void keepsDirectResponsesInOrder() throws Exception {
     start();
     RawClient client = connect();
     client.send(post("Wait", "{}") + "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n");
     TestEngine.Pending pending = engine.next();
-    pending.answer("{\"first\":1}");
+    pending.respond("{\"first\":1}");
     assertEquals("{\"first\":1}", client.read().text());
     assertTrue(client.read().text().startsWith("healthy"));
   }
 
   @Test
-  void connectionCloseEndsWithTheAnswer() throws Exception {
+  void honorsConnectionClose() throws Exception {
     start();
     RawClient client = connect();
-    Answer answer = client.ask(post("Echo", "{}", "Connection: close"));
-    assertEquals("close", answer.header("connection"));
+    RawResponse response = client.call(post("Echo", "{}", "Connection: close"));
+    assertEquals("close", response.header("connection"));
     assertTrue(client.isClosedByServer());
   }
 
   @Test
-  void http10ClosesUnlessAskedToStay() throws Exception {
+  void closesHttp10UnlessKeepAlive() throws Exception {
     start();
     RawClient one = connect();
     String request = post("Echo", "{}").replace("HTTP/1.1", "HTTP/1.0");
-    assertEquals("close", one.ask(request).header("connection"));
+    assertEquals("close", one.call(request).header("connection"));
     assertTrue(one.isClosedByServer());
     RawClient two = connect();
     String staying = post("Echo", "{}", "Connection: keep-alive").replace("HTTP/1.1", "HTTP/1.0");
-    assertEquals("keep-alive", two.ask(staying).header("connection"));
-    assertEquals(200, two.ask(request.replace("Host: localhost:8000\r\n", "")).status());
+    assertEquals("keep-alive", two.call(staying).header("connection"));
+    assertEquals(200, two.call(request.replace("Host: localhost:8000\r\n", "")).status());
   }
 
   @Test
-  void aClientThatOnlyReadsOnGetsItsAnswers() throws Exception {
+  void respondsAfterClientHalfCloses() throws Exception {
     start();
     RawClient client = connect();
     client.send(post("Wait", "{}") + post("Wait", "{}"));
     TestEngine.Pending one = engine.next();
     TestEngine.Pending two = engine.next();
     client.endOutput();
-    two.answer("{\"n\":2}");
-    one.answer("{\"n\":1}");
+    two.respond("{\"n\":2}");
+    one.respond("{\"n\":1}");
     assertEquals("{\"n\":1}", client.read().text());
-    Answer last = client.read();
+    RawResponse last = client.read();
     assertEquals("{\"n\":2}", last.text());
     assertTrue(client.isClosedByServer());
   }
 
   @Test
-  void theClientIsToldToContinueInItsTurn() throws Exception {
+  void sendsContinueInRequestOrder() throws Exception {
     start();
     RawClient client = connect();
     String request = post("Echo", "{\"a\":1}", "Expect: 100-continue");
     int body = request.indexOf("{");
     client.send(post("Wait", "{}") + request.substring(0, body));
     TestEngine.Pending pending = engine.next();
-    pending.answer("{\"first\":1}");
+    pending.respond("{\"first\":1}");
     assertEquals("{\"first\":1}", client.read().text());
     assertEquals(100, client.read().status());
     client.send(request.substring(body));
     assertEquals("{\"a\":1}", client.read().text());
-    // One that does not wait is served as well.
+    // A client may also send the body without waiting.
     client.send(request);
-    Answer answer = client.read();
-    answer = answer.status() == 100 ? client.read() : answer;
-    assertEquals("{\"a\":1}", answer.text());
+    RawResponse response = client.read();
+    response = response.status() == 100 ? client.read() : response;
+    assertEquals("{\"a\":1}", response.text());
   }
 
   @Test
-  void aRefusedExpectationIsAnsweredWithoutTheBody() throws Exception {
+  void rejectsRequestWithoutWaitingForExpectedBody() throws Exception {
     start();
     String request = post("Echo", "{}", "Expect: 100-continue").replace("localhost", "evil.test");
     RawClient client = connect();
-    assertEquals(403, client.ask(request.substring(0, request.indexOf("{"))).status());
+    assertEquals(403, client.call(request.substring(0, request.indexOf("{"))).status());
     assertTrue(client.isClosedByServer());
   }
 
   @Test
-  void aBodyInPiecesAndChunksArrivesWhole() throws Exception {
+  void reassemblesFragmentedAndChunkedBodies() throws Exception {
     start();
     RawClient client = connect();
     String large = "{\"a\":\"" + "z".repeat(200_000) + "\"}";
@@ -191,6 +191,6 @@ class PipelineTest extends ServerTest {
     }
     client.send(chunked.append("0\r\n\r\n").toString());
     assertEquals(large, client.read().text());
-    assertNotNull(client.ask(post("Echo", "{}")));
+    assertNotNull(client.call(post("Echo", "{}")));
   }
 }

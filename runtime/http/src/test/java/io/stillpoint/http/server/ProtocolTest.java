@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.http.server.RawClient.Answer;
+import io.stillpoint.http.server.RawClient.RawResponse;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -17,28 +17,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is an API request, and what every answer carries. */
+/** Tests request header validation and response headers. */
 @Tag("DDB-9")
 class ProtocolTest extends ServerTest {
   private static final String NOT_AN_API_REQUEST = "<UnknownOperationException/>\n";
 
   @Test
-  void anAnswerHasTheServicesHeaders() throws Exception {
+  void sendsDynamoDbResponseHeaders() throws Exception {
     start();
-    Answer answer = connect().ask(post("Echo", "{\"a\":\"\u00e4\"}"));
-    assertEquals(200, answer.status());
-    assertEquals("{\"a\":\"\u00e4\"}", answer.text());
-    assertEquals("application/x-amz-json-1.0", answer.header("content-type"));
-    assertEquals("Server", answer.header("server"));
-    assertEquals("keep-alive", answer.header("connection"));
-    assertTrue(answer.header("x-amzn-requestid").matches("[0-9A-Z]{52}"));
-    String date = answer.header("date");
+    RawResponse response = connect().call(post("Echo", "{\"a\":\"\u00e4\"}"));
+    assertEquals(200, response.status());
+    assertEquals("{\"a\":\"\u00e4\"}", response.text());
+    assertEquals("application/x-amz-json-1.0", response.header("content-type"));
+    assertEquals("Server", response.header("server"));
+    assertEquals("keep-alive", response.header("connection"));
+    assertTrue(response.header("x-amzn-requestid").matches("[0-9A-Z]{52}"));
+    String date = response.header("date");
     assertTrue(date.matches("\\w{3}, \\d{2} \\w{3} \\d{4} \\d{2}:\\d{2}:\\d{2} GMT"), date);
-    assertNull(answer.header("access-control-allow-origin"));
+    assertNull(response.header("access-control-allow-origin"));
   }
 
   @Test
-  void theEngineGetsOperationBodyAndTheIdThatTheClientSees() throws Exception {
+  void passesOperationBodyAndRequestIdToEngine() throws Exception {
     start();
     RawClient client = connect();
     client.send(post("GetItem", "{\"x\":1}"));
@@ -46,14 +46,14 @@ class ProtocolTest extends ServerTest {
     assertEquals("GetItem", pending.request().operation());
     assertEquals("{\"x\":1}", pending.request().body().utf8());
     assertEquals("000000000000", pending.request().caller().account());
-    pending.answer("{}");
+    pending.respond("{}");
     assertEquals(pending.request().id(), client.read().header("x-amzn-requestid"));
     assertNotEquals(
-        pending.request().id(), client.ask(post("Echo", "{}")).header("x-amzn-requestid"));
+        pending.request().id(), client.call(post("Echo", "{}")).header("x-amzn-requestid"));
   }
 
   @Test
-  void theEngineGetsTheNameThatTheClientUsed() throws Exception {
+  void passesRequestedHostToEngine() throws Exception {
     start("hosts", "tables.example");
     RawClient client = connect();
     client.send(post("A", "{}").replaceFirst("Host: .*", "Host: tables.example:99"));
@@ -66,7 +66,7 @@ class ProtocolTest extends ServerTest {
 
   private String host(RawClient client) throws Exception {
     TestEngine.Pending pending = engine.next();
-    pending.answer("{}");
+    pending.respond("{}");
     assertEquals(200, client.read().status());
     return pending.request().caller().host();
   }
@@ -78,88 +78,91 @@ class ProtocolTest extends ServerTest {
         "Application/X-AMZ-JSON-1.1; charset=utf-8",
         "application/x-amz-json-1.1;charset=UTF-8"
       })
-  void theContentTypeIsAnsweredInKind(String type) throws Exception {
+  void echoesContentType(String type) throws Exception {
     start();
-    Answer answer = connect().ask(post("Echo", "{}").replace("application/x-amz-json-1.0", type));
-    assertEquals(200, answer.status());
-    assertEquals("application/x-amz-json-1.1", answer.header("content-type"));
+    RawResponse response =
+        connect().call(post("Echo", "{}").replace("application/x-amz-json-1.0", type));
+    assertEquals(200, response.status());
+    assertEquals("application/x-amz-json-1.1", response.header("content-type"));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"text/plain", "application/json", "application/x-amz-json-2.0", "x", ""})
-  void otherContentTypesAreNoApiRequest(String type) throws Exception {
+  void returns404ForOtherContentTypes(String type) throws Exception {
     start();
-    Answer answer = connect().ask(post("Echo", "{}").replace("application/x-amz-json-1.0", type));
-    assertEquals(404, answer.status());
-    assertEquals(NOT_AN_API_REQUEST, answer.text());
-    // The value that dynalite recorded from the service for this body.
-    assertEquals("3552371480", answer.header("x-amz-crc32"));
+    RawResponse response =
+        connect().call(post("Echo", "{}").replace("application/x-amz-json-1.0", type));
+    assertEquals(404, response.status());
+    assertEquals(NOT_AN_API_REQUEST, response.text());
+    // The checksum that dynalite recorded from DynamoDB for this body.
+    assertEquals("3552371480", response.header("x-amz-crc32"));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"PUT", "DELETE", "PATCH", "OPTIONS", "TRACE", "BREW"})
-  void otherMethodsAreNoApiRequest(String method) throws Exception {
+  void returns404ForOtherMethods(String method) throws Exception {
     start();
     RawClient client = connect();
-    Answer answer =
-        client.ask(
+    RawResponse response =
+        client.call(
             post("Echo", "{}", "Origin: http://evil.example", "Access-Control-Request-Method: POST")
                 .replaceFirst("POST", method));
-    assertEquals(404, answer.status());
-    assertEquals(NOT_AN_API_REQUEST, answer.text());
-    assertTrue(answer.headers().keySet().stream().noneMatch(n -> n.startsWith("access-control")));
-    assertEquals(200, client.ask(post("Echo", "{}")).status(), "the connection goes on");
+    assertEquals(404, response.status());
+    assertEquals(NOT_AN_API_REQUEST, response.text());
+    assertTrue(response.headers().keySet().stream().noneMatch(n -> n.startsWith("access-control")));
+    assertEquals(200, client.call(post("Echo", "{}")).status(), "the connection stays usable");
   }
 
   @Test
-  void getSaysHealthy() throws Exception {
+  void reportsHealthOnGet() throws Exception {
     start("region", "eu-west-1");
-    Answer answer = connect().ask("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n");
-    assertEquals(200, answer.status());
-    assertEquals("healthy: dynamodb.eu-west-1.amazonaws.com ", answer.text());
+    RawResponse response = connect().call("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    assertEquals(200, response.status());
+    assertEquals("healthy: dynamodb.eu-west-1.amazonaws.com ", response.text());
   }
 
   @Test
-  void headAndOtherPathsAreRefused() throws Exception {
+  void rejectsHeadAndOtherPaths() throws Exception {
     start();
     RawClient client = connect();
     for (String host : List.of("localhost", "unknown.example")) {
-      Answer head = client.ask("HEAD / HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
+      RawResponse head = client.call("HEAD / HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
       assertEquals(host.equals("localhost") ? 404 : 403, head.status());
-      assertEquals("", head.text(), "a client takes a body after HEAD for the next answer");
+      assertEquals("", head.text(), "a response to HEAD must have no body");
     }
-    assertEquals(404, client.ask("GET /shell HTTP/1.1\r\nHost: localhost\r\n\r\n").status());
-    Answer answer = client.ask(post("Echo", "{}").replaceFirst("POST /", "POST /shell"));
-    assertEquals(404, answer.status());
-    assertEquals(NOT_AN_API_REQUEST, answer.text());
+    assertEquals(404, client.call("GET /shell HTTP/1.1\r\nHost: localhost\r\n\r\n").status());
+    RawResponse response = client.call(post("Echo", "{}").replaceFirst("POST /", "POST /shell"));
+    assertEquals(404, response.status());
+    assertEquals(NOT_AN_API_REQUEST, response.text());
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {"DynamoDB_20111205.Echo", "DynamoDB_20120810.", "DynamoDB_20120810", "Echo", ""})
-  void aTargetOfNoKnownVersionIsAnUnknownOperation(String target) throws Exception {
+  void rejectsUnknownApiVersion(String target) throws Exception {
     start();
-    Answer answer = connect().ask(post("Echo", "{}").replace("DynamoDB_20120810.Echo", target));
-    assertEquals(400, answer.status());
+    RawResponse response =
+        connect().call(post("Echo", "{}").replace("DynamoDB_20120810.Echo", target));
+    assertEquals(400, response.status());
     assertEquals(
-        "{\"__type\":\"com.amazon.coral.service#UnknownOperationException\"}", answer.text());
-    assertEquals("application/x-amz-json-1.0", answer.header("content-type"));
+        "{\"__type\":\"com.amazon.coral.service#UnknownOperationException\"}", response.text());
+    assertEquals("application/x-amz-json-1.0", response.header("content-type"));
   }
 
   @Test
-  void aMissingTargetIsAnUnknownOperation() throws Exception {
+  void rejectsMissingTarget() throws Exception {
     start();
-    Answer answer = connect().ask(post("Echo", "{}").replace("X-Amz-Target", "X-Other"));
-    assertEquals(400, answer.status());
-    assertTrue(answer.text().contains("#UnknownOperationException\""));
+    RawResponse response = connect().call(post("Echo", "{}").replace("X-Amz-Target", "X-Other"));
+    assertEquals(400, response.status());
+    assertTrue(response.text().contains("#UnknownOperationException\""));
   }
 
   @Test
-  void aCompressedBodyIsRefused() throws Exception {
+  void rejectsCompressedBody() throws Exception {
     start();
-    Answer answer = connect().ask(post("Echo", "{}", "Content-Encoding: gzip"));
-    assertEquals(400, answer.status());
-    assertTrue(answer.text().contains("#SerializationException\""), answer.text());
+    RawResponse response = connect().call(post("Echo", "{}", "Content-Encoding: gzip"));
+    assertEquals(400, response.status());
+    assertTrue(response.text().contains("#SerializationException\""), response.text());
   }
 
   @ParameterizedTest
@@ -174,10 +177,10 @@ class ProtocolTest extends ServerTest {
         "[::1]",
         "tables.example:8000"
       })
-  void knownNamesAreServed(String host) throws Exception {
+  void acceptsAllowedHosts(String host) throws Exception {
     start("hosts", "tables.example");
-    Answer answer = connect().ask(post("Echo", "{}").replace("localhost:8000", host));
-    assertEquals(200, answer.status());
+    RawResponse response = connect().call(post("Echo", "{}").replace("localhost:8000", host));
+    assertEquals(200, response.status());
   }
 
   @ParameterizedTest
@@ -194,61 +197,63 @@ class ProtocolTest extends ServerTest {
         "[::1]x",
         "\"<script>"
       })
-  void unknownNamesAreRefused(String host) throws Exception {
+  void rejectsUnknownHosts(String host) throws Exception {
     start();
-    Answer answer = connect().ask(post("Echo", "{}").replace("localhost:8000", host));
-    assertEquals(403, answer.status());
-    assertTrue(answer.text().contains("is not a name of this server"), answer.text());
+    RawResponse response = connect().call(post("Echo", "{}").replace("localhost:8000", host));
+    assertEquals(403, response.status());
+    assertTrue(response.text().contains("is not a name of this server"), response.text());
     assertEquals(0, engine.waiting());
   }
 
   @Test
   @Tag("DDB-10")
-  void anAbsoluteTargetIsJudgedByItsOwnName() throws Exception {
+  void validatesHostOfAbsoluteTarget() throws Exception {
     start();
     String request = post("Echo", "{}");
     assertEquals(
-        200, connect().ask(request.replaceFirst("POST /", "POST http://localhost:8000/")).status());
+        200,
+        connect().call(request.replaceFirst("POST /", "POST http://localhost:8000/")).status());
     assertEquals(
-        403, connect().ask(request.replaceFirst("POST /", "POST http://evil.example/")).status());
+        403, connect().call(request.replaceFirst("POST /", "POST http://evil.example/")).status());
   }
 
   @Test
   @Tag("DDB-10")
-  void aMissingOrDoubledHostIsRefused() throws Exception {
+  void rejectsMissingOrDuplicateHost() throws Exception {
     start();
-    Answer missing = connect().ask(post("Echo", "{}").replace("Host: localhost:8000\r\n", ""));
+    RawResponse missing =
+        connect().call(post("Echo", "{}").replace("Host: localhost:8000\r\n", ""));
     assertEquals(400, missing.status());
-    assertEquals(400, connect().ask(post("Echo", "{}", "Host: localhost")).status());
+    assertEquals(400, connect().call(post("Echo", "{}", "Host: localhost")).status());
   }
 
   @Test
   @Tag("DDB-10")
-  void anyCredentialAndNoneAreTaken() throws Exception {
+  void acceptsAnyOrNoCredentials() throws Exception {
     start();
     String credential =
         "Authorization: AWS4-HMAC-SHA256 Credential=x/20260101/eu/dynamodb/aws4_request,"
             + " SignedHeaders=host, Signature=00";
-    assertEquals(200, connect().ask(post("Echo", "{}", credential)).status());
-    assertEquals(200, connect().ask(post("Echo", "{}")).status());
+    assertEquals(200, connect().call(post("Echo", "{}", credential)).status());
+    assertEquals(200, connect().call(post("Echo", "{}")).status());
   }
 
   @Test
-  void withoutAnEngineTheAnswerIsARetryable503() throws Exception {
+  void returns503WithoutEngine() throws Exception {
     start((io.stillpoint.engine.request.RequestHandler) null);
-    Answer answer = connect().ask(post("GetItem", "{}"));
-    assertEquals(503, answer.status());
-    assertTrue(answer.text().contains("#ServiceUnavailable\""), answer.text());
-    assertTrue(answer.text().contains("io.stillpoint.engine"), answer.text());
+    RawResponse response = connect().call(post("GetItem", "{}"));
+    assertEquals(503, response.status());
+    assertTrue(response.text().contains("#ServiceUnavailable\""), response.text());
+    assertTrue(response.text().contains("io.stillpoint.engine"), response.text());
   }
 
   @Test
-  void theJdksClientIsServed() throws Exception {
+  void servesJdkHttpClient() throws Exception {
     URI address = start().address();
     HttpClient client = HttpClient.newHttpClient();
     String body = "{\"k\":\"" + "x".repeat(300_000) + "\"}";
     for (boolean expect : new boolean[] {false, true}) {
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           client.send(
               HttpRequest.newBuilder(address)
                   .header("Content-Type", "application/x-amz-json-1.0")
@@ -257,8 +262,8 @@ class ProtocolTest extends ServerTest {
                   .POST(HttpRequest.BodyPublishers.ofString(body))
                   .build(),
               HttpResponse.BodyHandlers.ofString());
-      assertEquals(200, answer.statusCode());
-      assertEquals(body, answer.body());
+      assertEquals(200, response.statusCode());
+      assertEquals(body, response.body());
     }
   }
 }

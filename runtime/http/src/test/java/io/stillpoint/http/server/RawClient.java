@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32;
 
-/** A client that sends exactly the bytes it is told to. Reads fail after 10 s. */
+/** Sends raw bytes and parses HTTP responses. Reads time out after 10 seconds. */
 final class RawClient implements Closeable {
   private static final int READ_TIMEOUT_MILLIS = 10_000;
 
-  /** An answer; header names are lower case. */
-  record Answer(int status, Map<String, String> headers, String text) {
+  /** A parsed response with lower-case header names. */
+  record RawResponse(int status, Map<String, String> headers, String text) {
     String header(String name) {
       return headers.get(name);
     }
@@ -35,9 +35,7 @@ final class RawClient implements Closeable {
     this(server, 0);
   }
 
-  /**
-   * @param receiveBuffer bytes of the socket's buffer, or 0 for the system's choice
-   */
+  /** Connects with the given receive buffer size in bytes, or 0 for the system default. */
   RawClient(URI server, int receiveBuffer) throws IOException {
     if (receiveBuffer > 0) {
       socket.setReceiveBufferSize(receiveBuffer);
@@ -50,7 +48,7 @@ final class RawClient implements Closeable {
     in = socket.getInputStream();
   }
 
-  /** A POST as an SDK sends it. */
+  /** Formats a POST request as an SDK would. */
   static String post(String operation, String body, String... headers) {
     StringBuilder text =
         new StringBuilder("POST / HTTP/1.1\r\nHost: localhost:8000\r\n")
@@ -75,12 +73,12 @@ final class RawClient implements Closeable {
     return this;
   }
 
-  Answer ask(String request) throws IOException {
+  RawResponse call(String request) throws IOException {
     return send(request).read();
   }
 
-  /** Reads one answer and checks what every answer has. */
-  Answer read() throws IOException {
+  /** Reads one response and verifies its length and checksum. */
+  RawResponse read() throws IOException {
     String[] status = line().split(" ", 3);
     assertEquals("HTTP/1.1", status[0]);
     Map<String, String> headers = new TreeMap<>();
@@ -91,14 +89,15 @@ final class RawClient implements Closeable {
     int length = Integer.parseInt(headers.getOrDefault("content-length", "0"));
     byte[] body = in.readNBytes(length);
     assertEquals(length, body.length, "bytes of the body");
-    Answer answer =
-        new Answer(Integer.parseInt(status[1]), headers, new String(body, StandardCharsets.UTF_8));
-    if (answer.status() != 100) {
+    RawResponse response =
+        new RawResponse(
+            Integer.parseInt(status[1]), headers, new String(body, StandardCharsets.UTF_8));
+    if (response.status() != 100) {
       CRC32 crc = new CRC32();
       crc.update(body);
-      assertEquals(Long.toString(crc.getValue()), answer.header("x-amz-crc32"));
+      assertEquals(Long.toString(crc.getValue()), response.header("x-amz-crc32"));
     }
-    return answer;
+    return response;
   }
 
   private String line() throws IOException {
@@ -114,7 +113,7 @@ final class RawClient implements Closeable {
     return line.toString(StandardCharsets.ISO_8859_1);
   }
 
-  /** Whether the server ends the connection, by a close or a reset, before the read time-out. */
+  /** Returns whether the server closes or resets the connection before the read timeout. */
   boolean isClosedByServer() throws IOException {
     try {
       return in.read() < 0;

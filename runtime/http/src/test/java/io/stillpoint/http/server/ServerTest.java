@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 
-/** A server for each test, with an engine that the test controls. */
+/** Base class that gives each test a server backed by a {@link TestEngine}. */
 @Timeout(60)
 abstract class ServerTest {
   final TestEngine engine = new TestEngine();
@@ -49,7 +49,7 @@ abstract class ServerTest {
     return server;
   }
 
-  /** Waits for what the server does on its own threads. */
+  /** Waits up to 10 seconds for a condition. */
   static void await(String what, BooleanSupplier condition) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
     while (!condition.getAsBoolean()) {
@@ -58,9 +58,9 @@ abstract class ServerTest {
     }
   }
 
-  /** Whatever happened, nothing stays counted once the connections are gone. */
+  /** Stops the server and checks that it released every connection and reservation. */
   @AfterEach
-  void nothingIsLeft() throws IOException {
+  void assertNoLeaks() throws IOException {
     for (RawClient client : clients) {
       client.close();
     }

@@ -4,17 +4,19 @@ import static io.stillpoint.http.server.RawClient.post;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.http.server.RawClient.Answer;
+import io.stillpoint.http.server.RawClient.RawResponse;
 import java.io.IOException;
 import java.net.SocketException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Clients that keep a connection busy without getting on are cut off. */
+/** Tests the timeouts that disconnect slow clients. */
 class SlowClientTest extends ServerTest {
-  /** Sends a byte every 20 ms until the server has enough of it; false after 10 s. */
-  private boolean dripsUntilCutOff(RawClient client, char drop) throws InterruptedException {
+  /**
+   * Sends a byte every 20 ms until the server responds or disconnects. Returns false after 10 s.
+   */
+  private boolean trickleUntilRejected(RawClient client, char drop) throws InterruptedException {
     CountDownLatch never = new CountDownLatch(1);
     for (int i = 0; i < 500; i++) {
       try {
@@ -31,64 +33,64 @@ class SlowClientTest extends ServerTest {
   }
 
   @Test
-  void aDrippingHeaderIsCutOff() throws Exception {
+  void timesOutSlowHeaders() throws Exception {
     start("headerTimeoutMillis", 200);
     RawClient client = connect();
     client.send("POST / HTTP/1.1\r\nX: ");
-    assertTrue(dripsUntilCutOff(client, 'x'));
-    Answer answer = client.read();
-    assertEquals(408, answer.status());
-    assertEquals("close", answer.header("connection"));
+    assertTrue(trickleUntilRejected(client, 'x'));
+    RawResponse response = client.read();
+    assertEquals(408, response.status());
+    assertEquals("close", response.header("connection"));
   }
 
   @Test
-  void aDrippingSecondHeaderIsCutOff() throws Exception {
+  void timesOutSlowHeadersOfLaterRequest() throws Exception {
     start("headerTimeoutMillis", 200);
     RawClient client = connect();
-    assertEquals(200, client.ask(post("Echo", "{}")).status());
+    assertEquals(200, client.call(post("Echo", "{}")).status());
     client.send("POST / HTTP/1.1\r\nX: ");
-    assertTrue(dripsUntilCutOff(client, 'x'));
+    assertTrue(trickleUntilRejected(client, 'x'));
     assertEquals(408, client.read().status());
   }
 
   @Test
-  void aDrippingBodyIsCutOff() throws Exception {
+  void timesOutSlowBody() throws Exception {
     start("bodyTimeoutMillis", 200);
     RawClient client = connect();
     String request = post("Wait", "x".repeat(5000));
     client.send(request.substring(0, request.length() - 5000));
-    assertTrue(dripsUntilCutOff(client, 'x'));
+    assertTrue(trickleUntilRejected(client, 'x'));
     assertEquals(408, client.read().status());
     assertEquals(0, engine.waiting());
   }
 
   @Test
-  void aConnectionWithoutAnyByteIsClosed() throws Exception {
+  void closesSilentConnection() throws Exception {
     start("headerTimeoutMillis", 200);
     assertTrue(connect().isClosedByServer());
   }
 
   @Test
-  void anIdleConnectionIsClosedAndABusyOneIsNot() throws Exception {
+  void closesOnlyIdleConnections() throws Exception {
     start("idleTimeoutMillis", 300);
     RawClient busy = connect();
     busy.send(post("Wait", "{}"));
     TestEngine.Pending pending = engine.next();
     RawClient idle = connect();
-    assertEquals(200, idle.ask(post("Echo", "{}")).status());
+    assertEquals(200, idle.call(post("Echo", "{}")).status());
     long began = System.nanoTime();
     assertTrue(idle.isClosedByServer());
     assertTrue(System.nanoTime() - began > TimeUnit.MILLISECONDS.toNanos(200), "closed too early");
-    pending.answer("{}");
+    pending.respond("{}");
     assertEquals(200, busy.read().status());
   }
 
   @Test
-  void aClientThatDoesNotTakeItsAnswerIsCutOff() throws Exception {
+  void disconnectsClientAfterWriteTimeout() throws Exception {
     start("writeTimeoutMillis", 300);
     RawClient client = new RawClient(server().address(), 4096);
     client.send(post("Big", "16000000"));
-    await("the answer to begin", () -> server().queuedBytes() > 0);
+    await("the response to begin", () -> server().queuedBytes() > 0);
     await("the connection to be cut off", () -> server().connections() == 0);
     assertEquals(0, server().queuedBytes());
     try {
@@ -100,22 +102,22 @@ class SlowClientTest extends ServerTest {
   }
 
   @Test
-  void aClientThatTakesNothingIsCutOffSoonerWhenMemoryIsShort() throws Exception {
-    // Waits are for 10 s: the write time-out alone would come too late.
+  void disconnectsStalledClientUnderMemoryPressure() throws Exception {
+    // The write timeout exceeds the test's 10 s wait, so only the stall timeout can pass this test.
     start("maxQueuedBytes", 20_000_000, "writeTimeoutMillis", 20_000);
     RawClient client = new RawClient(server().address(), 4096);
     client.send(post("Held", "16000000"));
-    await("the answer to begin", () -> engine.held() > 0);
+    await("the response to begin", () -> engine.held() > 0);
     await("the connection to be cut off", () -> server().connections() == 0);
-    await("the answer to be released", () -> engine.held() == 0);
+    await("the response to be released", () -> engine.held() == 0);
     client.close();
   }
 
   @Test
-  void changedTimesApplyToOpenConnections() throws Exception {
+  void appliesNewTimeoutsToOpenConnections() throws Exception {
     start();
     RawClient client = connect();
-    assertEquals(200, client.ask(post("Echo", "{}")).status());
+    assertEquals(200, client.call(post("Echo", "{}")).status());
     server().apply(settings("idleTimeoutMillis", 100));
     assertTrue(client.isClosedByServer());
   }

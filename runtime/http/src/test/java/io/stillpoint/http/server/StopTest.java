@@ -6,13 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.http.server.RawClient.Answer;
+import io.stillpoint.http.server.RawClient.RawResponse;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The server ends in order: what has begun is finished, nothing begins, no thread stays. */
+/**
+ * Tests graceful shutdown: in-flight requests finish, new ones are ignored, and no thread leaks.
+ */
 class StopTest extends ServerTest {
   private static List<String> threads() {
     return Thread.getAllStackTraces().keySet().stream()
@@ -22,25 +24,25 @@ class StopTest extends ServerTest {
   }
 
   @Test
-  void requestsInFlightFinishAndSayClose() throws Exception {
+  void finishesInFlightRequestsAndCloses() throws Exception {
     URI address = start().address();
     RawClient busy = connect();
     busy.send(post("Wait", "{}") + post("Wait", "{}"));
     TestEngine.Pending one = engine.next();
     TestEngine.Pending two = engine.next();
     RawClient idle = connect();
-    assertEquals(200, idle.ask(post("Echo", "{}")).status());
+    assertEquals(200, idle.call(post("Echo", "{}")).status());
     Thread stop = new Thread(server()::close);
     stop.start();
     assertTrue(idle.isClosedByServer());
     await("the listener to close", () -> !accepts(address));
     assertTrue(stop.isAlive());
-    // What arrives now does not begin.
+    // A request sent during shutdown is not dispatched.
     busy.send(post("Wait", "{}"));
-    one.answer("{\"n\":1}");
+    one.respond("{\"n\":1}");
     assertEquals("keep-alive", busy.read().header("connection"));
-    two.answer("{\"n\":2}");
-    Answer last = busy.read();
+    two.respond("{\"n\":2}");
+    RawResponse last = busy.read();
     assertEquals("{\"n\":2}", last.text());
     assertEquals("close", last.header("connection"));
     assertTrue(busy.isClosedByServer());
@@ -51,7 +53,7 @@ class StopTest extends ServerTest {
   }
 
   @Test
-  void aRequestThatDoesNotFinishIsCutOff() throws Exception {
+  void abortsRequestsAfterStopTimeout() throws Exception {
     start("stopTimeoutMillis", 200);
     RawClient busy = connect();
     busy.send(post("Wait", "{}"));
@@ -64,12 +66,12 @@ class StopTest extends ServerTest {
     assertTrue(busy.isClosedByServer());
     assertTrue(slow.isClosedByServer());
     assertEquals(List.of(), threads());
-    // Too late, and harmless.
-    pending.answer("{}");
+    // A late response must be harmless.
+    pending.respond("{}");
   }
 
   @Test
-  void aBodyThatIsArrivingIsFinished() throws Exception {
+  void finishesPartiallyReceivedRequest() throws Exception {
     start();
     RawClient client = connect();
     String request = post("Echo", "{\"a\":1}");
@@ -80,9 +82,9 @@ class StopTest extends ServerTest {
     URI address = server().address();
     await("the listener to close", () -> !accepts(address));
     client.send(request.substring(request.length() - 2));
-    Answer answer = client.read();
-    assertEquals("{\"a\":1}", answer.text());
-    assertEquals("close", answer.header("connection"));
+    RawResponse response = client.read();
+    assertEquals("{\"a\":1}", response.text());
+    assertEquals("close", response.header("connection"));
     stop.join(10_000);
     assertFalse(stop.isAlive());
   }
@@ -96,15 +98,15 @@ class StopTest extends ServerTest {
   }
 
   @Test
-  void aPortInUseIsOneSentenceAndLeavesNothing() throws Exception {
+  void reportsPortInUseWithoutLeakingThreads() throws Exception {
     start();
     int port = server().address().getPort();
-    BindException refused =
+    BindException error =
         assertThrows(
             BindException.class, () -> new HttpServer(settings("port", port), () -> engine));
     assertEquals(
         "Port " + port + " on 127.0.0.1 is in use. Choose another with --port.",
-        refused.getMessage());
+        error.getMessage());
     server().close();
     assertEquals(List.of(), threads());
   }

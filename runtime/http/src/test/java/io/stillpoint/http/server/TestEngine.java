@@ -13,14 +13,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * An engine for tests: operation Echo answers the body at once, Big a body of as many bytes as the
- * request says, Held the same and counts its bytes until it is released, and every other operation
- * waits for the test to answer it.
+ * A scripted engine. Echo returns the request body. Big returns as many bytes as the body
+ * specifies, and Held also tracks them until release. Throw, Fail, Null and Twice inject faults.
+ * Other operations wait for the test to respond.
  */
 final class TestEngine implements RequestHandler {
-  /** A request that waits for the test's answer. */
+  /** A request that is waiting for the test to respond. */
   record Pending(Request request, Consumer<Response> reply) {
-    void answer(String json) {
+    void respond(String json) {
       reply.accept(new Response(200, Bytes.utf8(json)));
     }
   }
@@ -52,19 +52,19 @@ final class TestEngine implements RequestHandler {
     }
   }
 
-  /** An answer of as many bytes as the request says, which are counted until it is released. */
+  /** Creates a response of the requested size and tracks its bytes until it is released. */
   Response held(Request request) {
     Bytes body = Bytes.wrap(new byte[Integer.parseInt(request.body().utf8())]);
     held.addAndGet(body.length());
     return new Response(200, body, () -> held.addAndGet(-body.length()));
   }
 
-  /** Bytes of answers that were not released yet. */
+  /** Returns the bytes of responses that have not been released. */
   long held() {
     return held.get();
   }
 
-  /** The next request that waits, in the order of arrival. */
+  /** Waits for the next pending request. */
   Pending next() throws InterruptedException {
     Pending next = pending.poll(10, TimeUnit.SECONDS);
     assertNotNull(next, "no request reached the engine within 10 s");

@@ -21,12 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * After the end of the server nothing keeps its classes: a bundle can be updated without a leak.
- */
+/** Tests that a stopped server does not retain its class loader, so bundle updates do not leak. */
 @Timeout(60)
 class UnloadTest {
-  /** Sees what the bundle's manifest imports, and the JDK's own packages; nothing else. */
+  /** Exposes only the JDK and the packages that the bundle imports. */
   private static final class Imports extends ClassLoader {
     Imports() {
       super(null);
@@ -64,7 +62,7 @@ class UnloadTest {
 
   @Test
   @Tag("RT-4")
-  void theClassLoaderIsCollectedAfterTheEnd() throws Exception {
+  void releasesClassLoaderAfterClose() throws Exception {
     TestEngine engine = new TestEngine();
     WeakReference<ClassLoader> bundle = serveOnce(engine);
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
@@ -75,7 +73,7 @@ class UnloadTest {
     assertNull(bundle.get(), "something still refers to the server's classes after 20 s");
   }
 
-  /** In a method of its own, so that no local variable keeps what it has used. */
+  /** Runs a server in a separate method, so that no local variable of the test retains it. */
   private static WeakReference<ClassLoader> serveOnce(TestEngine engine) throws Exception {
     try (URLClassLoader bundle = new URLClassLoader(bundleClassPath(), new Imports())) {
       Class<?> settingsClass = bundle.loadClass("io.stillpoint.http.config.Settings");
@@ -91,10 +89,10 @@ class UnloadTest {
           serverClass.getConstructor(settingsClass, Supplier.class).newInstance(settings, handler);
       URI address = (URI) serverClass.getMethod("address").invoke(server);
       try (RawClient client = new RawClient(address)) {
-        assertEquals("{}", client.ask(RawClient.post("Echo", "{}")).text());
+        assertEquals("{}", client.call(RawClient.post("Echo", "{}")).text());
         client.send(RawClient.post("Wait", "x".repeat(100_000)));
-        // The answer comes from a thread that outlives the server.
-        engine.next().answer("{\"a\":1}");
+        // Respond from a thread that outlives the server.
+        engine.next().respond("{\"a\":1}");
         assertEquals("{\"a\":1}", client.read().text());
       }
       serverClass.getMethod("close").invoke(server);

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("DDB-9")
-class AnswerEncoderTest {
-  private final AnswerEncoder encoder = new AnswerEncoder();
+class ResponseEncoderTest {
+  private final ResponseEncoder encoder = new ResponseEncoder();
   private final String id = new RequestIds().next();
 
   private String encode(int status, MediaType type, String body, boolean close) {
-    ByteBuf answer =
+    ByteBuf encoded =
         encoder.encode(
             UnpooledByteBufAllocator.DEFAULT,
             status,
@@ -26,14 +26,14 @@ class AnswerEncoderTest {
             body.getBytes(StandardCharsets.UTF_8),
             id,
             close);
-    assertEquals(answer.capacity(), answer.readableBytes(), "the buffer was not made to measure");
-    String text = answer.toString(StandardCharsets.UTF_8);
-    answer.release();
+    assertEquals(encoded.capacity(), encoded.readableBytes(), "the buffer must be sized exactly");
+    String text = encoded.toString(StandardCharsets.UTF_8);
+    encoded.release();
     return text;
   }
 
   @Test
-  void theWholeAnswerIsThis() {
+  void encodesStatusHeadersAndBody() {
     String text = encode(200, MediaType.JSON_1_0, "{}", false);
     assertEquals(
         "HTTP/1.1 200 OK\r\nServer: Server\r\nDate: D\r\n"
@@ -45,7 +45,7 @@ class AnswerEncoderTest {
   }
 
   @Test
-  void lengthsAndChecksumsOfAnySizeAreRight() {
+  void encodesLengthAndChecksumForAnySize() {
     for (int length = 0; length < 3000; length = length * 2 + 1) {
       String body = "y".repeat(length);
       CRC32 crc = new CRC32();

@@ -12,12 +12,11 @@ import java.util.Locale;
 import java.util.zip.CRC32;
 
 /**
- * Writes an answer, header and body, into one buffer: one allocation, one copy of the body, one
- * write to the socket. Header names and order are the service's.
+ * Encodes an HTTP response into a single buffer, with DynamoDB's header names and order.
  *
- * <p>Not thread-safe: one for each event loop.
+ * <p>Not thread-safe: each event loop has its own encoder.
  */
-public final class AnswerEncoder {
+public final class ResponseEncoder {
   private static final byte[] OK = statusLine(200);
   private static final byte[] BAD_REQUEST = statusLine(400);
   private static final byte[] CONTENT_TYPE = ascii("\r\nContent-Type: ");
@@ -30,25 +29,25 @@ public final class AnswerEncoder {
   private static final byte[] LENGTH = ascii("\r\nContent-Length: ");
   private static final byte[] END = ascii("\r\n\r\n");
 
-  /** RFC 9110, 5.6.7: always two digits for the day. */
+  /** The HTTP date format (RFC 9110, 5.6.7), which requires a two-digit day. */
   private static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)
           .withZone(ZoneOffset.UTC);
 
-  /** Longer than any header that is written here. */
+  /** Upper bound on the bytes of the status line and headers. */
   private static final int MAX_HEAD = 512;
 
   private final byte[] head = new byte[MAX_HEAD];
   private int length;
   private final CRC32 crc = new CRC32();
-  private long second = -1;
+  private long cachedDateSecond = -1;
   private byte[] date = {};
 
   /**
-   * The whole answer, in a buffer that the caller releases or writes.
+   * Encodes a response. The caller must write or release the returned buffer.
    *
-   * @param id the request's, {@value RequestIds#LENGTH} ASCII characters
-   * @param close whether the header announces the connection's end
+   * @param id the request ID, {@value RequestIds#LENGTH} ASCII characters
+   * @param close whether to send {@code Connection: close}
    */
   public ByteBuf encode(
       ByteBufAllocator allocator,
@@ -80,14 +79,14 @@ public final class AnswerEncoder {
     put(LENGTH);
     put(body.length);
     put(END);
-    ByteBuf answer = allocator.directBuffer(length + body.length);
-    return answer.writeBytes(head, 0, length).writeBytes(body);
+    ByteBuf encoded = allocator.directBuffer(length + body.length);
+    return encoded.writeBytes(head, 0, length).writeBytes(body);
   }
 
   private byte[] date() {
     long now = System.currentTimeMillis() / 1000;
-    if (now != second) {
-      second = now;
+    if (now != cachedDateSecond) {
+      cachedDateSecond = now;
       date = ascii(DATE.format(Instant.ofEpochSecond(now).truncatedTo(ChronoUnit.SECONDS)));
     }
     return date;
@@ -98,7 +97,7 @@ public final class AnswerEncoder {
     length += bytes.length;
   }
 
-  /** Appends a number that is not negative, in decimal. */
+  /** Appends a non-negative number in decimal. */
   private void put(long number) {
     int digits = 1;
     for (long rest = number / 10; rest > 0; rest /= 10) {

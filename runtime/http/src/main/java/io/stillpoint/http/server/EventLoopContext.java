@@ -1,8 +1,8 @@
 package io.stillpoint.http.server;
 
 import io.netty.channel.EventLoop;
-import io.stillpoint.http.protocol.AnswerEncoder;
 import io.stillpoint.http.protocol.RequestIds;
+import io.stillpoint.http.protocol.ResponseEncoder;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -11,32 +11,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the connections of one event loop share. Only used on that loop, except {@link #start} and
- * {@link #eventLoop}.
+ * Holds the state that the connections of one event loop share. Confined to that loop, except for
+ * {@link #scheduleSweep} and {@link #eventLoop}.
  *
- * <p>Time-outs are enforced by one sweep over the connections instead of a timer for each: a
- * request sets a few fields and schedules nothing.
+ * <p>One periodic sweep checks the timeouts of all connections, so requests need not schedule
+ * timers.
  */
-// The sweep catches its own faults, and ends with the event loop.
+// The sweep handles its own exceptions and stops with the event loop.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class Loop implements Runnable {
-  private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
+final class EventLoopContext implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(EventLoopContext.class);
   private static final int MAX_SWEEP_MILLIS = 1000;
 
   final RequestIds ids = new RequestIds();
-  final AnswerEncoder encoder = new AnswerEncoder();
+  final ResponseEncoder encoder = new ResponseEncoder();
 
   private final HttpServer server;
   private final EventLoop eventLoop;
   private final Set<Connection> connections = new LinkedHashSet<>();
 
-  Loop(HttpServer server, EventLoop eventLoop) {
+  EventLoopContext(HttpServer server, EventLoop eventLoop) {
     this.server = server;
     this.eventLoop = eventLoop;
   }
 
-  /** Begins to sweep; ends with the event loop. */
-  void start() {
+  /** Schedules the next timeout sweep. */
+  void scheduleSweep() {
     int shortest = server.settings().limits().shortestTimeoutMillis();
     int period = Math.max(5, Math.min(MAX_SWEEP_MILLIS, shortest / 4));
     eventLoop.schedule(this, period, TimeUnit.MILLISECONDS);
@@ -54,7 +54,7 @@ final class Loop implements Runnable {
     connections.remove(connection);
   }
 
-  /** A copy: closing a connection removes it. */
+  /** Returns a copy, so that the caller can close connections while iterating. */
   List<Connection> connections() {
     return List.copyOf(connections);
   }
@@ -64,14 +64,14 @@ final class Loop implements Runnable {
     long now = System.nanoTime();
     for (Connection connection : connections()) {
       try {
-        connection.sweep(now);
+        connection.checkTimeouts(now);
       } catch (RuntimeException e) {
-        LOG.error("A connection's time-outs could not be checked; it is closed.", e);
+        LOG.error("Closing a connection because its timeout check failed.", e);
         connection.close();
       }
     }
     if (!eventLoop.isShuttingDown()) {
-      start();
+      scheduleSweep();
     }
   }
 }

@@ -1,0 +1,90 @@
+package io.stillpoint.http.protocol;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.request.Response;
+
+/**
+ * A response that the HTTP layer produces without calling the engine: a protocol error, an overload
+ * error or the health response.
+ *
+ * @param response the status and body
+ * @param type the body's content type
+ * @param close whether to close the connection afterwards, because its remaining input is unusable
+ */
+public record DirectResponse(Response response, MediaType type, boolean close) {
+  private static final String DYNAMODB = "com.amazonaws.dynamodb.v20120810#";
+  private static final String CORAL = "com.amazon.coral.service#";
+
+  /** DynamoDB's body for a non-API request, including the trailing line feed. */
+  private static final Bytes UNKNOWN_OPERATION = Bytes.utf8("<UnknownOperationException/>\n");
+
+  /** Returns DynamoDB's 404 for a request that is not a JSON POST to the root path. */
+  public static DirectResponse notAnApiRequest() {
+    return new DirectResponse(new Response(404, UNKNOWN_OPERATION), MediaType.NONE, false);
+  }
+
+  /** Returns DynamoDB's error for a missing or malformed X-Amz-Target header. */
+  public static DirectResponse unknownOperation(MediaType type) {
+    Bytes body = Bytes.utf8("{\"__type\":\"" + CORAL + "UnknownOperationException\"}");
+    return new DirectResponse(new Response(400, body), type, false);
+  }
+
+  /** Returns DynamoDB's response to GET /, including the trailing space. */
+  public static DirectResponse healthy(String region) {
+    Bytes body = Bytes.utf8("healthy: dynamodb." + region + ".amazonaws.com ");
+    return new DirectResponse(new Response(200, body), MediaType.NONE, false);
+  }
+
+  /** Returns DynamoDB's empty 413 for an oversized body. */
+  public static DirectResponse tooLarge() {
+    return new DirectResponse(new Response(413, Bytes.EMPTY), MediaType.NONE, true);
+  }
+
+  /** Returns a 503, which guarantees that the request was not applied and can be retried. */
+  public static DirectResponse unavailable(MediaType type, String message) {
+    return json(503, DYNAMODB + "ServiceUnavailable", message, type, false);
+  }
+
+  /** Returns a 500, which means that the request may or may not have been applied. */
+  public static DirectResponse internal(MediaType type, String message) {
+    return json(500, DYNAMODB + "InternalServerError", message, type, false);
+  }
+
+  /** Returns a 403 for a Host header that is not allowed. */
+  public static DirectResponse forbidden(String message) {
+    return json(403, CORAL + "AccessDeniedException", message, MediaType.JSON_1_0, false);
+  }
+
+  /** Returns a 400 for a body that cannot be read as JSON. */
+  public static DirectResponse serialization(MediaType type, String message) {
+    return json(400, CORAL + "SerializationException", message, type, false);
+  }
+
+  /** Returns an error for malformed or oversized HTTP, which also closes the connection. */
+  public static DirectResponse badHttp(int status, String message) {
+    return json(status, CORAL + "SerializationException", message, MediaType.JSON_1_0, true);
+  }
+
+  /** Removes the body for a HEAD request; the client would read it as the next response. */
+  public DirectResponse withoutBody() {
+    return new DirectResponse(new Response(response.status(), Bytes.EMPTY), type, close);
+  }
+
+  private static DirectResponse json(
+      int status, String errorType, String message, MediaType type, boolean close) {
+    StringBuilder text = new StringBuilder(96 + message.length());
+    text.append("{\"__type\":\"").append(errorType).append("\",\"message\":\"");
+    for (int i = 0; i < message.length(); i++) {
+      char c = message.charAt(i);
+      if (c == '"' || c == '\\') {
+        text.append('\\').append(c);
+      } else if (c >= ' ' && c <= '~') {
+        text.append(c);
+      } else {
+        text.append(String.format("\\u%04x", (int) c));
+      }
+    }
+    return new DirectResponse(
+        new Response(status, Bytes.utf8(text.append("\"}").toString())), type, close);
+  }
+}

@@ -1,0 +1,151 @@
+package io.stillpoint.http.server;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.request.Request;
+import io.stillpoint.http.config.Limits;
+import io.stillpoint.http.protocol.DirectResponse;
+import io.stillpoint.http.protocol.MediaType;
+import io.stillpoint.http.protocol.RequestHead;
+
+/**
+ * Assembles one request from its headers and body chunks.
+ *
+ * <p>If the request is rejected early, its remaining body is normally read and discarded so that
+ * the connection can be reused. Errors that make reuse impossible abort the request instead.
+ * Confined to the connection's event loop.
+ */
+final class InboundRequest {
+  private final Exchange exchange;
+  private final HttpServer server;
+  private final Limits limits;
+  private DirectResponse directResponse;
+  private String operation;
+  private String host;
+  private BodyBuffer body = new BodyBuffer();
+  private long contentLength;
+  private long discarded;
+  private boolean continueDue;
+  private boolean complete;
+
+  InboundRequest(Exchange exchange, HttpServer server) {
+    this.exchange = exchange;
+    this.server = server;
+    this.limits = server.settings().limits();
+  }
+
+  void onHeaders(HttpRequest request) {
+    if (request.decoderResult().isFailure()) {
+      abort(RequestHead.malformed(request.decoderResult().cause()));
+      return;
+    }
+    exchange.keepAlive = HttpUtil.isKeepAlive(request);
+    exchange.type = MediaType.of(request.headers().get("content-type"));
+    directResponse = RequestHead.check(request, server.hostNames(), server.settings().region());
+    contentLength = HttpUtil.getContentLength(request, -1L);
+    if (directResponse == null && contentLength > limits.maxBodyBytes()) {
+      directResponse = DirectResponse.tooLarge();
+    }
+    if (directResponse == null) {
+      operation = RequestHead.operation(request);
+      host = RequestHead.host(request);
+      exchange.counted = server.budget().tryAcquireRequest(limits.maxQueuedRequests());
+      if (!exchange.counted) {
+        directResponse = overloaded(limits.maxQueuedRequests() + " requests are waiting");
+      }
+    }
+    boolean expectsContinue = RequestHead.expectsContinue(request);
+    if (directResponse != null && (directResponse.close() || expectsContinue)) {
+      // After a rejected Expect header the client may or may not send the body, so the start of the
+      // next request cannot be found.
+      abort(directResponse);
+    } else {
+      continueDue = expectsContinue;
+    }
+  }
+
+  void onContent(HttpContent content) {
+    if (content.decoderResult().isFailure()) {
+      abort(DirectResponse.badHttp(400, "The request's chunked body is not valid HTTP/1.1."));
+      return;
+    }
+    boolean last = content instanceof LastHttpContent;
+    ByteBuf bytes = content.content();
+    continueDue &= bytes.readableBytes() == 0;
+    if ((long) body.length() + discarded + bytes.readableBytes() > limits.maxBodyBytes()) {
+      abort(DirectResponse.tooLarge());
+      return;
+    }
+    if (directResponse != null) {
+      discarded += bytes.readableBytes();
+    } else if (!body.append(bytes, last, contentLength, server.budget(), limits.maxQueuedBytes())) {
+      directResponse =
+          overloaded(limits.maxQueuedBytes() + " bytes of requests and responses are queued");
+      server.budget().addBytes(-body.reservedBytes());
+      discarded = body.length() + (long) bytes.readableBytes();
+      body = new BodyBuffer();
+    }
+    complete = last;
+  }
+
+  private DirectResponse overloaded(String reason) {
+    return DirectResponse.unavailable(
+        exchange.type,
+        "The server is busy: "
+            + reason
+            + ", which is its limit. The request was not applied; retry later.");
+  }
+
+  /** Stops reading the request; the connection closes after the given response. */
+  void abort(DirectResponse response) {
+    exchange.keepAlive = false;
+    exchange.linger = true;
+    directResponse = response;
+    complete = true;
+  }
+
+  /** Returns whether the request has been fully read or aborted. */
+  boolean isComplete() {
+    return complete;
+  }
+
+  /** Returns the {@link System#nanoTime} at which the headers were complete. */
+  long receivedNanos() {
+    return exchange.receivedNanos();
+  }
+
+  /** Returns true, at most once, if the client is waiting for 100 Continue. */
+  boolean takeContinue() {
+    boolean due = continueDue;
+    continueDue = false;
+    return due;
+  }
+
+  /** Transfers the body's reserved bytes to the exchange, and returns the exchange. */
+  Exchange finish() {
+    exchange.reservedBytes = body.reservedBytes();
+    return exchange;
+  }
+
+  /** Returns the response to send without calling the engine, or null to dispatch the request. */
+  DirectResponse directResponse() {
+    return directResponse;
+  }
+
+  /** Builds the engine's request. */
+  Request request() {
+    Caller caller =
+        new Caller(Caller.DEFAULT_ACCOUNT, host == null ? server.address().getAuthority() : host);
+    return new Request(caller, operation, body.bytes(), exchange.id());
+  }
+
+  /** Returns the operation name, for logging. */
+  @Override
+  public String toString() {
+    return operation;
+  }
+}
