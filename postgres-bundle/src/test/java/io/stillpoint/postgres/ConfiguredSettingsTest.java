@@ -17,25 +17,25 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Configuration as files have it, where every value is text. */
+/** Tests parsing of settings from configuration files, where every value is a string. */
 @Tag("OPS-5")
 class ConfiguredSettingsTest {
   private static Settings settings(Map<String, ?> values) {
     return ConfiguredSettings.of(new InstanceConfiguration(values), Path.of("server"));
   }
 
-  private static final Map<String, String> LEAST =
+  private static final Map<String, String> MINIMAL =
       Map.of("instance", "pg", "database", "tables", "user", "stillpoint");
 
   private static Settings with(String key, String value) {
-    Map<String, String> values = new HashMap<>(LEAST);
+    Map<String, String> values = new HashMap<>(MINIMAL);
     values.put(key, value);
     return settings(values);
   }
 
   @Test
-  void whatIsLeftOutHasADefault() {
-    Settings settings = settings(LEAST);
+  void appliesDefaults() {
+    Settings settings = settings(MINIMAL);
     assertEquals("localhost", settings.address().host());
     assertEquals(5432, settings.address().port());
     assertEquals("stillpoint", settings.address().schema());
@@ -46,7 +46,7 @@ class ConfiguredSettingsTest {
   }
 
   @Test
-  void aCatalogOfItsOwnIsReachedAsTheDataWhereItIsNotSaidOtherwise() {
+  void catalogSettingsDefaultToDataSettings() {
     Settings settings = with("catalogDatabase", "catalog");
     assertEquals("catalog", settings.catalog().database());
     assertEquals("localhost", settings.catalog().host());
@@ -72,19 +72,19 @@ class ConfiguredSettingsTest {
     "controlPlaneDelay, -1",
     "concurrency, 0"
   })
-  void aBadValueIsRefusedByItsKey(String key, String value) {
-    IllegalArgumentException refusal =
+  void namesKeyOfInvalidValue(String key, String value) {
+    IllegalArgumentException failure =
         assertThrows(IllegalArgumentException.class, () -> with(key, value));
-    assertTrue(refusal.getMessage().startsWith(key), refusal.getMessage());
+    assertTrue(failure.getMessage().startsWith(key), failure.getMessage());
   }
 
-  /** It may be a password: whoever reads the log need not learn it. */
+  /** The rejected value may be a real password, so it must not reach the log. */
   @Test
-  void aPasswordItselfIsRefusedAndNotRepeated() {
-    IllegalArgumentException refusal =
+  void rejectsLiteralPasswordWithoutEchoingIt() {
+    IllegalArgumentException failure =
         assertThrows(IllegalArgumentException.class, () -> with("password", "hunter2"));
-    assertFalse(refusal.getMessage().contains("hunter2"), refusal.getMessage());
-    assertTrue(refusal.getMessage().contains("file:PATH"), refusal.getMessage());
+    assertFalse(failure.getMessage().contains("hunter2"), failure.getMessage());
+    assertTrue(failure.getMessage().contains("file:PATH"), failure.getMessage());
   }
 
   @ParameterizedTest
@@ -94,20 +94,20 @@ class ConfiguredSettingsTest {
         "stillpoint:hunter2@db.example.org",
         "db.example.org:5432"
       })
-  void aWholeAddressIsNoHostAndNotRepeated(String host) {
-    IllegalArgumentException refusal =
+  void rejectsUrlAsHostWithoutEchoingIt(String host) {
+    IllegalArgumentException failure =
         assertThrows(IllegalArgumentException.class, () -> with("host", host));
-    assertFalse(refusal.getMessage().contains("example"), refusal.getMessage());
+    assertFalse(failure.getMessage().contains("example"), failure.getMessage());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"db.example.org", "10.0.0.1", "::1", "fe80::1%eth0", "db_1"})
-  void aHostIsANameOrAnAddress(String host) {
+  void acceptsHostNamesAndIpAddresses(String host) {
     assertEquals(host, with("host", host).address().host());
   }
 
   @Test
-  void aReferenceIsShownAndNotResolved() {
+  void showsSecretReferenceWithoutResolvingIt() {
     assertTrue(with("password", "file:/no/such/file").toString().contains("file:/no/such/file"));
   }
 }

@@ -21,88 +21,89 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How an instance comes to serve, and what it says until then. */
+/** Tests how an instance connects, and the status it reports until it serves. */
 class ConnectingTest {
-  private static Deadline soon() {
+  private static Deadline defaultDeadline() {
     return Deadline.after(Duration.ofSeconds(10));
   }
 
   @Test
-  void itServesWhenItsDatabaseComes() {
+  void servesOnceDatabaseIsCreated() {
     String name = "comes_later";
-    try (Started started = Started.begin(TestServer.address(name))) {
-      String reason = started.await(InstanceStatus.FAILED);
+    try (RunningInstance running = RunningInstance.start(TestServer.address(name))) {
+      String reason = running.await(InstanceStatus.FAILED);
       assertTrue(reason.contains("There is no database 'comes_later'"), reason);
-      TransientException refusal =
-          assertThrows(TransientException.class, () -> started.instance.storage().tables(soon()));
-      assertTrue(refusal.getMessage().contains("does not serve"), refusal.getMessage());
+      TransientException failure =
+          assertThrows(
+              TransientException.class, () -> running.instance.storage().tables(defaultDeadline()));
+      assertTrue(failure.getMessage().contains("does not serve"), failure.getMessage());
       TestServer.execute("postgres", "CREATE DATABASE " + name);
-      started.await(InstanceStatus.SERVING);
-      assertEquals(List.of(), started.instance.storage().tables(soon()));
+      running.await(InstanceStatus.SERVING);
+      assertEquals(List.of(), running.instance.storage().tables(defaultDeadline()));
     } finally {
       TestServer.dropDatabase(name);
     }
   }
 
-  /** A port that takes no connections; the socket is bound and does not listen elsewhere. */
+  /** Uses a port that was just released, so nothing listens on it. */
   @Test
-  void aServerThatIsAwayIsConnecting() throws IOException {
+  void reportsConnectingWhileServerIsUnreachable() throws IOException {
     int port;
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = socket.getLocalPort();
     }
-    Address there = TestServer.address("postgres");
-    Address away =
+    Address base = TestServer.address("postgres");
+    Address unreachable =
         new Address(
-            there.host(),
+            base.host(),
             port,
-            there.database(),
-            there.user(),
-            there.password(),
-            there.schema(),
-            there.sslMode(),
-            there.sslRootCertificate());
-    try (Started started = Started.begin(away)) {
-      String reason = started.await(InstanceStatus.CONNECTING);
-      assertTrue(reason.contains("is not reached"), reason);
+            base.database(),
+            base.user(),
+            base.password(),
+            base.schema(),
+            base.sslMode(),
+            base.sslRootCertificate());
+    try (RunningInstance running = RunningInstance.start(unreachable)) {
+      String reason = running.await(InstanceStatus.CONNECTING);
+      assertTrue(reason.contains("is unreachable"), reason);
     }
   }
 
-  /** What the pool had is gone; the next calls find what is there. */
+  /** The pool must replace all its connections. */
   @Test
-  void itGoesOnWhenEverySessionWasEnded() {
+  void recoversAfterAllSessionsAreTerminated() {
     String name = TestServer.createDatabase();
-    try (Started started = Started.serving(TestServer.address(name))) {
-      assertEquals(List.of(), started.instance.storage().tables(soon()));
+    try (RunningInstance running = RunningInstance.serving(TestServer.address(name))) {
+      assertEquals(List.of(), running.instance.storage().tables(defaultDeadline()));
       TestServer.execute(
           "postgres",
           "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '" + name + "'");
-      assertEquals(List.of(), started.instance.storage().tables(soon()));
+      assertEquals(List.of(), running.instance.storage().tables(defaultDeadline()));
     } finally {
       TestServer.dropDatabase(name);
     }
   }
 
   private static Address address(String database, String role, String password) {
-    Address there = TestServer.address(database);
+    Address base = TestServer.address(database);
     return new Address(
-        there.host(),
-        there.port(),
+        base.host(),
+        base.port(),
         database,
         role,
         SecretReference.parse("password", password),
-        there.schema(),
-        there.sslMode(),
-        there.sslRootCertificate());
+        base.schema(),
+        base.sslMode(),
+        base.sslRootCertificate());
   }
 
-  /** The server is there, so "start it" would send whoever reads it the wrong way. */
+  /** The server is running, so advice to start it would mislead the operator. */
   @Test
-  void aPasswordThatIsMissingIsNoServerThatIsAway() {
+  void reportsMissingPasswordAsLoginFailure() {
     String name = TestServer.createDatabase();
     TestServer.createRole("keyless", "correct horse");
-    try (Started started = Started.begin(address(name, "keyless", ""))) {
-      String reason = started.await(InstanceStatus.FAILED);
+    try (RunningInstance running = RunningInstance.start(address(name, "keyless", ""))) {
+      String reason = running.await(InstanceStatus.FAILED);
       assertTrue(reason.contains("Role 'keyless' cannot log in"), reason);
       assertTrue(reason.contains("check user, password"), reason);
     } finally {
@@ -110,21 +111,21 @@ class ConnectingTest {
     }
   }
 
-  /** The file is read for each connection: mending it is enough. */
+  /** The file is read for each connection, so correcting it needs no restart. */
   @Test
   @Tag("OPS-5")
-  void aPasswordIsReadFromItsFileAndShownNowhere(@TempDir Path folder) throws IOException {
+  void rereadsPasswordFileWithoutRevealingIt(@TempDir Path folder) throws IOException {
     String name = TestServer.createDatabase();
     TestServer.createRole("locked", "correct horse");
     Path file = folder.resolve("password");
     Files.writeString(file, "battery staple\n");
-    try (Started started = Started.begin(address(name, "locked", "file:" + file))) {
-      String reason = started.await(InstanceStatus.FAILED);
+    try (RunningInstance running = RunningInstance.start(address(name, "locked", "file:" + file))) {
+      String reason = running.await(InstanceStatus.FAILED);
       assertTrue(reason.contains("Role 'locked' cannot log in"), reason);
       assertFalse(reason.contains("battery"), reason);
       Files.writeString(file, "correct horse\n");
-      started.await(InstanceStatus.SERVING);
-      assertEquals(List.of(), started.instance.storage().tables(soon()));
+      running.await(InstanceStatus.SERVING);
+      assertEquals(List.of(), running.instance.storage().tables(defaultDeadline()));
     } finally {
       TestServer.dropDatabase(name);
     }

@@ -7,20 +7,21 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.concurrent.Future;
 
-/** Looks at who waits for whom. */
+/** Synchronizes tests on lock waits in {@code pg_locks}. */
 public final class LockWaits {
   private LockWaits() {}
 
   /**
-   * Waits until so many sessions of a database wait for a lock of a type.
+   * Waits until at least {@code sessions} sessions of a database are waiting for a lock of the
+   * given type.
    *
-   * @param call one that must be among them: if it is done, it did not wait
-   * @param promise what is broken then, by its ID
+   * @param call a call that is expected to block; the wait fails if it completes
+   * @param message the assertion message
    */
   public static void await(
-      String database, String lockType, int sessions, Future<?> call, String promise)
+      String database, String lockType, int sessions, Future<?> call, String message)
       throws SQLException {
-    Deadline deadline = Deadline.after(Patience.usual());
+    Deadline deadline = Deadline.after(TestTimeouts.standard());
     try (Connection connection = TestServer.connect(database);
         PreparedStatement select =
             connection.prepareStatement(
@@ -39,14 +40,16 @@ public final class LockWaits {
         }
       }
       throw new AssertionError(
-          promise
+          message
               + "; seen: "
               + seen
-              + " sessions that wait for a lock of type "
+              + " sessions waiting for a lock of type "
               + lockType
-              + ", not "
+              + ", expected "
               + sessions
-              + (call.isDone() ? "; the call is done" : " within " + Patience.usual()));
+              + (call.isDone()
+                  ? "; the call completed without blocking"
+                  : " within " + TestTimeouts.standard()));
     }
   }
 }

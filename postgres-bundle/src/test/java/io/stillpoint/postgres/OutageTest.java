@@ -40,66 +40,67 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A database that goes away under an instance that serves, and comes back. */
+/** Tests a serving instance through database outages, failovers and write failures. */
 @Tag("DDB-12")
 class OutageTest {
   private static final EntryKey KEY = new EntryKey(Bytes.utf8("k"), Bytes.EMPTY);
 
-  private static Deadline soon() {
+  private static Deadline defaultDeadline() {
     return Deadline.after(Duration.ofSeconds(10));
   }
 
   @Test
-  void anInstanceSaysThatItsDatabaseIsAwayAndServesWhenItIsBack() throws Exception {
-    try (OwnServer server = OwnServer.start(TestServer.folder());
-        Started started = Started.serving(server.address("postgres"))) {
+  void reportsOutageAndRecovers() throws Exception {
+    try (RestartableServer server = RestartableServer.start(TestServer.folder());
+        RunningInstance running = RunningInstance.serving(server.address("postgres"))) {
       for (int i = 0; i < 2; i++) {
         server.stop();
-        String reason = started.await(InstanceStatus.CONNECTING);
-        assertTrue(reason.contains("is not reached"), reason);
-        assertThrows(TransientException.class, () -> started.instance.storage().tables(soon()));
+        String reason = running.await(InstanceStatus.CONNECTING);
+        assertTrue(reason.contains("is unreachable"), reason);
+        assertThrows(
+            TransientException.class, () -> running.instance.storage().tables(defaultDeadline()));
         server.start();
-        started.await(InstanceStatus.SERVING);
-        assertEquals(List.of(), started.instance.storage().tables(soon()));
+        running.await(InstanceStatus.SERVING);
+        assertEquals(List.of(), running.instance.storage().tables(defaultDeadline()));
       }
     }
   }
 
-  /** The primary is lost; a standby takes its address, and is promoted some time after. */
+  /** The primary stops. A standby takes over its port and is promoted later. */
   @Test
   @Tag("PG-7")
-  void anInstanceGoesOnWithAPromotedStandby() throws Exception {
-    try (OwnServer primary = OwnServer.start(TestServer.folder())) {
+  void resumesOnPromotedStandby() throws Exception {
+    try (RestartableServer primary = RestartableServer.start(TestServer.folder())) {
       primary.stop();
-      try (OwnServer standby = primary.standby(TestServer.folder())) {
+      try (RestartableServer standby = primary.standby(TestServer.folder())) {
         primary.start();
-        try (Started started = Started.serving(primary.address("postgres"))) {
-          StorageEngine storage = started.instance.storage();
+        try (RunningInstance running = RunningInstance.serving(primary.address("postgres"))) {
+          StorageEngine storage = running.instance.storage();
           StoredTable table =
               storage.create(
                   new NewTable(TableId.random(), "0", "Test", Spaces.FIXED, Bytes.utf8("v1")),
-                  soon());
+                  defaultDeadline());
           awaitTables(standby, 1);
           primary.stop();
           standby.replace(primary);
           String reason;
           do {
-            reason = started.await(InstanceStatus.CONNECTING);
+            reason = running.await(InstanceStatus.CONNECTING);
           } while (!reason.contains("is a standby"));
           try (Connection connection = standby.connect("postgres");
               Statement statement = connection.createStatement()) {
             statement.execute("SELECT pg_promote()");
           }
-          started.await(InstanceStatus.SERVING);
-          assertEquals(List.of(table), storage.tables(soon()));
-          storage.delete(table.id(), soon());
+          running.await(InstanceStatus.SERVING);
+          assertEquals(List.of(table), storage.tables(defaultDeadline()));
+          storage.delete(table.id(), defaultDeadline());
         }
       }
     }
   }
 
-  /** Waits until a standby has followed so far. */
-  private static void awaitTables(OwnServer standby, int tables) throws SQLException {
+  /** Waits until the standby has replicated the given number of tables. */
+  private static void awaitTables(RestartableServer standby, int tables) throws SQLException {
     Deadline deadline = Deadline.after(Duration.ofSeconds(30));
     try (Connection connection = standby.connect("postgres");
         Statement statement = connection.createStatement()) {
@@ -112,67 +113,72 @@ class OutageTest {
             return;
           }
         }
-        assertFalse(deadline.hasPassed(), "the standby has not followed within 30 s");
+        assertFalse(deadline.hasPassed(), "the standby did not catch up within 30 s");
       }
     }
   }
 
-  /** PostgreSQL shows what a session had committed that ended while it waited for a standby. */
+  /**
+   * A commit becomes visible if its session is terminated while waiting for a synchronous standby.
+   */
   @Test
-  void whatNoStandbyHasIsNotAcknowledgedBecauseItIsSeen() throws Exception {
-    try (OwnServer server = OwnServer.start(TestServer.folder());
-        Started started = Started.serving(server.address("postgres"));
+  void doesNotAcknowledgeVisibleButUnreplicatedWrite() throws Exception {
+    try (RestartableServer server = RestartableServer.start(TestServer.folder());
+        RunningInstance running = RunningInstance.serving(server.address("postgres"));
         Connection operator = server.connect("postgres");
         Statement statement = operator.createStatement()) {
-      StorageEngine storage = started.instance.storage();
+      StorageEngine storage = running.instance.storage();
       StoredTable table =
           storage.create(
-              new NewTable(TableId.random(), "0", "Test", Spaces.FIXED, Bytes.utf8("v1")), soon());
+              new NewTable(TableId.random(), "0", "Test", Spaces.FIXED, Bytes.utf8("v1")),
+              defaultDeadline());
       Change put = Change.put(table.id(), Spaces.ITEMS, KEY, Expectation.any(), Bytes.utf8("v"));
       statement.execute("ALTER SYSTEM SET synchronous_standby_names = 'nobody'");
       statement.execute("SELECT pg_reload_conf()");
       assertInstanceOf(
           CommitOutcome.Unknown.class,
-          endedWaiting(statement, () -> commit(storage, table, put, soon())),
-          "[DDB-12/standby] what is seen, and no standby has, is not acknowledged");
+          terminateDuringReplication(
+              statement, () -> commit(storage, table, put, defaultDeadline())),
+          "[DDB-12/standby] a visible but unreplicated put is not acknowledged");
       Entry seen = read(storage, table);
-      assertNotNull(seen, "the put is seen");
+      assertNotNull(seen, "the put is visible");
       Change check = Change.check(table.id(), Spaces.ITEMS, KEY, Expectation.unchanged(seen));
       assertInstanceOf(
           CommitOutcome.Unknown.class,
-          commit(storage, table, check, aSecond()).get(20, TimeUnit.SECONDS),
-          "[DDB-12/standby] nor is a batch that finds it");
+          commit(storage, table, check, oneSecond()).get(20, TimeUnit.SECONDS),
+          "[DDB-12/standby] a check that depends on an unreplicated put is not acknowledged");
       Change delete = Change.delete(table.id(), Spaces.ITEMS, KEY, Expectation.any());
       assertInstanceOf(
           CommitOutcome.Unknown.class,
-          endedWaiting(statement, () -> commit(storage, table, delete, soon())),
-          "[DDB-12/standby] nor a delete");
-      assertNull(read(storage, table), "the delete is seen");
+          terminateDuringReplication(
+              statement, () -> commit(storage, table, delete, defaultDeadline())),
+          "[DDB-12/standby] an unreplicated delete is not acknowledged");
+      assertNull(read(storage, table), "the delete is visible");
       assertInstanceOf(
           CommitOutcome.Unknown.class,
-          commit(storage, table, delete, aSecond()).get(20, TimeUnit.SECONDS),
-          "[DDB-12/standby] nor the same again, which finds nothing to delete");
+          commit(storage, table, delete, oneSecond()).get(20, TimeUnit.SECONDS),
+          "[DDB-12/standby] a retried delete that finds no row is not acknowledged");
     }
   }
 
-  private static Deadline aSecond() {
+  private static Deadline oneSecond() {
     return Deadline.after(Duration.ofSeconds(1));
   }
 
   private static Entry read(StorageEngine storage, StoredTable table) {
     List<ReadKey> keys = List.of(new ReadKey(table.id(), Spaces.ITEMS, KEY));
-    return storage.read(List.of(table.at()), keys, true, soon()).get(0);
+    return storage.read(List.of(table.at()), keys, true, defaultDeadline()).get(0);
   }
 
-  /** What becomes of a write whose session is ended while it waits for a standby. */
-  private static CommitOutcome endedWaiting(
+  /** Runs a write, terminates its session while it waits for a standby, and returns its outcome. */
+  private static CommitOutcome terminateDuringReplication(
       Statement statement, Supplier<CompletableFuture<CommitOutcome>> write) throws Exception {
-    // Who has given up still waits in the server.
-    endsWaiting(statement);
-    Deadline deadline = soon();
+    // Sessions of earlier writes that timed out are still waiting.
+    terminateReplicationWaiters(statement);
+    Deadline deadline = defaultDeadline();
     CompletableFuture<CommitOutcome> outcome = write.get();
-    while (!endsWaiting(statement)) {
-      // The server's processes read their settings one after the other: until then none waits.
+    while (!terminateReplicationWaiters(statement)) {
+      // PostgreSQL processes reload their settings asynchronously, so early writes may not wait.
       if (outcome.isDone()) {
         outcome = write.get();
       }
@@ -181,7 +187,7 @@ class OutageTest {
     return outcome.get(20, TimeUnit.SECONDS);
   }
 
-  private static boolean endsWaiting(Statement statement) throws SQLException {
+  private static boolean terminateReplicationWaiters(Statement statement) throws SQLException {
     try (ResultSet ended =
         statement.executeQuery(
             "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity"
@@ -197,12 +203,12 @@ class OutageTest {
         .toCompletableFuture();
   }
 
-  /** Calls have their sessions: what is refused is only one more. */
+  /** Only new connections are rejected. The pooled ones still work. */
   @Test
-  void aServerThatTakesNoMoreSessionsIsNotAway() throws Exception {
+  void staysAvailableWhenOnlyNewConnectionsFail() throws Exception {
     String name = TestServer.createDatabase();
     try (Database database = Database.open("test", TestServer.address(name), 2)) {
-      assertEquals(1, database.read(OutageTest::one, soon()));
+      assertEquals(1, database.read(OutageTest::selectOne, defaultDeadline()));
       TestServer.execute("postgres", "ALTER DATABASE " + name + " ALLOW_CONNECTIONS false");
       TestServer.execute(
           "postgres",
@@ -210,42 +216,42 @@ class OutageTest {
               + " ON d.oid = l.database WHERE l.locktype = 'advisory' AND d.datname = '"
               + name
               + "'");
-      assertNull(database.checkOutage(), "a session of the pool's answers");
+      assertNull(database.checkOutage(), "a pooled connection still works");
       TestServer.endSessions(name);
       assertNotNull(database.checkOutage());
       TestServer.execute("postgres", "ALTER DATABASE " + name + " ALLOW_CONNECTIONS true");
       Deadline deadline = Deadline.after(Duration.ofSeconds(30));
       while (database.checkOutage() != null) {
-        assertFalse(deadline.hasPassed(), "it is back for 30 s");
+        assertFalse(deadline.hasPassed(), "the outage is still reported after 30 s");
       }
     } finally {
       TestServer.dropDatabase(name);
     }
   }
 
-  /** Such as a managed one whose disk is full: its reads go on. */
+  /** Simulates a managed database that turns read-only when its disk is full. */
   @Test
-  void anInstanceSaysThatItsDatabaseRefusesWrites() {
+  void reportsReadOnlyDatabase() {
     String name = TestServer.createDatabase();
-    try (Started started = Started.serving(TestServer.address(name))) {
+    try (RunningInstance running = RunningInstance.serving(TestServer.address(name))) {
       TestServer.execute(
           name, "ALTER DATABASE " + name + " SET default_transaction_read_only = on");
       TestServer.endSessions(name);
-      StorageEngine storage = started.instance.storage();
+      StorageEngine storage = running.instance.storage();
       NewTable table = new NewTable(TableId.random(), "0", "Test", Spaces.FIXED, Bytes.utf8("v1"));
-      assertThrows(TransientException.class, () -> storage.create(table, soon()));
+      assertThrows(TransientException.class, () -> storage.create(table, defaultDeadline()));
       String reason;
       do {
-        reason = started.await(InstanceStatus.SERVING);
+        reason = running.await(InstanceStatus.SERVING);
       } while (reason == null);
       assertTrue(reason.contains("refuses writes: it is read-only"), reason);
-      assertEquals(List.of(), storage.tables(soon()));
+      assertEquals(List.of(), storage.tables(defaultDeadline()));
     } finally {
       TestServer.dropDatabase(name);
     }
   }
 
-  private static int one(Session session) throws SQLException {
+  private static int selectOne(Session session) throws SQLException {
     try (PreparedStatement select = session.prepare("SELECT 1");
         ResultSet row = select.executeQuery()) {
       row.next();

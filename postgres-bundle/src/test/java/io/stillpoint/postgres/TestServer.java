@@ -22,8 +22,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * The PostgreSQL server of this JVM's tests, started at the first use and ended with the JVM. A
- * server that a killed JVM left running is ended by the next one.
+ * Manages the PostgreSQL server that all tests in this JVM share. It starts on first use and stops
+ * with the JVM. Servers left running by a killed JVM are cleaned up at the next start.
  */
 public final class TestServer {
   private static final Path SERVERS = Path.of("target", "postgres-servers").toAbsolutePath();
@@ -37,7 +37,7 @@ public final class TestServer {
     if (server == null) {
       try {
         Files.createDirectories(SERVERS);
-        endOrphans();
+        cleanUpAbandonedServers();
         server =
             start(
                 EmbeddedPostgres.builder()
@@ -53,7 +53,10 @@ public final class TestServer {
     return server;
   }
 
-  /** Starts a server: that looks for the driver where an instance has removed it. */
+  /**
+   * Starts a server. The library needs the driver in DriverManager, from which the backend removes
+   * it, so it is registered temporarily.
+   */
   static EmbeddedPostgres start(EmbeddedPostgres.Builder builder) throws IOException {
     try {
       boolean removed = !org.postgresql.Driver.isRegistered();
@@ -72,25 +75,25 @@ public final class TestServer {
     }
   }
 
-  private static void endOrphans() throws IOException {
+  private static void cleanUpAbandonedServers() throws IOException {
     try (Stream<Path> folders = Files.list(SERVERS)) {
       for (Path folder : folders.toList()) {
         String process = folder.getFileName().toString().replaceFirst("-.*", "");
         if (ProcessHandle.of(Long.parseLong(process)).isEmpty()) {
-          Path ours = folder();
+          Path claimed = folder();
           try {
-            Files.move(folder, ours);
+            Files.move(folder, claimed);
           } catch (NoSuchFileException e) {
-            // Another JVM of the same build was first.
+            // Another test JVM is already cleaning it up.
             continue;
           }
-          endOrphan(ours);
+          cleanUpServer(claimed);
         }
       }
     }
   }
 
-  private static void endOrphan(Path folder) throws IOException {
+  private static void cleanUpServer(Path folder) throws IOException {
     Path pidFile = folder.resolve("postmaster.pid");
     if (Files.exists(pidFile)) {
       List<String> lines = Files.readAllLines(pidFile);
@@ -109,7 +112,7 @@ public final class TestServer {
     }
   }
 
-  /** A folder for another server; one that a killed JVM left running is ended by the next JVM. */
+  /** Returns a new data folder for a dedicated server, covered by the same cleanup. */
   public static Path folder() {
     return SERVERS.resolve(ProcessHandle.current().pid() + "-" + FOLDERS.incrementAndGet());
   }
@@ -118,7 +121,7 @@ public final class TestServer {
     return server().getPort();
   }
 
-  /** What the server is, such as "PostgreSQL 17.11". */
+  /** Returns the product name and version, such as "PostgreSQL 17.11". */
   public static String version() {
     try (Connection connection = connect("postgres")) {
       DatabaseMetaData server = connection.getMetaData();
@@ -128,7 +131,7 @@ public final class TestServer {
     }
   }
 
-  /** A connection of the superuser's, past everything of ours but the unregistered driver. */
+  /** Opens a superuser connection that bypasses the backend. */
   public static Connection connect(String database) throws SQLException {
     return connect(port(), database, "postgres");
   }
@@ -142,10 +145,10 @@ public final class TestServer {
         return driver.connect(url, properties);
       }
     }
-    throw new IllegalStateException("no driver takes " + url);
+    throw new IllegalStateException("no driver accepts " + url);
   }
 
-  /** Runs a statement of the superuser's. */
+  /** Runs a statement as the superuser. */
   public static void execute(String database, String sql) {
     try (Connection connection = connect(database);
         Statement statement = connection.createStatement()) {
@@ -155,14 +158,14 @@ public final class TestServer {
     }
   }
 
-  /** An empty database. */
+  /** Creates an empty database and returns its name. */
   public static String createDatabase() {
     String name = "test" + DATABASES.incrementAndGet();
     execute("postgres", "CREATE DATABASE " + name);
     return name;
   }
 
-  /** Ends every session of a database, and returns when they have ended. */
+  /** Terminates all sessions of a database and waits for them to exit. */
   public static void endSessions(String name) {
     execute(
         "postgres",
@@ -171,12 +174,12 @@ public final class TestServer {
             + "'");
   }
 
-  /** Ends every session of a database and removes it. */
+  /** Drops a database, terminating its sessions. */
   public static void dropDatabase(String name) {
     execute("postgres", "DROP DATABASE " + name + " WITH (FORCE)");
   }
 
-  /** A role that must log in with a password; the server asks nobody else for one. */
+  /** Creates a role that needs a password to log in. Other roles need none. */
   public static void createRole(String role, String password) {
     execute("postgres", "CREATE ROLE " + role + " LOGIN SUPERUSER PASSWORD '" + password + "'");
     Path rules =
@@ -189,16 +192,17 @@ public final class TestServer {
     }
     execute("postgres", "SELECT pg_reload_conf()");
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-    while (letsIn(role)) {
+    while (canLogInWithoutPassword(role)) {
       if (System.nanoTime() - end > 0) {
-        throw new IllegalStateException("after 10 s role " + role + " needs no password");
+        throw new IllegalStateException(
+            "after 10 s role " + role + " can still log in without a password");
       }
       Thread.onSpinWait();
     }
   }
 
-  /** Whether a role needs no password: the server reads its rules some time after it is told to. */
-  private static boolean letsIn(String role) {
+  /** Tries a login without a password. PostgreSQL reloads pg_hba.conf asynchronously. */
+  private static boolean canLogInWithoutPassword(String role) {
     try (Connection connection = connect(port(), "postgres", role)) {
       return connection.isValid(1);
     } catch (SQLException e) {
@@ -206,13 +210,15 @@ public final class TestServer {
     }
   }
 
-  /** How an instance reaches a database of this server. */
+  /** Returns the address of a database on this server, for the superuser. */
   public static Address address(String database) {
     return address(port(), database);
   }
 
-  /** The same as a role that may do no more there than an instance has to. */
-  public static Address plainAddress(String database) {
+  /**
+   * Returns the address of a database for a role with only the privileges that an instance needs.
+   */
+  public static Address unprivilegedAddress(String database) {
     execute(
         database,
         "DO $$ BEGIN CREATE ROLE plain LOGIN; EXCEPTION WHEN duplicate_object THEN END $$");
@@ -220,7 +226,7 @@ public final class TestServer {
     return address(port(), database, "plain");
   }
 
-  /** The same through another port, or of another server. */
+  /** Returns the address of a database behind another port, such as a proxy's. */
   public static Address address(int port, String database) {
     return address(port, database, "postgres");
   }

@@ -12,9 +12,9 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.postgres.OwnServer;
+import io.stillpoint.postgres.FaultProxy;
+import io.stillpoint.postgres.RestartableServer;
 import io.stillpoint.postgres.TestServer;
-import io.stillpoint.postgres.Wire;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Connections, deadlines, and what becomes of calls whose connection goes. */
+/** Tests transactions, deadlines, aborts and the outcomes of calls that lose their connection. */
 class DatabaseTest {
   private String name;
   private Database database;
@@ -45,7 +45,7 @@ class DatabaseTest {
           session.execute("CREATE TABLE numbers (n integer PRIMARY KEY)");
           return null;
         },
-        soon());
+        defaultDeadline());
   }
 
   @AfterEach
@@ -54,11 +54,11 @@ class DatabaseTest {
     TestServer.dropDatabase(name);
   }
 
-  private static Deadline soon() {
+  private static Deadline defaultDeadline() {
     return Deadline.after(Duration.ofSeconds(10));
   }
 
-  private static int number(Session session, String sql) throws SQLException {
+  private static int queryInt(Session session, String sql) throws SQLException {
     try (PreparedStatement select = session.prepare(sql);
         ResultSet rows = select.executeQuery()) {
       rows.next();
@@ -67,7 +67,8 @@ class DatabaseTest {
   }
 
   private int count() {
-    return database.read(session -> number(session, "SELECT count(*) FROM numbers"), soon());
+    return database.read(
+        session -> queryInt(session, "SELECT count(*) FROM numbers"), defaultDeadline());
   }
 
   private static Database.Work<Integer> insert(int n) {
@@ -80,15 +81,15 @@ class DatabaseTest {
   }
 
   @Test
-  void theDriverStaysOutOfTheDriverManager() {
+  void doesNotRegisterWithDriverManager() {
     assertFalse(
         DriverManager.drivers()
             .anyMatch(driver -> driver.getClass().getName().startsWith("org.postgresql.")),
-        "a driver of an uninstalled bundle would keep its classes");
+        "a registered driver would leak the class loader of an uninstalled bundle");
   }
 
   @Test
-  void aDiscardedTransactionAnswersAndChangesNothing() {
+  void rollbackOnlyTransactionReturnsResultWithoutWriting() {
     assertEquals(
         new WriteOutcome.Completed<>(1),
         database.submit(
@@ -96,14 +97,14 @@ class DatabaseTest {
               session.setRollbackOnly();
               return insert(1).run(session);
             },
-            soon()));
-    assertEquals(0, count(), "[DDB-4/discarded] what is discarded is rolled back");
-    assertEquals(new WriteOutcome.Completed<>(1), database.submit(insert(1), soon()));
+            defaultDeadline()));
+    assertEquals(0, count(), "[DDB-4/discarded] a rollback-only transaction is rolled back");
+    assertEquals(new WriteOutcome.Completed<>(1), database.submit(insert(1), defaultDeadline()));
     assertEquals(1, count());
   }
 
   @Test
-  void aFailedStatementUndoesItsTransaction() {
+  void rollsBackAfterFailedStatement() {
     assertThrows(
         InternalException.class,
         () ->
@@ -112,25 +113,26 @@ class DatabaseTest {
                   insert(1).run(session);
                   return insert(1).run(session);
                 },
-                soon()));
+                defaultDeadline()));
     assertEquals(0, count());
   }
 
   @Test
-  void aConnectionThatTheCloseTookAwayIsGivenBackAllTheSame() throws SQLException {
-    PinnedConnection held = database.pin(soon());
+  void releasesConnectionAfterPoolIsClosed() throws SQLException {
+    PinnedConnection held = database.pin(defaultDeadline());
     held.session().begin();
     database.close();
-    assertDoesNotThrow(held::close, "a call that has its answer keeps it when the pool is closed");
+    assertDoesNotThrow(
+        held::close, "closing the pool does not fail a call that has already completed");
   }
 
   @Test
-  void aDeadlineCancelsWhatTheServerDoes() {
+  void cancelsStatementAtDeadline() {
     WriteOutcome<Integer> slept =
         database.submit(
             session -> {
               insert(1).run(session);
-              return number(session, "SELECT count(*) FROM pg_sleep(30)");
+              return queryInt(session, "SELECT count(*) FROM pg_sleep(30)");
             },
             Deadline.after(Duration.ofMillis(200)));
     assertInstanceOf(WriteOutcome.NotApplied.class, slept);
@@ -138,7 +140,7 @@ class DatabaseTest {
   }
 
   @Test
-  void whoWaitsForAConnectionWaitsUntilItsDeadline() throws Exception {
+  void stopsWaitingForConnectionAtDeadline() throws Exception {
     CountDownLatch held = new CountDownLatch(2);
     CountDownLatch release = new CountDownLatch(1);
     CompletableFuture<?>[] holders = new CompletableFuture<?>[2];
@@ -155,24 +157,24 @@ class DatabaseTest {
                           throw new IllegalStateException(e);
                         }
                       },
-                      soon()));
+                      defaultDeadline()));
     }
     assertTrue(held.await(10, TimeUnit.SECONDS), "both connections are held within 10 s");
-    TransientException refusal =
+    TransientException failure =
         assertThrows(
             TransientException.class,
             () ->
                 database.read(
-                    session -> number(session, "SELECT 1"),
+                    session -> queryInt(session, "SELECT 1"),
                     Deadline.after(Duration.ofMillis(100))));
-    assertTrue(refusal.getMessage().contains("no connection was free"), refusal.getMessage());
+    assertTrue(failure.getMessage().contains("no connection was free"), failure.getMessage());
     release.countDown();
     CompletableFuture.allOf(holders).get(10, TimeUnit.SECONDS);
     assertEquals(0, count());
   }
 
   @Test
-  void aReadIsRepeatedOnAnotherConnectionWhenItsOwnIsEnded() {
+  void retriesReadAfterConnectionLoss() {
     count();
     TestServer.execute(
         "postgres",
@@ -182,86 +184,87 @@ class DatabaseTest {
 
   @Test
   @Tag("DDB-12")
-  void aTransactionIsRepeatedWhenItsConnectionEndsBeforeTheCommit() {
+  void retriesTransactionAfterConnectionLossBeforeCommit() {
     AtomicInteger runs = new AtomicInteger();
-    WriteOutcome<Integer> written =
+    WriteOutcome<Integer> outcome =
         database.submit(
             session -> {
               insert(1).run(session);
               return runs.incrementAndGet() > 1
                   ? 0
-                  : number(session, "SELECT pg_terminate_backend(pg_backend_pid())::int");
+                  : queryInt(session, "SELECT pg_terminate_backend(pg_backend_pid())::int");
             },
-            soon());
-    assertEquals(new WriteOutcome.Completed<>(0), written);
+            defaultDeadline());
+    assertEquals(new WriteOutcome.Completed<>(0), outcome);
     assertEquals(2, runs.get());
     assertEquals(1, count());
   }
 
   @Test
   @Tag("DDB-12")
-  void aTransactionWhoseConnectionsAlwaysEndIsSurelyNotApplied() {
-    WriteOutcome<Integer> written =
+  void reportsNotAppliedAfterRepeatedConnectionLoss() {
+    WriteOutcome<Integer> outcome =
         database.submit(
             session -> {
               insert(1).run(session);
-              return number(session, "SELECT pg_terminate_backend(pg_backend_pid())::int");
+              return queryInt(session, "SELECT pg_terminate_backend(pg_backend_pid())::int");
             },
-            soon());
-    assertInstanceOf(WriteOutcome.NotApplied.class, written);
+            defaultDeadline());
+    assertInstanceOf(WriteOutcome.NotApplied.class, outcome);
     assertEquals(0, count());
   }
 
-  /** A statement that commits by itself may have been committed when its connection goes. */
+  /** An auto-commit statement may have committed before its connection was lost. */
   @Test
   @Tag("DDB-12")
-  void aConnectionThatEndsInACommittingStatementIsUnknown() {
-    WriteOutcome<Integer> written =
+  void reportsUnknownAfterConnectionLossInAutoCommit() {
+    WriteOutcome<Integer> outcome =
         database.submitOne(
             session ->
-                number(
+                queryInt(
                     session,
                     "INSERT INTO numbers SELECT pg_terminate_backend(pg_backend_pid())::int"
                         + " RETURNING n"),
-            soon());
+            defaultDeadline());
     assertInstanceOf(
         WriteOutcome.Unknown.class,
-        written,
-        "[DDB-12/unknown] nobody knows whether it was committed");
+        outcome,
+        "[DDB-12/unknown] the outcome of the commit is unknown");
   }
 
-  /** PostgreSQL answers a statement whose wait for a standby is cancelled as if it were done. */
+  /** PostgreSQL reports success for a statement that is canceled while waiting for a standby. */
   @Test
   @Tag("DDB-12")
-  void whatNoStandbyHasIsNotAcknowledged() throws Exception {
-    try (OwnServer server = OwnServer.start(TestServer.folder());
+  void doesNotAcknowledgeUnreplicatedWrite() throws Exception {
+    try (RestartableServer server = RestartableServer.start(TestServer.folder());
         Connection operator = server.connect("postgres");
         Statement statement = operator.createStatement()) {
-      try (Database copied = Database.open("test", server.address("postgres"), 2)) {
+      try (Database replicated = Database.open("test", server.address("postgres"), 2)) {
         statement.execute("CREATE TABLE stillpoint.numbers (n integer PRIMARY KEY)");
         statement.execute("ALTER SYSTEM SET synchronous_standby_names = 'nobody'");
         statement.execute("SELECT pg_reload_conf()");
-        Deadline deadline = soon();
-        while (!copied.membership().hasStandbys() && !deadline.hasPassed()) {
-          assertNull(copied.checkOutage());
+        Deadline deadline = defaultDeadline();
+        while (!replicated.membership().hasStandbys() && !deadline.hasPassed()) {
+          assertNull(replicated.checkOutage());
         }
-        // The server's processes read their settings one after the other: until then none waits.
+        // PostgreSQL processes reload their settings asynchronously, so early writes may not wait.
         int n = 0;
-        WriteOutcome<Integer> written;
+        WriteOutcome<Integer> outcome;
         do {
-          written = copied.submitOne(insert(n++), Deadline.after(Duration.ofSeconds(1)));
-        } while (!(written instanceof WriteOutcome.Unknown) && !deadline.hasPassed());
+          outcome = replicated.submitOne(insert(n++), Deadline.after(Duration.ofSeconds(1)));
+        } while (!(outcome instanceof WriteOutcome.Unknown) && !deadline.hasPassed());
         assertInstanceOf(
             WriteOutcome.Unknown.class,
-            written,
-            "[DDB-12/standby] what waits for a standby is not acknowledged at its deadline");
+            outcome,
+            "[DDB-12/standby] a write still waiting for a standby at its deadline is not "
+                + "acknowledged");
         try (ResultSet seen =
             statement.executeQuery(
                 "SELECT count(*), (SELECT count(*) FROM pg_stat_activity"
                     + " WHERE wait_event = 'SyncRep') FROM stillpoint.numbers")) {
           seen.next();
-          assertEquals(n - 1, seen.getInt(1), "[DDB-12/standby] nor does anybody see it");
-          assertEquals(1, seen.getInt(2), "its session waits on");
+          assertEquals(n - 1, seen.getInt(1), "[DDB-12/standby] the write is not visible");
+          assertEquals(1, seen.getInt(2), "its session is still waiting");
         }
       }
     }
@@ -269,43 +272,44 @@ class DatabaseTest {
 
   @Test
   @Tag("RT-4")
-  void aTransactionOnAServerThatHangsIsGivenBackSoon() throws Exception {
-    try (Wire wire = new Wire();
-        Database far = Database.open("test", TestServer.address(wire.port(), name), 1)) {
-      PinnedConnection held = far.pin(soon());
+  void releasesConnectionWhenRollbackHangs() throws Exception {
+    try (FaultProxy proxy = new FaultProxy();
+        Database proxied = Database.open("test", TestServer.address(proxy.port(), name), 1)) {
+      PinnedConnection held = proxied.pin(defaultDeadline());
       held.session().begin();
-      assertEquals(1, number(held.session(), "SELECT 1"));
+      assertEquals(1, queryInt(held.session(), "SELECT 1"));
       held.clearDeadline();
-      wire.arm(Bytes.utf8("ROLLBACK").array(), 1, 1, Wire.Fault.STALL);
+      proxy.arm(Bytes.utf8("ROLLBACK").array(), 1, 1, FaultProxy.Fault.STALL);
       CompletableFuture<Void> closed = CompletableFuture.runAsync(held::close);
       assertDoesNotThrow(
           () -> closed.get(5, TimeUnit.SECONDS),
-          "[RT-4/rollback] a snapshot's end does not wait for a server that hangs");
-      assertTrue(wire.disarm(), "it hung at the rollback");
-      int answer = far.read(session -> number(session, "SELECT 1"), soon());
-      assertEquals(1, answer, "the connection is free for others");
+          "[RT-4/rollback] closing a snapshot does not wait for an unresponsive database");
+      assertTrue(proxy.disarm(), "the rollback was stalled");
+      int result = proxied.read(session -> queryInt(session, "SELECT 1"), defaultDeadline());
+      assertEquals(1, result, "the pool's only connection is available again");
     }
   }
 
   @Test
   @Tag("RT-4")
-  void abortEndsACallOnTheServerAndOneThatWaits() throws Exception {
+  void abortFailsRunningAndLaterCalls() throws Exception {
     CompletableFuture<WriteOutcome<Integer>> sleeps =
         CompletableFuture.supplyAsync(
             () ->
                 database.submit(
-                    session -> number(session, "SELECT count(*) FROM pg_sleep(30)"), soon()));
+                    session -> queryInt(session, "SELECT count(*) FROM pg_sleep(30)"),
+                    defaultDeadline()));
     awaitSleeping();
-    long began = System.nanoTime();
-    database.abort("the test says so");
+    long startNanos = System.nanoTime();
+    database.abort("aborted by the test");
     assertInstanceOf(WriteOutcome.NotApplied.class, sleeps.get(10, TimeUnit.SECONDS));
-    long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
+    long millis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
     assertTrue(millis < 1000, "a call returned " + millis + " ms after abort");
     assertThrows(TransientException.class, this::count);
   }
 
   private void awaitSleeping() throws SQLException {
-    Deadline deadline = soon();
+    Deadline deadline = defaultDeadline();
     try (Connection connection = TestServer.connect("postgres");
         PreparedStatement select =
             connection.prepareStatement(
@@ -319,7 +323,7 @@ class DatabaseTest {
             return;
           }
         }
-        assertFalse(deadline.hasPassed(), "the call sleeps on the server within 10 s");
+        assertFalse(deadline.hasPassed(), "the call reaches pg_sleep within 10 s");
       }
     }
   }

@@ -14,7 +14,7 @@ import io.stillpoint.api.coordination.Ownership.RecordResult;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.LockWaits;
-import io.stillpoint.postgres.Started;
+import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When a server that joins a database raises its epoch, and what that fences. */
+/** Tests when a joining server raises the recovery epoch, and which tokens that fences. */
 @Tag("COORD-7")
 class EpochTest {
   private final String database = TestServer.createDatabase();
@@ -40,89 +40,99 @@ class EpochTest {
     TestServer.dropDatabase(database);
   }
 
-  private static Deadline soon() {
+  private static Deadline defaultDeadline() {
     return Deadline.after(Duration.ofSeconds(20));
   }
 
-  private Started serving(String mark) {
-    return Started.serving(TestServer.address(database), folder.resolve(mark));
+  private RunningInstance serving(String mark) {
+    return RunningInstance.serving(TestServer.address(database), folder.resolve(mark));
   }
 
-  private static Epoch epoch(Started started) {
-    return started.instance.coordination().epoch(soon());
+  private static Epoch epoch(RunningInstance running) {
+    return running.instance.coordination().epoch(defaultDeadline());
   }
 
-  private static FencingToken owner(Started started) {
+  private static FencingToken owner(RunningInstance running) {
     return assertInstanceOf(
             AcquireResult.Won.class,
-            started.instance.coordination().ownership().acquire("r", "x", soon()))
+            running.instance.coordination().ownership().acquire("r", "x", defaultDeadline()))
         .token();
   }
 
-  private static RecordResult record(Started started, FencingToken token, String action) {
-    return started.instance.coordination().ownership().record(token, action, Bytes.EMPTY, soon());
+  private static RecordResult record(RunningInstance running, FencingToken token, String action) {
+    return running
+        .instance
+        .coordination()
+        .ownership()
+        .record(token, action, Bytes.EMPTY, defaultDeadline());
   }
 
   @Test
-  void whoJoinsOthersLeavesTheEpochAndFencesNobody() {
-    try (Started first = serving("first")) {
+  void keepsEpochWhenJoiningRunningServers() {
+    try (RunningInstance first = serving("first")) {
       FencingToken token = owner(first);
       Epoch before = epoch(first);
-      try (Started second = serving("second")) {
-        assertEquals(before, epoch(second), "[COORD-7/joined] a server that joins raises nothing");
+      try (RunningInstance second = serving("second")) {
+        assertEquals(
+            before,
+            epoch(second),
+            "[COORD-7/joined] joining running servers does not raise the epoch");
         assertEquals(RecordResult.RECORDED, record(first, token, "a"));
       }
-      try (Started third = serving("third")) {
+      try (RunningInstance third = serving("third")) {
         assertEquals(before, epoch(third));
       }
     }
   }
 
   @Test
-  void aServerKnowsWhetherThereAreOthers() {
-    try (Started first = serving("first")) {
-      assertFalse(first.instance.coordination().hasOtherServers(soon()));
-      try (Started second = serving("second")) {
-        assertTrue(first.instance.coordination().hasOtherServers(soon()));
-        assertTrue(second.instance.coordination().hasOtherServers(soon()));
+  void detectsOtherServers() {
+    try (RunningInstance first = serving("first")) {
+      assertFalse(first.instance.coordination().hasOtherServers(defaultDeadline()));
+      try (RunningInstance second = serving("second")) {
+        assertTrue(first.instance.coordination().hasOtherServers(defaultDeadline()));
+        assertTrue(second.instance.coordination().hasOtherServers(defaultDeadline()));
       }
-      assertFalse(first.instance.coordination().hasOtherServers(soon()));
+      assertFalse(first.instance.coordination().hasOtherServers(defaultDeadline()));
     }
   }
 
   @Test
-  void whoJoinsAnotherDatabaseThanItWasRaisesTheEpoch() {
-    try (Started first = serving("first")) {
+  void raisesEpochWhenDatabaseIdentityChanges() {
+    try (RunningInstance first = serving("first")) {
       Epoch before = epoch(first);
       TestServer.execute(database, "UPDATE stillpoint.recovery_epoch SET identity = 'another'");
-      try (Started second = serving("second")) {
+      try (RunningInstance second = serving("second")) {
         assertTrue(
             epoch(second).number() > before.number(),
-            "[COORD-7/identity] a database that is not the one it was gets a new epoch");
+            "[COORD-7/identity] a changed database identity raises the epoch");
         assertEquals(epoch(second), epoch(first));
       }
     }
   }
 
   @Test
-  void whoHasAHigherMarkRaisesTheEpochAboveIt() throws Exception {
-    try (Started first = serving("first")) {
+  void raisesEpochAboveHigherMark() throws Exception {
+    try (RunningInstance first = serving("first")) {
       Files.writeString(folder.resolve("second"), "epoch 40\n");
-      try (Started second = serving("second")) {
+      try (RunningInstance second = serving("second")) {
         assertEquals(
             41, epoch(second).number(), "[COORD-7/mark] the epoch rises above a server's mark");
         assertEquals(41, epoch(first).number());
       }
-      try (Started third = serving("third")) {
+      try (RunningInstance third = serving("third")) {
         assertEquals(41, epoch(third).number());
-        assertEquals("epoch 41\n", Files.readString(folder.resolve("third")), "a mark is advanced");
+        assertEquals(
+            "epoch 41\n",
+            Files.readString(folder.resolve("third")),
+            "the server's mark advances to the stored epoch");
       }
     }
   }
 
   @Test
-  void aRaiseWaitsForAnActionThatSawTheFormerEpoch() throws Exception {
-    try (Started first = serving("first");
+  void epochRaiseWaitsForInFlightAction() throws Exception {
+    try (RunningInstance first = serving("first");
         Connection other = TestServer.connect(database);
         Statement statement = other.createStatement()) {
       FencingToken token = owner(first);
@@ -133,67 +143,70 @@ class EpochTest {
               + " VALUES ('RESOURCE', 'r', 'a', 'x', 1, 1, 'x', '')");
       CompletableFuture<RecordResult> action =
           CompletableFuture.supplyAsync(() -> record(first, token, "a"));
-      LockWaits.await(database, "transactionid", 1, action, "the action waits for the other");
+      LockWaits.await(
+          database, "transactionid", 1, action, "the action waits for the other session");
       TestServer.execute(database, "UPDATE stillpoint.recovery_epoch SET identity = 'another'");
-      CompletableFuture<Started> second = CompletableFuture.supplyAsync(() -> serving("second"));
+      CompletableFuture<RunningInstance> second =
+          CompletableFuture.supplyAsync(() -> serving("second"));
       LockWaits.await(
           database,
           "relation",
           1,
           second,
-          "[COORD-7/raise-waits] the epoch rises after the actions that saw the former one");
+          "[COORD-7/raise-waits] raising the epoch waits for actions that saw the old epoch");
       other.rollback();
       assertEquals(RecordResult.RECORDED, action.get(20, TimeUnit.SECONDS));
-      try (Started joined = second.get(20, TimeUnit.SECONDS)) {
+      try (RunningInstance joined = second.get(20, TimeUnit.SECONDS)) {
         assertEquals(RecordResult.FENCED, record(joined, token, "b"));
       }
     }
   }
 
-  /** The server goes on meanwhile: what it issued before is worth nothing after. */
+  /** The server keeps running during the restore, and its earlier tokens must become invalid. */
   @Test
-  void aRestoreUnderARunningServerFencesWhatItIssued() {
+  void fencesTokensAfterRestoreUnderRunningServer() {
     String old = database + "old";
-    try (Started started = serving("first")) {
-      FencingToken token = owner(started);
-      Epoch before = epoch(started);
+    try (RunningInstance running = serving("first")) {
+      FencingToken token = owner(running);
+      Epoch before = epoch(running);
       TestServer.execute("postgres", "ALTER DATABASE " + database + " ALLOW_CONNECTIONS false");
       TestServer.endSessions(database);
       TestServer.execute("postgres", "ALTER DATABASE " + database + " RENAME TO " + old);
       TestServer.execute("postgres", "CREATE DATABASE " + database + " TEMPLATE " + old);
       assertEquals(
           RecordResult.FENCED,
-          answered(started, token),
+          recordWithRetry(running, token),
           "[COORD-7/restored-under] a server whose database was restored is fenced");
-      assertTrue(epoch(started).number() > before.number());
+      assertTrue(epoch(running).number() > before.number());
       TestServer.dropDatabase(old);
     }
   }
 
-  private static RecordResult answered(Started started, FencingToken token) {
-    Deadline deadline = soon();
+  private static RecordResult recordWithRetry(RunningInstance running, FencingToken token) {
+    Deadline deadline = defaultDeadline();
     TransientException last = null;
     while (!deadline.hasPassed()) {
       try {
-        return record(started, token, "after the restore");
+        return record(running, token, "after the restore");
       } catch (TransientException e) {
         last = e;
       }
     }
-    throw new AssertionError("no answer within 20 s", last);
+    throw new AssertionError("the instance did not recover within 20 s", last);
   }
 
   @Test
-  void aDamagedMarkIsNotGuessed() throws Exception {
+  void failsOnCorruptEpochMark() throws Exception {
     Files.writeString(folder.resolve("mark"), "epoch ?\n");
-    try (Started started = Started.begin(TestServer.address(database), folder.resolve("mark"))) {
-      String reason = started.await(InstanceStatus.FAILED);
+    try (RunningInstance running =
+        RunningInstance.start(TestServer.address(database), folder.resolve("mark"))) {
+      String reason = running.await(InstanceStatus.FAILED);
       assertTrue(reason.contains("is damaged: write 'epoch N'"), reason);
     }
   }
 
   @Test
-  void aRoleWithoutPrivilegesJoins() {
+  void joinsWithUnprivilegedRole() {
     String role = "plain_" + database;
     TestServer.execute("postgres", "CREATE ROLE " + role + " LOGIN");
     TestServer.execute("postgres", "ALTER DATABASE " + database + " OWNER TO " + role);
@@ -208,8 +221,8 @@ class EpochTest {
             address.schema(),
             address.sslMode(),
             address.sslRootCertificate());
-    try (Started started = Started.serving(plain, folder.resolve("mark"))) {
-      assertEquals(1, epoch(started).number());
+    try (RunningInstance running = RunningInstance.serving(plain, folder.resolve("mark"))) {
+      assertEquals(1, epoch(running).number());
     }
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What an instance makes of the database that it is given. */
+/** Tests schema creation and the rejection of unusable databases. */
 @Tag("COORD-6")
 class MigrationsTest {
   private String name;
@@ -36,7 +36,7 @@ class MigrationsTest {
     TestServer.dropDatabase(name);
   }
 
-  private DatabaseException refusal(Address address) {
+  private DatabaseException openFailure(Address address) {
     return assertThrows(DatabaseException.class, () -> Database.open("test", address, 2).close());
   }
 
@@ -62,7 +62,7 @@ class MigrationsTest {
   }
 
   @Test
-  void serversThatStartTogetherBringTheSchemaUpOnce() throws Exception {
+  void migratesOnceWhenServersStartTogether() throws Exception {
     ExecutorService pool = Executors.newFixedThreadPool(4);
     try {
       List<Future<?>> opened = new ArrayList<>();
@@ -74,8 +74,8 @@ class MigrationsTest {
                   return null;
                 }));
       }
-      for (Future<?> one : opened) {
-        one.get(30, TimeUnit.SECONDS);
+      for (Future<?> future : opened) {
+        future.get(30, TimeUnit.SECONDS);
       }
     } finally {
       pool.shutdownNow();
@@ -84,7 +84,7 @@ class MigrationsTest {
   }
 
   @Test
-  void aDatabaseServesSeveralInstancesInSchemasOfTheirOwn() throws Exception {
+  void supportsSeveralInstancesInSeparateSchemas() throws Exception {
     Address address = TestServer.address(name);
     Database.open("one", address, 2).close();
     Database.open("two", with(address, name, "postgres", "other"), 2).close();
@@ -92,48 +92,48 @@ class MigrationsTest {
   }
 
   @Test
-  void aNewerFormatIsRefusedByName() throws Exception {
+  void rejectsNewerSchemaVersion() throws Exception {
     Database.open("test", TestServer.address(name), 2).close();
     TestServer.execute(
         name,
         "INSERT INTO stillpoint.migrations VALUES ("
             + (Migrations.latestVersion() + 1)
             + ", now())");
-    DatabaseException refusal = refusal(TestServer.address(name));
-    assertFalse(refusal.isUnavailable());
+    DatabaseException failure = openFailure(TestServer.address(name));
+    assertFalse(failure.isUnavailable());
     assertTrue(
-        refusal.getMessage().contains("has format " + (Migrations.latestVersion() + 1)),
-        refusal.getMessage());
+        failure.getMessage().contains("has format " + (Migrations.latestVersion() + 1)),
+        failure.getMessage());
   }
 
   @Test
-  void aSchemaOfSomebodyElseIsRefused() {
+  void rejectsSchemaOfAnotherApplication() {
     TestServer.execute(name, "CREATE SCHEMA stillpoint CREATE TABLE theirs (n integer)");
-    DatabaseException refusal = refusal(TestServer.address(name));
-    assertFalse(refusal.isUnavailable());
-    assertTrue(refusal.getMessage().contains("name another schema"), refusal.getMessage());
+    DatabaseException failure = openFailure(TestServer.address(name));
+    assertFalse(failure.isUnavailable());
+    assertTrue(failure.getMessage().contains("configure another schema"), failure.getMessage());
   }
 
   @Test
-  void whatCannotBeReachedIsSaid() {
+  void reportsMissingDatabaseAndUnknownRole() {
     Address address = TestServer.address(name);
-    DatabaseException missing = refusal(with(address, "nowhere", "postgres", "stillpoint"));
+    DatabaseException missing = openFailure(with(address, "nowhere", "postgres", "stillpoint"));
     assertFalse(missing.isUnavailable());
     assertTrue(missing.getMessage().contains("no database 'nowhere'"), missing.getMessage());
-    DatabaseException unknown = refusal(with(address, name, "nobody", "stillpoint"));
+    DatabaseException unknown = openFailure(with(address, name, "nobody", "stillpoint"));
     assertFalse(unknown.isUnavailable());
     assertTrue(unknown.getMessage().contains("Role 'nobody' cannot log in"), unknown.getMessage());
   }
 
   @Test
-  void aDatabaseOfAnotherEncodingIsRefused() {
+  void rejectsNonUtf8Database() {
     String latin = name + "latin";
     TestServer.execute(
         "postgres",
         "CREATE DATABASE " + latin + " ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0");
     try {
-      DatabaseException refusal = refusal(TestServer.address(latin));
-      assertTrue(refusal.getMessage().contains("encoded in LATIN1"), refusal.getMessage());
+      DatabaseException failure = openFailure(TestServer.address(latin));
+      assertTrue(failure.getMessage().contains("encoded in LATIN1"), failure.getMessage());
     } finally {
       TestServer.dropDatabase(latin);
     }

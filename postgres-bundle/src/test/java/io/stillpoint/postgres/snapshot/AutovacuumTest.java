@@ -23,149 +23,152 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A worker of autovacuum has the table's items, and would for minutes: it lets go for whoever has
- * waited for it for {@code deadlock_timeout}, and for nobody sooner.
+ * Tests deletes and definition changes during a long autovacuum. PostgreSQL cancels the worker only
+ * after a session has waited for it for {@code deadlock_timeout}.
  */
 class AutovacuumTest {
-  private static final Duration SOON = Duration.ofSeconds(8);
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-  /** Its launcher looks each second, and goes by statistics that are told later. */
-  private static final Duration COMING = Duration.ofMinutes(1);
+  /** The launcher runs every second, but the statistics it uses arrive with a delay. */
+  private static final Duration WORKER_START_TIMEOUT = Duration.ofMinutes(1);
 
-  private Cities cities;
-  private Deletes deletes;
+  private TableFixture fixture;
+  private DropFixture drops;
 
-  /** Where the instance keeps its catalog. */
+  /** Returns the layout to test. A subclass overrides it. */
   TestLayout layout() {
     return TestLayout.SHARED;
   }
 
   @BeforeAll
-  static void lookEachSecond() {
+  static void shortenNaptime() {
     TestServer.execute("postgres", "ALTER SYSTEM SET autovacuum_naptime = '1s'");
     TestServer.execute("postgres", "SELECT pg_reload_conf()");
   }
 
   @AfterAll
-  static void lookAsUsual() {
+  static void resetNaptime() {
     TestServer.execute("postgres", "ALTER SYSTEM RESET autovacuum_naptime");
     TestServer.execute("postgres", "SELECT pg_reload_conf()");
   }
 
   private void start(Function<String, Address> address) {
-    cities = new Cities(StepListener.NONE, layout(), address);
-    deletes = new Deletes(cities);
+    fixture = new TableFixture(StepListener.NONE, layout(), address);
+    drops = new DropFixture(fixture);
   }
 
   @AfterEach
   void close() {
-    cities.close();
+    fixture.close();
   }
 
   /**
-   * How many workers have a relation of a table's items.
+   * Counts the autovacuum workers that hold a lock on the table's items.
    *
-   * @param relation the column of {@code pg_class} that has it
+   * @param relation {@code oid} for the items relation, or {@code reltoastrelid} for its TOAST
+   *     relation
    */
   private long workers(StoredTable table, String relation) throws SQLException {
-    return deletes.count(
+    return drops.count(
         "SELECT count(*) FROM pg_locks l JOIN pg_stat_activity a USING (pid)"
             + " WHERE l.granted AND a.backend_type = 'autovacuum worker'"
             + " AND l.mode = 'ShareUpdateExclusiveLock' AND l.relation = (SELECT "
             + relation
             + " FROM pg_class WHERE oid = to_regclass('"
-            + Cities.relation(table, 0)
+            + TableFixture.relation(table, 0)
             + "'))");
   }
 
-  /** A table whose items a worker has. */
-  private StoredTable vacuumed() throws SQLException {
-    StoredTable table = cities.create("Cities");
+  /** Creates a table and waits until autovacuum is processing its items. */
+  private StoredTable createTableUnderVacuum() throws SQLException {
+    StoredTable table = fixture.create("Cities");
     vacuum(table, "oid", "", 1_000);
     return table;
   }
 
-  /** Has a worker come that rests for 0.1 s after each page. */
+  /** Triggers an autovacuum that sleeps 0.1 s after each page, and waits for it to start. */
   private void vacuum(StoredTable table, String relation, String prefix, int valueBytes)
       throws SQLException {
-    String items = Cities.relation(table, 0);
-    cities.execute(
+    String items = TableFixture.relation(table, 0);
+    fixture.execute(
         "ALTER TABLE %1$s SET (%2$sautovacuum_vacuum_insert_threshold = 0,".formatted(items, prefix)
             + " %1$sautovacuum_vacuum_insert_scale_factor = 0,".formatted(prefix)
             + " %1$sautovacuum_vacuum_cost_limit = 1,".formatted(prefix)
             + " %1$sautovacuum_vacuum_cost_delay = 100)".formatted(prefix));
-    cities.execute(
+    fixture.execute(
         "INSERT INTO %s SELECT int4send(i), '', '', '', decode(repeat('00', %d), 'hex')"
                 .formatted(items, valueBytes)
             + " FROM generate_series(1, %d) AS i".formatted(20_000_000 / valueBytes));
-    Deadline deadline = Deadline.after(COMING);
+    Deadline deadline = Deadline.after(WORKER_START_TIMEOUT);
     while (workers(table, relation) == 0) {
-      assertFalse(deadline.hasPassed(), () -> "no worker of autovacuum came within " + COMING);
+      assertFalse(
+          deadline.hasPassed(),
+          () -> "no autovacuum worker started within " + WORKER_START_TIMEOUT);
     }
   }
 
-  /** Most roles may not see what kind of session another is. */
+  /** Uses an unprivileged role, which cannot see the process type of other sessions. */
   @Test
   @Tag("DROP-7")
-  void aDeletedTableIsNotKeptUntilItIsVacuumed() throws Exception {
-    start(TestServer::plainAddress);
-    StoredTable table = vacuumed();
-    if (deletes.delete(table).isPresent()) {
-      deletes.awaitGone(
-          table.id(), SOON, "[DROP-7/autovacuum] a worker of autovacuum does not keep a table");
+  void dropsTableDuringAutovacuum() throws Exception {
+    start(TestServer::unprivilegedAddress);
+    StoredTable table = createTableUnderVacuum();
+    if (drops.delete(table).isPresent()) {
+      drops.awaitDeleted(
+          table.id(), TIMEOUT, "[DROP-7/autovacuum] autovacuum does not hold up a deferred drop");
     }
-    deletes.requireNothingLeft();
+    drops.assertNothingLeft();
   }
 
-  /** Values of 2 kB and more are in a relation apart, which is vacuumed by itself. */
+  /** Values of about 2 kB or more are stored in a TOAST relation, which is vacuumed separately. */
   @Test
   @Tag("DROP-7")
-  void aDeletedTableIsNotKeptUntilItsLargeValuesAreVacuumed() throws Exception {
-    start(TestServer::plainAddress);
-    StoredTable table = cities.create("Cities");
-    cities.execute(
-        "ALTER TABLE " + Cities.relation(table, 0) + " SET (autovacuum_enabled = false)");
+  void dropsTableDuringToastAutovacuum() throws Exception {
+    start(TestServer::unprivilegedAddress);
+    StoredTable table = fixture.create("Cities");
+    fixture.execute(
+        "ALTER TABLE " + TableFixture.relation(table, 0) + " SET (autovacuum_enabled = false)");
     vacuum(table, "reltoastrelid", "toast.", 4_000);
-    if (deletes.delete(table).isPresent()) {
-      deletes.awaitGone(
-          table.id(), SOON, "[DROP-7/autovacuum] a worker of autovacuum does not keep a table");
+    if (drops.delete(table).isPresent()) {
+      drops.awaitDeleted(
+          table.id(), TIMEOUT, "[DROP-7/autovacuum] autovacuum does not hold up a deferred drop");
     }
-    deletes.requireNothingLeft();
+    drops.assertNothingLeft();
   }
 
   @Test
   @Tag("DDB-5")
-  void aDefinitionIsChangedMeanwhileAndWritersGoOn() throws Exception {
+  void altersTableDuringAutovacuumWithoutBlockingWriters() throws Exception {
     start(TestServer::address);
-    StoredTable table = vacuumed();
+    StoredTable table = createTableUnderVacuum();
     CompletableFuture<StoredTable> change =
         CompletableFuture.supplyAsync(
             () ->
-                cities
+                fixture
                     .storage()
                     .alter(
                         table.id(),
                         table.revision(),
                         table.document(),
                         table.spaces(),
-                        Deadline.after(SOON)));
+                        Deadline.after(TIMEOUT)));
     LockWaits.await(
-        cities.database, "relation", 1, change, "[DDB-5/waits] a change waits for a vacuum");
-    try (Connection writer = TestServer.connect(cities.database);
+        fixture.database, "relation", 1, change, "[DDB-5/waits] a change waits for a vacuum");
+    try (Connection writer = TestServer.connect(fixture.database);
         Statement statement = writer.createStatement()) {
       statement.execute("SET lock_timeout = 300");
       writer.setAutoCommit(false);
-      statement.execute("LOCK TABLE " + Cities.relation(table, 0) + " IN ROW EXCLUSIVE MODE");
+      statement.execute("LOCK TABLE " + TableFixture.relation(table, 0) + " IN ROW EXCLUSIVE MODE");
       writer.rollback();
     } catch (SQLException e) {
       throw new AssertionError(
-          "[DDB-5/writers] a change that waits for a vacuum holds no writer up; seen: " + e, e);
+          "[DDB-5/writers] a change that waits for a vacuum does not block writers; seen: " + e, e);
     }
     try {
       assertEquals(table.revision() + 1, change.get(20, TimeUnit.SECONDS).revision());
     } catch (ExecutionException e) {
       throw new AssertionError(
-          "[DDB-5/autovacuum] a worker of autovacuum does not keep a definition; seen: " + e, e);
+          "[DDB-5/autovacuum] autovacuum does not hold up a definition change; seen: " + e, e);
     }
   }
 }

@@ -28,93 +28,105 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How a delete's wait for locks ends: by the second that it has, or by what PostgreSQL decides. */
+/**
+ * Tests each way in which a delete's lock wait can end: success, timeout, deadlock or cancellation.
+ */
 @Tag("DROP-2")
 class DropWaitsTest {
-  private static final Duration SOON = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  final Cities cities = new Cities(StepListener.NONE, layout());
-  final Deletes deletes = new Deletes(cities);
+  final TableFixture fixture = new TableFixture(StepListener.NONE, layout());
+  final DropFixture drops = new DropFixture(fixture);
 
-  /** Where the instance keeps its catalog. */
+  /** Returns the layout to test. A subclass overrides it. */
   TestLayout layout() {
     return TestLayout.SHARED;
   }
 
   @AfterEach
   void close() {
-    cities.close();
+    fixture.close();
   }
 
-  /** A setting that every session of the server's has from now on. */
+  /** Sets a database default and terminates all sessions, so that it takes effect. */
   private void set(String setting) {
-    cities.execute("ALTER DATABASE " + cities.database + " SET " + setting);
-    TestServer.endSessions(cities.database);
+    fixture.execute("ALTER DATABASE " + fixture.database + " SET " + setting);
+    TestServer.endSessions(fixture.database);
   }
 
-  private void requireDeferred(StoredTable table, String promise) {
-    Optional<StoredTable> left;
+  private void assertDeferred(StoredTable table, String message) {
+    Optional<StoredTable> remaining;
     try {
-      left = deletes.delete(table);
+      remaining = drops.delete(table);
     } catch (StorageException e) {
-      throw new AssertionError(promise + "; seen: " + e, e);
+      throw new AssertionError(message + "; seen: " + e, e);
     }
-    assertEquals(Optional.of(TableState.DELETING), left.map(StoredTable::state), () -> promise);
+    assertEquals(
+        Optional.of(TableState.DELETING), remaining.map(StoredTable::state), () -> message);
   }
 
-  private void requireASecondFor(int space, String mode, String promise) throws Exception {
-    StoredTable table = cities.create("Cities");
-    try (Connection holder = deletes.holding(Cities.relation(table, space), mode)) {
-      long began = System.nanoTime();
-      requireDeferred(table, promise);
-      long millis = Deletes.millisSince(began);
-      assertTrue(millis >= 900, "the delete waited " + millis + " ms, not a second");
-      assertTrue(millis < 3_000, "the delete waited " + millis + " ms, not a second");
+  private void assertDeferredAfterOneSecond(int space, String mode, String message)
+      throws Exception {
+    StoredTable table = fixture.create("Cities");
+    try (Connection holder = drops.lockRelation(TableFixture.relation(table, space), mode)) {
+      long startNanos = System.nanoTime();
+      assertDeferred(table, message);
+      long millis = DropFixture.millisSince(startNanos);
+      assertTrue(millis >= 900, "the delete waited " + millis + " ms; expected about one second");
+      assertTrue(millis < 3_000, "the delete waited " + millis + " ms; expected about one second");
       holder.rollback();
     }
-    deletes.awaitGone(table.id(), SOON, "[DROP-2/goes] it goes when its holder lets go");
-    deletes.requireNothingLeft();
+    drops.awaitDeleted(
+        table.id(), TIMEOUT, "[DROP-2/goes] the table is dropped once the lock is released");
+    drops.assertNothingLeft();
   }
 
   @Test
-  void whoKeepsWritersOutIsWaitedForASecond() throws Exception {
-    requireASecondFor(0, "SHARE", "[DROP-2/share] a holder of SHARE defers the delete");
+  void defersAfterWaitingForShareLock() throws Exception {
+    assertDeferredAfterOneSecond(0, "SHARE", "[DROP-2/share] a holder of SHARE defers the delete");
   }
 
   @Test
-  void whoWritesToAnIndexIsWaitedForASecond() throws Exception {
-    requireASecondFor(16, "ROW EXCLUSIVE", "[DROP-2/writer] a writer defers the delete");
+  void defersAfterWaitingForIndexWriter() throws Exception {
+    assertDeferredAfterOneSecond(16, "ROW EXCLUSIVE", "[DROP-2/writer] a writer defers the delete");
   }
 
-  /** An index was dropped while somebody read it, and its table is deleted after that. */
+  /** The index is deleted while it has a reader, and then the table is deleted. */
   @Test
   @Tag("DROP-3")
   @Tag("DROP-4")
-  void aReaderOfAnIndexThatWasDroppedDefersTheDelete() throws Exception {
-    StoredTable table = cities.create("Cities");
-    try (Connection reader = deletes.holding(Cities.relation(table, 16), "ACCESS SHARE")) {
+  void defersWhileDeletedIndexHasReader() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    try (Connection reader = drops.lockRelation(TableFixture.relation(table, 16), "ACCESS SHARE")) {
       StoredTable altered =
-          cities
+          fixture
               .storage()
-              .alter(table.id(), table.revision(), table.document(), Spaces.FIXED, Cities.soon());
-      requireDeferred(altered, "[DROP-3/index] a table is there for as long as a relation of it");
+              .alter(
+                  table.id(),
+                  table.revision(),
+                  table.document(),
+                  Spaces.FIXED,
+                  TableFixture.defaultDeadline());
+      assertDeferred(altered, "[DROP-3/index] a table exists as long as any of its relations does");
       reader.rollback();
     }
-    deletes.awaitGone(table.id(), SOON, "[DROP-4/goes] it goes when the index's reader lets go");
-    deletes.requireNothingLeft();
+    drops.awaitDeleted(
+        table.id(), TIMEOUT, "[DROP-4/goes] the table is dropped once the index reader finishes");
+    drops.assertNothingLeft();
   }
 
-  /** Each lets go 0.8 s after the one before, which is in time for a second each. */
+  /** The writers finish 0.8 s apart, so a one-second limit per relation would never expire. */
   @Test
-  void writersOfSeveralRelationsAreWaitedForASecondInAll() throws Exception {
-    StoredTable table = cities.storage().create(Cities.table("Cities", 3), Cities.soon());
+  void sharesOneLockBudgetAcrossRelations() throws Exception {
+    StoredTable table =
+        fixture.storage().create(TableFixture.table("Cities", 3), TableFixture.defaultDeadline());
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     List<Connection> writers = new ArrayList<>();
     try {
       for (int space : List.of(0, 16, 17, 18)) {
-        writers.add(deletes.holding(Cities.relation(table, space), "ROW EXCLUSIVE"));
+        writers.add(drops.lockRelation(TableFixture.relation(table, space), "ROW EXCLUSIVE"));
       }
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       List<Future<Object>> releases = new ArrayList<>();
       for (Connection writer : writers) {
         releases.add(
@@ -126,14 +138,14 @@ class DropWaitsTest {
                 800L * (releases.size() + 1),
                 TimeUnit.MILLISECONDS));
       }
-      Optional<StoredTable> left = deletes.delete(table);
-      long millis = Deletes.millisSince(began);
+      Optional<StoredTable> remaining = drops.delete(table);
+      long millis = DropFixture.millisSince(startNanos);
       assertTrue(
           millis < 1500,
-          () -> "[DROP-2/one-budget] the drops wait a second in all; seen: " + millis + " ms");
+          () -> "[DROP-2/one-budget] the drops wait one second in total; seen: " + millis + " ms");
       assertEquals(
           Optional.of(TableState.DELETING),
-          left.map(StoredTable::state),
+          remaining.map(StoredTable::state),
           "[DROP-2/writers] writers defer the delete");
       for (Future<Object> release : releases) {
         release.get(10, TimeUnit.SECONDS);
@@ -144,27 +156,29 @@ class DropWaitsTest {
         writer.close();
       }
     }
-    deletes.awaitGone(table.id(), SOON, "[DROP-2/goes] it goes when its writers let go");
-    deletes.requireNothingLeft();
+    drops.awaitDeleted(
+        table.id(), TIMEOUT, "[DROP-2/goes] the table is dropped once its writers finish");
+    drops.assertNothingLeft();
   }
 
-  /** It holds the items first, as every writer does, so the drops wait there and not behind it. */
+  /** Writers and drops both lock the items first, so they cannot deadlock over an index. */
   @Test
-  void aWriteThatGoesOnToAnIndexFinishesFirst() throws Exception {
-    StoredTable table = cities.create("Cities");
-    try (Connection writer = deletes.holding(Cities.relation(table, 0), "ROW EXCLUSIVE");
+  void letsInFlightWriterReachItsIndex() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    try (Connection writer = drops.lockRelation(TableFixture.relation(table, 0), "ROW EXCLUSIVE");
         Statement statement = writer.createStatement()) {
       CompletableFuture<Optional<StoredTable>> deleted =
-          CompletableFuture.supplyAsync(() -> deletes.delete(table));
+          CompletableFuture.supplyAsync(() -> drops.delete(table));
       LockWaits.await(
-          cities.database, "relation", 1, deleted, "[DROP-2/waits] a delete waits for a writer");
+          fixture.database, "relation", 1, deleted, "[DROP-2/waits] a delete waits for a writer");
       statement.execute("SET lock_timeout = 500");
       try {
-        statement.execute("LOCK TABLE " + Cities.relation(table, 16) + " IN ROW EXCLUSIVE MODE");
+        statement.execute(
+            "LOCK TABLE " + TableFixture.relation(table, 16) + " IN ROW EXCLUSIVE MODE");
       } catch (SQLException e) {
         throw new AssertionError(
-            "[DROP-2/in-the-request] a waiting delete keeps no index relation from the writer that"
-                + " it waits for; seen: "
+            "[DROP-2/in-the-request] a waiting delete does not lock an index that the "
+                + "writer needs; seen: "
                 + e,
             e);
       }
@@ -172,97 +186,100 @@ class DropWaitsTest {
       assertEquals(
           Optional.empty(),
           deleted.get(20, TimeUnit.SECONDS),
-          "[DROP-2/in-the-request] a table whose writer finishes goes in the request");
+          "[DROP-2/in-the-request] the delete completes within the request if the writer "
+              + "finishes");
     }
-    deletes.requireNothingLeft();
+    drops.assertNothingLeft();
   }
 
   @Test
-  void aDeadlocksVictimIsDeferred() throws Exception {
+  void defersDropAfterDeadlock() throws Exception {
     set("deadlock_timeout = '300ms'");
-    StoredTable table = cities.create("Cities");
-    try (Connection holder = deletes.holding(Cities.relation(table, 16), "ROW EXCLUSIVE");
+    StoredTable table = fixture.create("Cities");
+    try (Connection holder = drops.lockRelation(TableFixture.relation(table, 16), "ROW EXCLUSIVE");
         Statement statement = holder.createStatement()) {
-      // The delete is the one that looks for a deadlock.
+      // Make the delete detect the deadlock, so that it becomes the victim.
       statement.execute("SET deadlock_timeout = '60s'");
       CompletableFuture<Optional<StoredTable>> deleted =
-          CompletableFuture.supplyAsync(() -> deletes.delete(table));
+          CompletableFuture.supplyAsync(() -> drops.delete(table));
       LockWaits.await(
-          cities.database, "relation", 1, deleted, "[DROP-2/waits] a delete waits for a writer");
-      statement.execute("LOCK TABLE " + Cities.relation(table, 0) + " IN ROW EXCLUSIVE MODE");
+          fixture.database, "relation", 1, deleted, "[DROP-2/waits] a delete waits for a writer");
+      statement.execute("LOCK TABLE " + TableFixture.relation(table, 0) + " IN ROW EXCLUSIVE MODE");
       try {
         assertEquals(
             Optional.of(TableState.DELETING),
             deleted.get(20, TimeUnit.SECONDS).map(StoredTable::state),
-            "[DROP-2/deadlock] a delete that is a deadlock's victim is deferred");
+            "[DROP-2/deadlock] a deadlock defers the delete");
       } catch (java.util.concurrent.ExecutionException e) {
-        throw new AssertionError(
-            "[DROP-2/deadlock] a delete that is a deadlock's victim is deferred; seen: " + e, e);
+        throw new AssertionError("[DROP-2/deadlock] a deadlock defers the delete; seen: " + e, e);
       }
-      Deadline deadline = Cities.soon();
+      Deadline deadline = TableFixture.defaultDeadline();
       String deadlocks =
-          "SELECT deadlocks FROM pg_stat_database WHERE datname = '" + cities.database + "'";
-      while (deletes.count(deadlocks) == 0) {
-        assertFalse(deadline.hasPassed(), "no deadlock was seen by PostgreSQL within 20 s");
+          "SELECT deadlocks FROM pg_stat_database WHERE datname = '" + fixture.database + "'";
+      while (drops.count(deadlocks) == 0) {
+        assertFalse(deadline.hasPassed(), "PostgreSQL recorded no deadlock within 20 s");
       }
       holder.rollback();
     }
-    deletes.awaitGone(table.id(), SOON, "[DROP-2/goes] it goes when its holder lets go");
-    deletes.requireNothingLeft();
+    drops.awaitDeleted(
+        table.id(), TIMEOUT, "[DROP-2/goes] the table is dropped once the lock is released");
+    drops.assertNothingLeft();
   }
 
   @Test
-  void aStatementsTimeDefers() throws Exception {
-    StoredTable table = cities.create("Cities");
+  void defersDropAfterStatementTimeout() throws Exception {
+    StoredTable table = fixture.create("Cities");
     set("statement_timeout = '300ms'");
-    try (Connection holder = deletes.holding(Cities.relation(table, 0), "ROW EXCLUSIVE")) {
-      requireDeferred(table, "[DROP-2/statement-timeout] a statement's time-out defers the delete");
+    try (Connection holder = drops.lockRelation(TableFixture.relation(table, 0), "ROW EXCLUSIVE")) {
+      assertDeferred(table, "[DROP-2/statement-timeout] a statement timeout defers the delete");
       holder.rollback();
     }
-    deletes.awaitGone(table.id(), SOON, "[DROP-2/goes] it goes when its holder lets go");
-    deletes.requireNothingLeft();
+    drops.awaitDeleted(
+        table.id(), TIMEOUT, "[DROP-2/goes] the table is dropped once the lock is released");
+    drops.assertNothingLeft();
   }
 
   @Test
-  void whatIsNoWaitIsLoggedAndLeftToTheNormalCadence() throws Exception {
-    StoredTable table = cities.create("Cities");
-    cities.execute("CREATE VIEW seen AS SELECT p FROM " + Cities.relation(table, 0));
-    requireDeferred(table, "[DROP-2/view] what stands in the way for good leaves a table DELETING");
-    long passes = cities.poller().passes();
-    cities.wake();
+  void retriesFailedDropAtIdleInterval() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    fixture.execute("CREATE VIEW seen AS SELECT p FROM " + TableFixture.relation(table, 0));
+    assertDeferred(table, "[DROP-2/view] a dependent view leaves the table DELETING");
+    long passes = fixture.pollerState().passes();
+    fixture.wakePoller();
     assertFalse(
-        deletes
+        drops
             .awaitPoller(
                 state -> state.passes() > passes && state.deferred().size() == 1,
-                "[DROP-2/told] a drop that failed is shown")
+                "[DROP-2/told] a failed drop is listed as deferred")
             .active(),
-        "[DROP-2/normal-cadence] a drop that failed is not tried every second");
-    cities.execute("DROP VIEW seen");
-    cities.wake();
-    deletes.awaitGone(table.id(), SOON, "[DROP-2/goes] it goes when the view is gone");
-    deletes.requireNothingLeft();
+        "[DROP-2/normal-cadence] a failed drop is not retried every second");
+    fixture.execute("DROP VIEW seen");
+    fixture.wakePoller();
+    drops.awaitDeleted(
+        table.id(), TIMEOUT, "[DROP-2/goes] the table is dropped once the view is removed");
+    drops.assertNothingLeft();
   }
 
-  /** Its caller is gone: nothing was promised, so nothing happened. */
+  /** The delete is one transaction, so canceling it leaves the table unchanged. */
   @Test
   @Tag("DROP-10")
-  void aDeleteThatIsCancelledChangesNothing() throws Exception {
-    StoredTable table = cities.create("Cities");
-    cities.load(table, 0, 20, 10);
-    try (Connection holder = deletes.holding(Cities.relation(table, 0), "ROW EXCLUSIVE")) {
+  void canceledDeleteIsAllOrNothing() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    fixture.load(table, 0, 20, 10);
+    try (Connection holder = drops.lockRelation(TableFixture.relation(table, 0), "ROW EXCLUSIVE")) {
       assertThrows(
           StorageException.class,
           () -> {
             Optional<StoredTable> unused =
-                cities.storage().delete(table.id(), Deadline.after(Duration.ofMillis(300)));
+                fixture.storage().delete(table.id(), Deadline.after(Duration.ofMillis(300)));
           },
-          "[DROP-10/cancelled] a delete whose deadline passes while it waits says so");
+          "[DROP-10/cancelled] a delete fails if its deadline expires during a lock wait");
       holder.rollback();
     }
     assertEquals(
         Optional.of(table),
-        cities.storage().describe(table.id(), Cities.soon()),
-        "[DROP-10/unchanged] and leaves the table as it was");
-    assertEquals(20, Cities.drain(cities.open("Cities").items()).size());
+        fixture.storage().describe(table.id(), TableFixture.defaultDeadline()),
+        "[DROP-10/unchanged] a canceled delete leaves the table unchanged");
+    assertEquals(20, TableFixture.drain(fixture.open("Cities").items()).size());
   }
 }

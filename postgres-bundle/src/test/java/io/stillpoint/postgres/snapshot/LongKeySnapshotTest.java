@@ -17,18 +17,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Keys that PostgreSQL's index has only in part, and whose order it therefore does not know, come
- * in their order all the same.
+ * Tests that snapshots return keys in order even if the keys are longer than the indexed prefix.
  */
 @Tag("PG-10")
 class LongKeySnapshotTest {
-  /** Its joined form, and 22 bytes of a sort key, are what the index has. */
+  /** This partition key and 22 bytes of a sort key exactly fill the indexed prefix. */
   private static final Bytes PARTITION = Bytes.utf8("m".repeat(1000));
 
   private final long seed = Long.getLong("stillpoint.seed", System.nanoTime());
   private final Random random = new Random(seed);
 
-  /** Short keys around two families that begin alike, each with one that the index has whole. */
+  /**
+   * Returns short keys and two groups of long keys. Each group shares a prefix and includes the key
+   * equal to it.
+   */
   private List<EntryKey> keys() {
     List<EntryKey> keys = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
@@ -48,7 +50,7 @@ class LongKeySnapshotTest {
   }
 
   @Test
-  void theyComeInTheirOrder() {
+  void returnsLongKeysInOrder() {
     StepListener smallPages =
         new StepListener() {
           @Override
@@ -56,21 +58,21 @@ class LongKeySnapshotTest {
             return 7;
           }
         };
-    try (Cities cities = new Cities(smallPages, TestLayout.SHARED)) {
-      StoredTable table = cities.create("Cities");
+    try (TableFixture fixture = new TableFixture(smallPages, TestLayout.SHARED)) {
+      StoredTable table = fixture.create("Cities");
       List<EntryKey> keys = keys();
       for (int space : List.of(Spaces.FIRST_INDEX, Spaces.ITEMS)) {
-        cities
+        fixture
             .storage()
             .load(
                 table.at(),
                 space,
                 keys.stream().map(key -> new Entry(key, WriteId.fresh(), value())).toList(),
-                Cities.soon());
+                TableFixture.defaultDeadline());
       }
-      try (TableSnapshot snapshot = cities.open("Cities")) {
-        requireOrder(keys, Cities.drain(snapshot.entries(Spaces.FIRST_INDEX)));
-        requireOrder(keys, Cities.drain(snapshot.items()));
+      try (TableSnapshot snapshot = fixture.open("Cities")) {
+        assertOrder(keys, TableFixture.drain(snapshot.entries(Spaces.FIRST_INDEX)));
+        assertOrder(keys, TableFixture.drain(snapshot.items()));
       }
     }
   }
@@ -79,7 +81,7 @@ class LongKeySnapshotTest {
     return Bytes.wrap(new byte[20]);
   }
 
-  private void requireOrder(List<EntryKey> keys, List<Entry> read) {
+  private void assertOrder(List<EntryKey> keys, List<Entry> read) {
     assertEquals(
         new ArrayList<>(new TreeSet<>(keys)),
         read.stream().map(Entry::key).toList(),

@@ -14,86 +14,93 @@ import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.postgres.Wire;
-import io.stillpoint.postgres.Wire.Fault;
+import io.stillpoint.postgres.FaultProxy;
+import io.stillpoint.postgres.FaultProxy.Fault;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a batch comes to whose session is cut at any of its round trips. */
+/** Tests the reported outcome of a batch whose connection is lost at each of its round trips. */
 @Tag("DDB-12")
 class LostCommitTest {
-  private final Wire wire = new Wire();
-  private final Cities cities = new Cities(StepListener.NONE, TestLayout.SHARED, wire.port());
-  private final StoredTable table = cities.create("Cities");
+  private final FaultProxy proxy = new FaultProxy();
+  private final TableFixture fixture =
+      new TableFixture(StepListener.NONE, TestLayout.SHARED, proxy.port());
+  private final StoredTable table = fixture.create("Cities");
 
   @AfterEach
   void close() {
-    cities.close();
-    wire.close();
+    fixture.close();
+    proxy.close();
   }
 
-  /** Two deletes, which leave nothing that could prove them. */
+  /** Commits two deletes, which leave no write ID to prove that they were applied. */
   private CommitOutcome delete() {
     List<Change> changes =
         IntStream.range(0, 2)
             .mapToObj(i -> new EntryKey(Bytes.utf8(String.format("%08d", i)), Bytes.EMPTY))
             .map(key -> Change.delete(table.id(), Spaces.ITEMS, key, Expectation.any()))
             .toList();
-    return cities
+    return fixture
         .storage()
-        .commit(new Batch(WriteId.fresh(), List.of(table.at()), changes), Cities.soon())
+        .commit(
+            new Batch(WriteId.fresh(), List.of(table.at()), changes),
+            TableFixture.defaultDeadline())
         .toCompletableFuture()
         .join();
   }
 
   private long items() {
-    return cities.storage().measure(table.at(), Spaces.ITEMS, Cities.soon()).entries();
+    return fixture
+        .storage()
+        .measure(table.at(), Spaces.ITEMS, TableFixture.defaultDeadline())
+        .entries();
   }
 
-  /** Runs the deletes with a fault; null when they have no such round trip. */
+  /** Runs the deletes with a fault. Returns null if they finish before that round trip. */
   private CommitOutcome deleteWith(Fault fault, int roundTrip) {
-    cities.load(table, 0, 2, 10);
-    String items = Cities.relation(table, Spaces.ITEMS).substring("stillpoint.".length());
-    wire.arm(Bytes.utf8("LOCK TABLE " + items).array(), 1, roundTrip, fault);
+    fixture.load(table, 0, 2, 10);
+    String items = TableFixture.relation(table, Spaces.ITEMS).substring("stillpoint.".length());
+    proxy.arm(Bytes.utf8("LOCK TABLE " + items).array(), 1, roundTrip, fault);
     CommitOutcome outcome = delete();
-    return wire.disarm() ? outcome : null;
+    return proxy.disarm() ? outcome : null;
   }
 
   @Test
-  void aCommitThatTheServerNeverHadIsKnownNotToBeApplied() {
-    boolean transients = false;
+  void reportsNotAppliedWhenCommitNeverArrives() {
+    boolean sawTransient = false;
     CommitOutcome outcome = deleteWith(Fault.CUT_BEFORE, 1);
     for (int roundTrip = 2; outcome != null; roundTrip++) {
       if (outcome instanceof CommitOutcome.Transient) {
-        transients = true;
-        assertEquals(2, items(), "[DDB-12/not-applied] what is called not applied is not");
+        sawTransient = true;
+        assertEquals(
+            2, items(), "[DDB-12/not-applied] a batch reported as not applied has no effect");
       } else {
         assertInstanceOf(
             CommitOutcome.Applied.class,
             outcome,
-            "[DDB-12/aborted] PostgreSQL knows that the transaction was undone");
+            "[DDB-12/aborted] the outcome is not unknown if PostgreSQL reports a rollback");
         assertEquals(0, items());
       }
       outcome = deleteWith(Fault.CUT_BEFORE, roundTrip);
     }
-    assertTrue(transients, "one of the cuts was at the COMMIT");
+    assertTrue(sawTransient, "one of the faults hit the COMMIT");
   }
 
   @Test
-  void aCommitWhoseAnswerWasLostIsNotCalledUndone() {
-    boolean unknowns = false;
+  void neverReportsNotAppliedWhenResponseIsLost() {
+    boolean sawUnknown = false;
     CommitOutcome outcome = deleteWith(Fault.CUT_AFTER, 1);
     for (int roundTrip = 2; outcome != null; roundTrip++) {
       assertFalse(
           outcome instanceof CommitOutcome.Transient,
-          "[DDB-12/committed] what was committed is not called undone");
-      unknowns |= outcome instanceof CommitOutcome.Unknown;
+          "[DDB-12/committed] a committed batch is never reported as not applied");
+      sawUnknown |= outcome instanceof CommitOutcome.Unknown;
       assertEquals(0, items());
       outcome = deleteWith(Fault.CUT_AFTER, roundTrip);
     }
-    assertTrue(unknowns, "one of the cuts was at the COMMIT");
+    assertTrue(sawUnknown, "one of the faults hit the COMMIT");
   }
 }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.postgres.LockWaits;
-import io.stillpoint.postgres.Patience;
 import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestTimeouts;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -22,35 +22,35 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Many deletes at once, and opens beside them, on the ten connections of a pool. */
+/** Tests that concurrent deletes and snapshot opens do not deadlock a pool of ten connections. */
 @Tag("PG-5")
 class ManyDeletesTest {
-  private final Cities cities = new Cities(StepListener.NONE, layout());
-  private final Deletes deletes = new Deletes(cities);
+  private final TableFixture fixture = new TableFixture(StepListener.NONE, layout());
+  private final DropFixture drops = new DropFixture(fixture);
 
-  /** Where the instance keeps its catalog. */
+  /** Returns the layout to test. A subclass overrides it. */
   TestLayout layout() {
     return TestLayout.SHARED;
   }
 
   @AfterEach
   void close() {
-    cities.close();
+    fixture.close();
   }
 
   @Test
-  void manyDeletesAtOnceAllFinish() throws Exception {
+  void completesMoreDeletesThanConnections() throws Exception {
     List<StoredTable> tables = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
-      tables.add(cities.create("t" + i));
+      tables.add(fixture.create("t" + i));
     }
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       List<Future<Optional<StoredTable>>> all = new ArrayList<>();
-      tables.forEach(table -> all.add(threads.submit(() -> deletes.delete(table))));
-      for (Future<Optional<StoredTable>> one : all) {
+      tables.forEach(table -> all.add(threads.submit(() -> drops.delete(table))));
+      for (Future<Optional<StoredTable>> delete : all) {
         try {
-          one.get(60, TimeUnit.SECONDS);
+          delete.get(60, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
           throw new AssertionError(
               "[PG-5/all-finish] twenty deletes on ten connections finish; seen: " + e, e);
@@ -60,41 +60,44 @@ class ManyDeletesTest {
       threads.shutdownNow();
     }
     for (StoredTable table : tables) {
-      deletes.awaitGone(table.id(), Patience.usual(), "[PG-5/gone] every deleted table goes");
+      drops.awaitDeleted(
+          table.id(), TestTimeouts.standard(), "[PG-5/gone] every deletion completes");
     }
-    deletes.requireNothingLeft();
+    drops.assertNothingLeft();
   }
 
-  /** They have nine of ten connections, for as long as the test wants. */
+  /** The blocked deletes occupy nine of the ten connections. */
   @Test
-  void anOpenCompletesWhileNineDeletesWait() throws Exception {
-    StoredTable table = cities.create("Cities");
-    cities.load(table, 0, 20, 10);
+  void opensSnapshotWhileNineDeletesWait() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    fixture.load(table, 0, 20, 10);
     List<StoredTable> others = new ArrayList<>();
     for (int i = 0; i < 9; i++) {
-      others.add(cities.create("t" + i));
+      others.add(fixture.create("t" + i));
     }
     ExecutorService threads = Executors.newCachedThreadPool();
-    try (Connection holder = TestServer.connect(cities.catalog);
+    try (Connection holder = TestServer.connect(fixture.catalog);
         Statement statement = holder.createStatement()) {
       holder.setAutoCommit(false);
       statement.execute("SELECT * FROM stillpoint.tables WHERE name LIKE 't%' FOR UPDATE");
       List<Future<Optional<StoredTable>>> all = new ArrayList<>();
-      others.forEach(other -> all.add(threads.submit(() -> deletes.delete(other))));
+      others.forEach(other -> all.add(threads.submit(() -> drops.delete(other))));
       LockWaits.await(
-          cities.catalog, "transactionid", 9, all.get(0), "nine deletes wait for their rows");
+          fixture.catalog, "transactionid", 9, all.get(0), "nine deletes wait for their rows");
       Future<Integer> items =
-          threads.submit(() -> Cities.drain(cities.open("Cities").items()).size());
+          threads.submit(() -> TableFixture.drain(fixture.open("Cities").items()).size());
       try {
         assertEquals(20, items.get(3, TimeUnit.SECONDS));
       } catch (TimeoutException e) {
         throw new AssertionError(
-            "[PG-5/one-connection] an open needs one connection and waits for no delete", e);
+            "[PG-5/one-connection] opening a snapshot needs one connection and does not "
+                + "wait for deletes",
+            e);
       }
-      assertTrue(all.stream().noneMatch(Future::isDone), "the deletes waited meanwhile");
+      assertTrue(all.stream().noneMatch(Future::isDone), "the deletes are still blocked");
       holder.rollback();
-      for (Future<Optional<StoredTable>> one : all) {
-        assertEquals(Optional.empty(), one.get(20, TimeUnit.SECONDS));
+      for (Future<Optional<StoredTable>> delete : all) {
+        assertEquals(Optional.empty(), delete.get(20, TimeUnit.SECONDS));
       }
     } finally {
       threads.shutdownNow();

@@ -34,12 +34,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Opens of snapshots and deletions of the same table, in every order. */
+/** Tests the interleavings of opening a snapshot and deleting the same table. */
 class OpenAndDeleteTest {
   private static final int PAIRS = Integer.getInteger("stillpoint.rounds", 1) > 1 ? 80 : 20;
 
-  /** Deletes a table where an open passes by, on the opening thread itself. */
-  static final class Deleting implements StepListener {
+  /** Runs a test's actions at the steps of an open or delete, on the calling thread. */
+  static final class StepActions implements StepListener {
     volatile Runnable afterDefinition = () -> {};
     volatile Runnable beforeLocks = () -> {};
     volatile Runnable beforeItems = () -> {};
@@ -71,122 +71,123 @@ class OpenAndDeleteTest {
     }
   }
 
-  final Deleting steps = new Deleting();
-  final Cities cities = new Cities(steps, layout());
+  final StepActions steps = new StepActions();
+  final TableFixture fixture = new TableFixture(steps, layout());
 
-  /** Where the instance keeps its catalog. */
+  /** Returns the layout to test. A subclass overrides it. */
   TestLayout layout() {
     return TestLayout.SHARED;
   }
 
   @AfterEach
   void close() {
-    cities.close();
+    fixture.close();
   }
 
   final Optional<StoredTable> delete(StoredTable table) {
-    return cities.storage().delete(table.id(), Cities.soon());
+    return fixture.storage().delete(table.id(), TableFixture.defaultDeadline());
   }
 
-  final void awaitGone(TableId table) {
-    Deadline deadline = Cities.soon();
-    while (cities.storage().describe(table, Cities.soon()).isPresent()) {
+  final void awaitDeleted(TableId table) {
+    Deadline deadline = TableFixture.defaultDeadline();
+    while (fixture.storage().describe(table, TableFixture.defaultDeadline()).isPresent()) {
       assertFalse(
-          deadline.hasPassed(), "[DROP-6/goes-away] a DELETING table goes by itself within 20 s");
+          deadline.hasPassed(), "[DROP-6/goes-away] a DELETING table is removed within 20 s");
       Thread.onSpinWait();
     }
   }
 
-  /** Relations of tables, and tables: what is left over is an orphan. */
-  final void requireNoOrphan() throws SQLException {
-    new Deletes(cities).requireNothingLeft();
+  final void assertNoOrphans() throws SQLException {
+    new DropFixture(fixture).assertNothingLeft();
   }
 
   @Test
   @Tag("PG-6")
-  void aDeleteBetweenTheInstantAndTheLockMakesTheTableNotFound() throws Exception {
-    StoredTable table = cities.create("Cities");
-    cities.load(table, 0, 20, 10);
-    int free = cities.freePermits();
+  void handlesDeleteAfterDefinitionIsRead() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    fixture.load(table, 0, 20, 10);
+    int free = fixture.freePermits();
     steps.afterDefinition = () -> assertEquals(Optional.empty(), delete(table));
     assertThrows(
         TableNotFoundException.class,
-        () -> cities.open("Cities"),
-        "[PG-6/not-found] a table that went before it was locked is not found");
-    assertEquals(free, cities.freePermits());
-    requireNoOrphan();
+        () -> fixture.open("Cities"),
+        "[PG-6/not-found] a table dropped before the snapshot locks it is not found");
+    assertEquals(free, fixture.freePermits());
+    assertNoOrphans();
   }
 
   @Test
   @Tag("PG-6")
-  void aDeleteAfterTheLockIsDeferred() throws Exception {
-    StoredTable table = cities.create("Cities");
-    cities.load(table, 0, 20, 10);
+  void defersDeleteAfterRelationsAreLocked() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    fixture.load(table, 0, 20, 10);
     steps.beforeItems =
         () ->
             assertTrue(
                 delete(table).isPresent(),
                 "[PG-6/deferred] a table that is locked is DELETING until its reader is done");
-    EntryCursor items = cities.open("Cities").items();
-    assertEquals(20, Cities.drain(items).size());
-    awaitGone(table.id());
-    requireNoOrphan();
+    EntryCursor items = fixture.open("Cities").items();
+    assertEquals(20, TableFixture.drain(items).size());
+    awaitDeleted(table.id());
+    assertNoOrphans();
   }
 
   @Test
   @Tag("DROP-1")
   @Tag("DROP-6")
-  void aTableThatIsReadIsDeletingUntilItsReaderIsDone() throws Exception {
-    StoredTable table = cities.create("Cities");
-    cities.load(table, 0, 100, 10);
-    TableSnapshot snapshot = cities.open("Cities");
+  void staysDeletingUntilSnapshotEnds() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    fixture.load(table, 0, 100, 10);
+    TableSnapshot snapshot = fixture.open("Cities");
     EntryCursor items = snapshot.items();
     items.next();
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     StoredTable deleting = delete(table).orElseThrow();
-    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     assertTrue(
         millis < 900,
         () -> "[DROP-1/at-once] a delete does not wait for a reader; seen: " + millis + " ms");
     assertEquals(TableState.DELETING, deleting.state());
     assertEquals(Optional.of(deleting), delete(table), "deleting it again changes nothing");
-    assertThrows(TableInUseException.class, () -> cities.open("Cities"));
-    assertThrows(TableInUseException.class, () -> cities.create("Cities"));
-    assertEquals(99, Cities.drain(items).size());
-    awaitGone(table.id());
-    requireNoOrphan();
-    cities.create("Cities");
+    assertThrows(TableInUseException.class, () -> fixture.open("Cities"));
+    assertThrows(TableInUseException.class, () -> fixture.create("Cities"));
+    assertEquals(99, TableFixture.drain(items).size());
+    awaitDeleted(table.id());
+    assertNoOrphans();
+    fixture.create("Cities");
   }
 
-  /** It is met by the probe, not by a second's wait. */
+  /** The check for readers must find it, so that the delete does not wait for the lock timeout. */
   @Test
   @Tag("DROP-1")
-  void aReaderOfAnIndexAloneDefersTheDelete() throws Exception {
-    StoredTable table = cities.create("Cities");
-    try (Connection reader = TestServer.connect(cities.database);
+  void defersImmediatelyForIndexReader() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    try (Connection reader = TestServer.connect(fixture.database);
         Statement statement = reader.createStatement()) {
       reader.setAutoCommit(false);
-      statement.execute("LOCK TABLE " + Cities.relation(table, 16) + " IN ACCESS SHARE MODE");
-      long began = System.nanoTime();
+      statement.execute("LOCK TABLE " + TableFixture.relation(table, 16) + " IN ACCESS SHARE MODE");
+      long startNanos = System.nanoTime();
       assertEquals(TableState.DELETING, delete(table).orElseThrow().state());
-      long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+      long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
       assertTrue(
           millis < 900,
           () ->
-              "[DROP-1/index-reader] an index's reader is not waited for; seen: " + millis + " ms");
+              "[DROP-1/index-reader] a delete does not wait for an index reader; seen: "
+                  + millis
+                  + " ms");
       reader.rollback();
     }
-    awaitGone(table.id());
-    requireNoOrphan();
+    awaitDeleted(table.id());
+    assertNoOrphans();
   }
 
-  /** The probe did not see it; the drops do, and take back what they have done. */
+  /** The reader arrives after the check, so a drop times out and the earlier drops roll back. */
   @Test
   @Tag("PG-6")
-  void aReaderOfAnIndexThatComesAfterTheProbeDefersTheDelete() throws Exception {
-    StoredTable table = cities.create("Cities");
-    cities.load(table, 0, 20, 10);
-    try (Connection reader = TestServer.connect(cities.database);
+  void defersForReaderThatArrivesAfterCheck() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    fixture.load(table, 0, 20, 10);
+    try (Connection reader = TestServer.connect(fixture.database);
         Statement statement = reader.createStatement()) {
       reader.setAutoCommit(false);
       steps.beforeDrops =
@@ -194,7 +195,7 @@ class OpenAndDeleteTest {
             steps.beforeDrops = () -> {};
             try {
               statement.execute(
-                  "LOCK TABLE " + Cities.relation(table, 16) + " IN ACCESS SHARE MODE");
+                  "LOCK TABLE " + TableFixture.relation(table, 16) + " IN ACCESS SHARE MODE");
             } catch (SQLException e) {
               throw new AssertionError(e);
             }
@@ -202,98 +203,100 @@ class OpenAndDeleteTest {
       assertEquals(
           Optional.of(TableState.DELETING),
           delete(table).map(StoredTable::state),
-          "[PG-6/late-reader] a table that somebody reads is DELETING, whenever they came");
+          "[PG-6/late-reader] a reader that arrives after the check also defers the delete");
       assertEquals(
           2,
-          new Deletes(cities)
+          new DropFixture(fixture)
               .count(
                   "SELECT count(*) FROM pg_tables WHERE schemaname = 'stillpoint'"
                       + " AND tablename ~ '_(items|x16)$'"),
-          "[PG-6/all-or-none] no relation goes while another is held");
+          "[PG-6/all-or-none] no relation is dropped while another is locked");
       reader.rollback();
     }
-    awaitGone(table.id());
-    requireNoOrphan();
+    awaitDeleted(table.id());
+    assertNoOrphans();
   }
 
-  /** A plain reader's end is not told to anybody: the server looks. */
+  /** An external reader does not wake the poller, which must find out by polling. */
   @Test
   @Tag("DROP-8")
-  void aTableThatAnotherSessionReadsGoesWhenThatEnds() throws Exception {
-    StoredTable table = cities.create("Cities");
-    try (Connection reader = TestServer.connect(cities.database);
+  void dropsTableAfterExternalReaderFinishes() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    try (Connection reader = TestServer.connect(fixture.database);
         Statement statement = reader.createStatement()) {
       reader.setAutoCommit(false);
-      statement.execute("LOCK TABLE " + Cities.relation(table, 0) + " IN ACCESS SHARE MODE");
+      statement.execute("LOCK TABLE " + TableFixture.relation(table, 0) + " IN ACCESS SHARE MODE");
       assertEquals(TableState.DELETING, delete(table).orElseThrow().state());
       reader.commit();
-      awaitGone(table.id());
-      requireNoOrphan();
+      awaitDeleted(table.id());
+      assertNoOrphans();
     }
   }
 
   @Test
   @Tag("DDB-5")
-  void anIndexThatIsDroppedLeavesNoRelation() throws Exception {
-    StoredTable table = cities.create("Cities");
-    // Its first look must not be what finds the relation.
-    new Deletes(cities)
-        .awaitPoller(state -> state.passes() > 0, "the poller has looked at its start");
+  void dropsRelationOfDeletedIndex() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    // Wait for the startup pass, so that only a wake-up can cause the drop.
+    new DropFixture(fixture)
+        .awaitPoller(state -> state.passes() > 0, "the poller has run its startup pass");
     StoredTable altered =
-        cities
+        fixture
             .storage()
-            .alter(table.id(), table.revision(), table.document(), Spaces.FIXED, Cities.soon());
+            .alter(
+                table.id(),
+                table.revision(),
+                table.document(),
+                Spaces.FIXED,
+                TableFixture.defaultDeadline());
     assertEquals(Spaces.FIXED, altered.spaces());
     Deadline deadline = Deadline.after(Duration.ofSeconds(5));
-    try (Connection connection = TestServer.connect(cities.database);
+    try (Connection connection = TestServer.connect(fixture.database);
         Statement statement = connection.createStatement()) {
-      boolean there = true;
-      while (there) {
+      boolean exists = true;
+      while (exists) {
         try (ResultSet rows =
             statement.executeQuery(
-                "SELECT to_regclass('" + Cities.relation(table, 16) + "') IS NOT NULL")) {
+                "SELECT to_regclass('" + TableFixture.relation(table, 16) + "') IS NOT NULL")) {
           rows.next();
-          there = rows.getBoolean(1);
+          exists = rows.getBoolean(1);
         }
         assertFalse(
-            there && deadline.hasPassed(),
+            exists && deadline.hasPassed(),
             "[DDB-5/index-gone] a dropped index's relation is dropped within 5 s");
       }
     }
   }
 
-  /**
-   * Each begins by turns when the other is half way; who wins is left to chance, what is left over
-   * is not.
-   */
+  /** Alternately starts a delete during an open and an open during a delete. Either may win. */
   @Test
   @Tag("PG-6")
   @Tag("properties")
-  void pairsOfOpensAndDeletesLeaveNoOrphan() throws Exception {
-    Set<Optional<TableState>> left = new HashSet<>();
+  void racingOpensAndDeletesLeaveNoOrphans() throws Exception {
+    Set<Optional<TableState>> outcomes = new HashSet<>();
     for (int i = 0; i < PAIRS; i++) {
-      StoredTable table = cities.create("Cities");
-      cities.load(table, 0, 20, 10);
+      StoredTable table = fixture.create("Cities");
+      fixture.load(table, 0, 20, 10);
       Supplier<Optional<TableState>> delete = () -> delete(table).map(StoredTable::state);
       CompletableFuture<Optional<TableState>> deleted = new CompletableFuture<>();
       if (i % 2 == 0) {
         steps.afterDefinition = once(() -> deleted.completeAsync(delete));
-        readWholeOrNothing(deleted);
+        readAllOrNothing(deleted);
       } else {
         AtomicReference<CompletableFuture<Void>> read = new AtomicReference<>();
         steps.beforeDrops =
-            once(() -> read.set(CompletableFuture.runAsync(() -> readWholeOrNothing(deleted))));
+            once(() -> read.set(CompletableFuture.runAsync(() -> readAllOrNothing(deleted))));
         deleted.complete(delete.get());
         read.get().get(30, TimeUnit.SECONDS);
       }
-      left.add(deleted.get(30, TimeUnit.SECONDS));
-      awaitGone(table.id());
-      requireNoOrphan();
+      outcomes.add(deleted.get(30, TimeUnit.SECONDS));
+      awaitDeleted(table.id());
+      assertNoOrphans();
     }
     assertEquals(
         Set.of(Optional.empty(), Optional.of(TableState.DELETING)),
-        left,
-        "[PG-6/both] some deletes end in the request, others wait for the reader");
+        outcomes,
+        "[PG-6/both] some deletes complete immediately and others are deferred");
   }
 
   private static Runnable once(Runnable action) {
@@ -305,17 +308,22 @@ class OpenAndDeleteTest {
     };
   }
 
-  /** Reads a table that is being deleted, and is not done with it before the delete is. */
-  private void readWholeOrNothing(CompletableFuture<?> deleted) {
-    try (TableSnapshot snapshot = cities.open("Cities")) {
+  /**
+   * Reads a table that is being deleted, keeping the snapshot open until the delete call returns.
+   */
+  private void readAllOrNothing(CompletableFuture<?> deleted) {
+    try (TableSnapshot snapshot = fixture.open("Cities")) {
       EntryCursor items = snapshot.items();
       items.next();
       Object unused = deleted.get(30, TimeUnit.SECONDS);
-      assertEquals(19, Cities.drain(items).size(), "[PG-6/whole] never short and clean");
+      assertEquals(
+          19,
+          TableFixture.drain(items).size(),
+          "[PG-6/whole] a snapshot that ends without an error is complete");
     } catch (TableNotFoundException | TableInUseException e) {
       // The delete came first.
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
-      throw new AssertionError("the delete does not end", e);
+      throw new AssertionError("the delete did not complete", e);
     }
   }
 }

@@ -8,8 +8,8 @@ import io.stillpoint.api.storage.Orphan;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.postgres.FaultProxy;
 import io.stillpoint.postgres.TestServer;
-import io.stillpoint.postgres.Wire;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -22,14 +22,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Data without a table is found and removed, and nothing else is. */
+/** Tests that orphans are found and reclaimed, and that other relations never are. */
 @Tag("DROP-11")
 class OrphansTest {
-  /** Fewer than a creation has. */
-  private static final int LEAST_STATEMENTS = 3;
+  /** A lower bound on the statements of a creation. */
+  private static final int MIN_STATEMENTS = 3;
 
-  private final Wire wire = new Wire();
-  final Cities cities = new Cities(StepListener.NONE, layout(), wire.port());
+  private final FaultProxy proxy = new FaultProxy();
+  final TableFixture fixture = new TableFixture(StepListener.NONE, layout(), proxy.port());
 
   TestLayout layout() {
     return TestLayout.SHARED;
@@ -37,28 +37,28 @@ class OrphansTest {
 
   @AfterEach
   void close() {
-    cities.close();
-    wire.close();
+    fixture.close();
+    proxy.close();
   }
 
-  /** A table whose row is gone, as where an older catalog was restored. */
-  StoredTable lost(String name) {
-    StoredTable table = cities.create(name);
-    cities.load(table, 0, 20, 10);
+  /** Creates a table and deletes its catalog row, as restoring an older catalog would. */
+  StoredTable createOrphaned(String name) {
+    StoredTable table = fixture.create(name);
+    fixture.load(table, 0, 20, 10);
     TestServer.execute(
-        cities.catalog, "DELETE FROM stillpoint.tables WHERE id = '" + table.id() + "'");
+        fixture.catalog, "DELETE FROM stillpoint.tables WHERE id = '" + table.id() + "'");
     return table;
   }
 
   static List<String> relations(StoredTable table) {
-    String items = Cities.relation(table, Spaces.ITEMS).substring("stillpoint.".length());
+    String items = TableFixture.relation(table, Spaces.ITEMS).substring("stillpoint.".length());
     String base = items.substring(0, items.length() - "items".length());
     return List.of(items, base + "other", base + "x" + Spaces.FIRST_INDEX);
   }
 
   private List<String> allRelations() throws SQLException {
     List<String> names = new ArrayList<>();
-    try (Connection connection = TestServer.connect(cities.database);
+    try (Connection connection = TestServer.connect(fixture.database);
         Statement statement = connection.createStatement();
         ResultSet rows =
             statement.executeQuery(
@@ -71,97 +71,112 @@ class OrphansTest {
   }
 
   private List<String> orphans() {
-    return cities.storage().diagnostics().orphans(Cities.soon()).stream()
+    return fixture.storage().diagnostics().orphans(TableFixture.defaultDeadline()).stream()
         .map(Orphan::name)
         .toList();
   }
 
-  void requireWhole(StoredTable table, int items, String promise) {
+  void assertItemCount(StoredTable table, int items, String message) {
     assertEquals(
         items,
-        cities.storage().measure(table.at(), Spaces.ITEMS, Cities.soon()).entries(),
-        promise);
+        fixture
+            .storage()
+            .measure(table.at(), Spaces.ITEMS, TableFixture.defaultDeadline())
+            .entries(),
+        message);
   }
 
   @Test
-  void whatBelongsToNoTableIsFoundAndRemoved() throws Exception {
-    StoredTable kept = cities.create("Cities");
-    cities.load(kept, 0, 20, 10);
+  void findsAndReclaimsOnlyOrphans() throws Exception {
+    StoredTable kept = fixture.create("Cities");
+    fixture.load(kept, 0, 20, 10);
     assertEquals(List.of(), orphans());
-    StoredTable lost = lost("Lost");
-    assertEquals(relations(lost), orphans(), "[DROP-11/found] every relation of a lost table");
-    assertTrue(
-        cities.storage().diagnostics().orphans(Cities.soon()).stream()
-            .allMatch(orphan -> orphan.bytes() > 0));
-    List<String> asked = new ArrayList<>(allRelations());
-    asked.add("tables");
+    StoredTable orphaned = createOrphaned("Lost");
     assertEquals(
-        relations(lost),
-        cities.storage().diagnostics().reclaim(asked, Cities.soon()),
-        "[DROP-11/kept] what belongs to a table stays, whoever names it");
-    requireWhole(kept, 20, "[DROP-11/kept] a table has its items");
+        relations(orphaned),
+        orphans(),
+        "[DROP-11/found] every relation of a table without a catalog row is listed");
+    assertTrue(
+        fixture.storage().diagnostics().orphans(TableFixture.defaultDeadline()).stream()
+            .allMatch(orphan -> orphan.bytes() > 0));
+    List<String> requested = new ArrayList<>(allRelations());
+    requested.add("tables");
+    assertEquals(
+        relations(orphaned),
+        fixture.storage().diagnostics().reclaim(requested, TableFixture.defaultDeadline()),
+        "[DROP-11/kept] a relation that belongs to a table is kept even if requested");
+    assertItemCount(kept, 20, "[DROP-11/kept] the other table keeps its items");
     assertEquals(relations(kept), allRelations().stream().sorted().toList());
     assertEquals(List.of(), orphans());
   }
 
-  /** Somebody reads it: that is said, and it stays. */
   @Test
-  void whatIsInUseStays() throws Exception {
-    StoredTable lost = lost("Lost");
-    try (Connection reader = TestServer.connect(cities.database);
+  void keepsOrphanThatIsInUse() throws Exception {
+    StoredTable orphaned = createOrphaned("Lost");
+    try (Connection reader = TestServer.connect(fixture.database);
         Statement statement = reader.createStatement()) {
       reader.setAutoCommit(false);
-      statement.execute("LOCK TABLE " + Cities.relation(lost, Spaces.ITEMS) + " IN SHARE MODE");
+      statement.execute(
+          "LOCK TABLE " + TableFixture.relation(orphaned, Spaces.ITEMS) + " IN SHARE MODE");
       assertEquals(
-          List.of(), cities.storage().diagnostics().reclaim(relations(lost), Cities.soon()));
+          List.of(),
+          fixture
+              .storage()
+              .diagnostics()
+              .reclaim(relations(orphaned), TableFixture.defaultDeadline()));
     }
-    assertEquals(relations(lost), orphans());
+    assertEquals(relations(orphaned), orphans());
     assertEquals(
-        relations(lost), cities.storage().diagnostics().reclaim(relations(lost), Cities.soon()));
+        relations(orphaned),
+        fixture
+            .storage()
+            .diagnostics()
+            .reclaim(relations(orphaned), TableFixture.defaultDeadline()));
   }
 
-  /** At each statement of a creation, its relations are looked at and asked for. */
+  /** Pauses a creation at each statement, and tries to list and reclaim its relations. */
   @Test
-  void aTableThatIsBeingCreatedIsNeverNamed() throws Exception {
-    StoredTable model = cities.create("Model");
-    int heldAt = 0;
-    for (int statement = 1; heldAt == statement - 1; statement++) {
+  void ignoresTableBeingCreated() throws Exception {
+    StoredTable model = fixture.create("Model");
+    int pausedAt = 0;
+    for (int statement = 1; pausedAt == statement - 1; statement++) {
       String name = "Created" + statement;
       TableId id = TableId.random();
-      wire.arm(
-          BoundariesTest.bytes(id),
+      proxy.arm(
+          StatementFaultsTest.bytes(id),
           layout() == TestLayout.SHARED ? 1 : 2,
           statement,
-          Wire.Fault.HOLD);
+          FaultProxy.Fault.HOLD);
       CompletableFuture<StoredTable> creating =
           CompletableFuture.supplyAsync(() -> create(model, id, name));
-      while (!wire.hasFired() && !creating.isDone()) {
+      while (!proxy.hasFired() && !creating.isDone()) {
         Thread.onSpinWait();
       }
       String at = "[DROP-11/creating] at statement " + statement + " of a creation";
       assertEquals(List.of(), orphans(), at);
       assertEquals(
-          List.of(), cities.storage().diagnostics().reclaim(allRelations(), Cities.soon()), at);
-      if (wire.disarm()) {
-        heldAt = statement;
+          List.of(),
+          fixture.storage().diagnostics().reclaim(allRelations(), TableFixture.defaultDeadline()),
+          at);
+      if (proxy.disarm()) {
+        pausedAt = statement;
       }
-      requireWhole(creating.get(20, TimeUnit.SECONDS), 0, at);
+      assertItemCount(creating.get(20, TimeUnit.SECONDS), 0, at);
     }
-    assertTrue(heldAt >= LEAST_STATEMENTS, "held at " + heldAt + " statements only");
+    assertTrue(pausedAt >= MIN_STATEMENTS, "paused at " + pausedAt + " statements only");
   }
 
   StoredTable create(StoredTable model, TableId id, String name) {
-    return cities
+    return fixture
         .storage()
         .create(
-            new NewTable(id, Cities.ACCOUNT, name, model.spaces(), model.document()),
-            Cities.soon());
+            new NewTable(id, TableFixture.ACCOUNT, name, model.spaces(), model.document()),
+            TableFixture.defaultDeadline());
   }
 
-  /** Tables come and go all the time; who is looked for is always the same. */
   @Test
-  void tablesThatComeAndGoAreNeverNamed() throws Exception {
-    StoredTable lost = lost("Lost");
+  void ignoresConcurrentCreatesAndDeletes() throws Exception {
+    StoredTable orphaned = createOrphaned("Lost");
     List<CompletableFuture<Void>> busy = new ArrayList<>();
     for (int client = 0; client < 3; client++) {
       String name = "Busy" + client;
@@ -169,18 +184,21 @@ class OrphansTest {
           CompletableFuture.runAsync(
               () -> {
                 for (int i = 0; i < 10; i++) {
-                  StoredTable table = cities.create(name);
-                  requireWhole(table, 0, "[DROP-11/busy] a new table is there");
-                  cities.storage().delete(table.id(), Cities.soon());
+                  StoredTable table = fixture.create(name);
+                  assertItemCount(table, 0, "[DROP-11/busy] a new table is intact");
+                  fixture.storage().delete(table.id(), TableFixture.defaultDeadline());
                 }
               }));
     }
     CompletableFuture<Void> all = CompletableFuture.allOf(busy.toArray(CompletableFuture[]::new));
     while (!all.isDone()) {
-      assertEquals(relations(lost), orphans(), "[DROP-11/busy] only the lost one is named");
+      assertEquals(
+          relations(orphaned), orphans(), "[DROP-11/busy] only the real orphans are listed");
       List<String> others = allRelations();
-      others.removeAll(relations(lost));
-      assertEquals(List.of(), cities.storage().diagnostics().reclaim(others, Cities.soon()));
+      others.removeAll(relations(orphaned));
+      assertEquals(
+          List.of(),
+          fixture.storage().diagnostics().reclaim(others, TableFixture.defaultDeadline()));
     }
     all.get(20, TimeUnit.SECONDS);
   }

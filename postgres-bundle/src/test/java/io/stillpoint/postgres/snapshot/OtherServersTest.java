@@ -6,7 +6,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.postgres.Started;
+import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.support.drop.PollerState;
 import io.stillpoint.support.drop.WakeReason;
 import java.sql.Connection;
@@ -16,57 +16,67 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the servers of one database tell each other, long before they would look by themselves. */
+/** Tests that servers on one database notify each other of work before their next idle poll. */
 class OtherServersTest {
-  private final Cities cities = new Cities(StepListener.NONE, TestLayout.SHARED);
-  private final Deletes deletes = new Deletes(cities);
+  private final TableFixture fixture = new TableFixture(StepListener.NONE, TestLayout.SHARED);
+  private final DropFixture drops = new DropFixture(fixture);
 
   @AfterEach
   void close() {
-    cities.close();
+    fixture.close();
   }
 
-  private static PollerState poller(Started server) {
+  private static PollerState poller(RunningInstance server) {
     return server.instance.poller().state();
   }
 
-  private static void await(BooleanSupplier isSo, String promise) {
-    Deadline deadline = Cities.soon();
-    while (!isSo.getAsBoolean()) {
+  private static void await(BooleanSupplier condition, String message) {
+    Deadline deadline = TableFixture.defaultDeadline();
+    while (!condition.getAsBoolean()) {
       if (deadline.hasPassed()) {
-        throw new AssertionError(promise);
+        throw new AssertionError(message);
       }
       Thread.onSpinWait();
     }
   }
 
-  /** The server that was asked for the delete is gone when the reader lets go. */
+  /** The server that received the delete stops before the reader finishes. */
   @Test
   @Tag("DROP-8")
-  void aTableThatOneCannotDropIsDroppedByAnother() throws Exception {
-    StoredTable table = cities.create("Held");
-    try (Started other = cities.another()) {
-      // Its first look would find the table by itself.
-      await(() -> poller(other).passes() > 0, "a server looks when it has started");
-      try (Connection reader = deletes.holding(Cities.relation(table, 0), "ACCESS SHARE")) {
-        assertEquals(TableState.DELETING, deletes.delete(table).orElseThrow().state());
+  void otherServerCompletesDeferredDrop() throws Exception {
+    StoredTable table = fixture.create("Held");
+    try (RunningInstance other = fixture.startAnotherServer()) {
+      // Wait for the startup pass, which would find the table without a notification.
+      await(() -> poller(other).passes() > 0, "the poller has run its startup pass");
+      try (Connection reader =
+          drops.lockRelation(TableFixture.relation(table, 0), "ACCESS SHARE")) {
+        assertEquals(TableState.DELETING, drops.delete(table).orElseThrow().state());
         await(
             () -> poller(other).deferred().stream().anyMatch(d -> d.table().equals(table.id())),
             "[DROP-8/told] a server learns of the drops that another has deferred");
-        cities.stop();
+        fixture.stop();
         reader.rollback();
       }
       await(
-          () -> other.instance.storage().describe(table.id(), Cities.soon()).isEmpty(),
-          "[DROP-8/dropped-by-another] it is dropped soon after it is let go");
+          () ->
+              other
+                  .instance
+                  .storage()
+                  .describe(table.id(), TableFixture.defaultDeadline())
+                  .isEmpty(),
+          "[DROP-8/dropped-by-another] the other server drops the table once the reader "
+              + "finishes");
     }
   }
 
   @Test
   @Tag("COORD-5")
-  void aJobIsToldToTheOthers() {
-    try (Started other = cities.another()) {
-      cities.coordination().jobs().add("a", "queue", Bytes.EMPTY, Duration.ZERO, Cities.soon());
+  void notifiesOtherServersOfNewJob() {
+    try (RunningInstance other = fixture.startAnotherServer()) {
+      fixture
+          .coordination()
+          .jobs()
+          .add("a", "queue", Bytes.EMPTY, Duration.ZERO, TableFixture.defaultDeadline());
       await(
           () -> poller(other).wakes().containsKey(WakeReason.OTHER_SERVER),
           "[COORD-5/told] a server learns that another has added a job");

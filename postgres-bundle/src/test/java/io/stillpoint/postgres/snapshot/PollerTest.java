@@ -10,7 +10,7 @@ import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.postgres.Started;
+import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.support.drop.PollerState;
 import io.stillpoint.support.drop.WakeReason;
@@ -30,19 +30,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What was deferred is dropped when its holder lets go: by a wake, or by the poller's next look.
+ * Tests that the poller completes deferred drops, on a wake-up or by polling, once their locks are
+ * released.
  */
 class PollerTest {
-  private static final Duration FAR = Duration.ofMinutes(5);
+  private static final Duration LONG_INTERVAL = Duration.ofMinutes(5);
 
-  /** At a plain reader, a second each. */
-  private static final int LOOKS = Integer.getInteger("stillpoint.rounds", 1) > 1 ? 12 : 3;
+  /** The number of one-second passes to observe while an external reader holds its lock. */
+  private static final int PASSES = Integer.getInteger("stillpoint.rounds", 1) > 1 ? 12 : 3;
 
-  private static final Duration SOON = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /** What an instance's snapshots and its poller do in a test. */
+  /** Controls the poller's interval and injects snapshot failures. */
   private static final class Script implements StepListener {
-    private volatile Duration heldLook = StepListener.NONE.dropRetryInterval();
+    private volatile Duration retryInterval = StepListener.NONE.dropRetryInterval();
     private volatile boolean failing;
     private volatile Runnable beforeItems = () -> {};
 
@@ -53,7 +54,7 @@ class PollerTest {
 
     @Override
     public Duration dropRetryInterval() {
-      return heldLook;
+      return retryInterval;
     }
 
     @Override
@@ -70,167 +71,182 @@ class PollerTest {
   }
 
   private final Script script = new Script();
-  private Cities cities;
-  private Deletes deletes;
+  private TableFixture fixture;
+  private DropFixture drops;
 
-  /** Where the instance keeps its catalog. */
+  /** Returns the layout to test. A subclass overrides it. */
   TestLayout layout() {
     return TestLayout.SHARED;
   }
 
-  private void start(Duration heldLook) {
-    script.heldLook = heldLook;
-    cities = new Cities(script, layout());
-    deletes = new Deletes(cities);
+  private void start(Duration retryInterval) {
+    script.retryInterval = retryInterval;
+    fixture = new TableFixture(script, layout());
+    drops = new DropFixture(fixture);
   }
 
   @AfterEach
   void close() {
-    cities.close();
+    fixture.close();
   }
 
   private StoredTable table(String name) {
-    StoredTable table = cities.create(name);
-    cities.load(table, 0, 25, 10);
+    StoredTable table = fixture.create(name);
+    fixture.load(table, 0, 25, 10);
     return table;
   }
 
   private void defer(StoredTable table) {
-    assertEquals(TableState.DELETING, deletes.delete(table).orElseThrow().state());
-    deletes.awaitPoller(
+    assertEquals(TableState.DELETING, drops.delete(table).orElseThrow().state());
+    drops.awaitPoller(
         state ->
             state.active() && state.deferred().stream().anyMatch(d -> d.table().equals(table.id())),
         "[DROP-7/active] the poller is active while a drop is deferred");
   }
 
-  /** With a timer that is far away, so that nothing but the wake can have done it. */
-  private void requireWoken(StoredTable table, WakeReason why) throws SQLException {
-    deletes.awaitGone(
-        table.id(), SOON, "[DROP-8/woken] a table goes when its snapshot ends: " + why);
+  /**
+   * Asserts that the table is dropped long before the retry interval ends, which only a wake-up can
+   * cause.
+   */
+  private void assertDroppedOnWake(StoredTable table, WakeReason reason) throws SQLException {
+    drops.awaitDeleted(
+        table.id(), TIMEOUT, "[DROP-8/woken] a table is dropped when its snapshot ends: " + reason);
     assertTrue(
-        cities.poller().wakes().getOrDefault(why, 0L) > 0,
-        () -> "[DROP-8/reason] what woke the poller is counted; seen: " + cities.poller());
-    deletes.requireNothingLeft();
+        fixture.pollerState().wakes().getOrDefault(reason, 0L) > 0,
+        () -> "[DROP-8/reason] the wake-up reason is counted; seen: " + fixture.pollerState());
+    drops.assertNothingLeft();
   }
 
   @Test
   @Tag("DROP-8")
-  void theLastPageWakesIt() throws Exception {
-    start(FAR);
+  void wakesWhenSnapshotIsFullyRead() throws Exception {
+    start(LONG_INTERVAL);
     StoredTable table = table("Cities");
-    EntryCursor items = cities.open("Cities").items();
+    EntryCursor items = fixture.open("Cities").items();
     items.next();
     defer(table);
-    assertEquals(24, Cities.drain(items).size());
-    requireWoken(table, WakeReason.SNAPSHOT_DRAINED);
+    assertEquals(24, TableFixture.drain(items).size());
+    assertDroppedOnWake(table, WakeReason.SNAPSHOT_DRAINED);
   }
 
   @Test
   @Tag("DROP-8")
-  void anEarlyCloseWakesIt() throws Exception {
-    start(FAR);
+  void wakesWhenSnapshotIsClosedEarly() throws Exception {
+    start(LONG_INTERVAL);
     StoredTable table = table("Cities");
-    TableSnapshot snapshot = cities.open("Cities");
+    TableSnapshot snapshot = fixture.open("Cities");
     defer(table);
     snapshot.close();
-    requireWoken(table, WakeReason.SNAPSHOT_CLOSED);
+    assertDroppedOnWake(table, WakeReason.SNAPSHOT_CLOSED);
   }
 
-  /** What is to be dropped is in the database, so the reader's server does it. */
+  /** Pending drops are stored in the database, so the reader's server can complete them. */
   @Test
   @Tag("DROP-8")
-  void theEndOfAnotherServersSnapshotIsEnough() throws Exception {
-    start(FAR);
+  void dropsWhenOtherServersSnapshotEnds() throws Exception {
+    start(LONG_INTERVAL);
     StoredTable table = table("Cities");
-    try (Started other = cities.another();
+    try (RunningInstance other = fixture.startAnotherServer();
         TableSnapshot snapshot =
-            other.instance.snapshots().openTableSnapshot(Cities.ACCOUNT, "Cities")) {
+            other.instance.snapshots().openTableSnapshot(TableFixture.ACCOUNT, "Cities")) {
       defer(table);
-      assertEquals(25, Cities.drain(snapshot.items()).size());
-      deletes.awaitGone(
-          table.id(), SOON, "[DROP-8/other-server] a table goes when another server's reader ends");
-      deletes.requireNothingLeft();
+      assertEquals(25, TableFixture.drain(snapshot.items()).size());
+      drops.awaitDeleted(
+          table.id(),
+          TIMEOUT,
+          "[DROP-8/other-server] a table is dropped when another server's snapshot ends");
+      drops.assertNothingLeft();
     }
   }
 
   @Test
   @Tag("DROP-8")
-  void aFetchErrorWakesIt() throws Exception {
-    start(FAR);
+  void wakesWhenFetchFails() throws Exception {
+    start(LONG_INTERVAL);
     StoredTable table = table("Cities");
-    EntryCursor items = cities.open("Cities").items();
+    EntryCursor items = fixture.open("Cities").items();
     items.next();
     defer(table);
     script.failing = true;
-    assertThrows(StorageException.class, () -> Cities.drain(items));
-    requireWoken(table, WakeReason.SNAPSHOT_FAILED);
+    assertThrows(StorageException.class, () -> TableFixture.drain(items));
+    assertDroppedOnWake(table, WakeReason.SNAPSHOT_FAILED);
   }
 
   @Test
   @Tag("DROP-8")
-  void anOpenThatIsCutOffWakesIt() throws Exception {
-    start(FAR);
+  void wakesWhenSnapshotFailsToOpen() throws Exception {
+    start(LONG_INTERVAL);
     StoredTable table = table("Cities");
     script.beforeItems =
         () -> {
           defer(table);
-          throw new IllegalStateException("cut off");
+          throw new IllegalStateException("injected failure");
         };
-    assertThrows(IllegalStateException.class, () -> cities.open("Cities"));
-    requireWoken(table, WakeReason.SNAPSHOT_NOT_OPENED);
+    assertThrows(IllegalStateException.class, () -> fixture.open("Cities"));
+    assertDroppedOnWake(table, WakeReason.SNAPSHOT_NOT_OPENED);
   }
 
-  /** Nobody tells of a plain reader's end; it is longer than any burst of looks would last. */
+  /**
+   * An external reader cannot wake the poller, so polling must continue for as long as the lock is
+   * held.
+   */
   @Test
   @Tag("DROP-8")
   @Tag("properties")
-  void aPlainReaderIsLookedForEverySecondForAsLongAsItReads() throws Exception {
+  void pollsEverySecondWhileExternalReaderBlocks() throws Exception {
     start(StepListener.NONE.dropRetryInterval());
     StoredTable table = table("Cities");
-    try (Connection reader = deletes.holding(Cities.relation(table, 16), "ACCESS SHARE")) {
+    try (Connection reader = drops.lockRelation(TableFixture.relation(table, 16), "ACCESS SHARE")) {
       defer(table);
-      long passes = cities.poller().passes();
-      long began = System.nanoTime();
-      deletes.awaitPoller(
-          state -> state.passes() >= passes + LOOKS, "[DROP-8/cadence] the poller goes on looking");
-      long millis = Deletes.millisSince(began);
+      long passes = fixture.pollerState().passes();
+      long startNanos = System.nanoTime();
+      drops.awaitPoller(
+          state -> state.passes() >= passes + PASSES, "[DROP-8/cadence] the poller keeps polling");
+      long millis = DropFixture.millisSince(startNanos);
       assertTrue(
-          millis >= (LOOKS - 1) * 900L,
-          () -> "[DROP-8/rests] between two looks it rests; " + LOOKS + " took " + millis);
+          millis >= (PASSES - 1) * 900L,
+          () -> "[DROP-8/rests] the poller waits between passes; " + PASSES + " took " + millis);
       reader.rollback();
-      deletes.awaitGone(
-          table.id(), SOON, "[DROP-8/plain-reader] a table goes when its plain reader lets go");
-      deletes.requireNothingLeft();
+      drops.awaitDeleted(
+          table.id(),
+          TIMEOUT,
+          "[DROP-8/plain-reader] a table is dropped once its external reader finishes");
+      drops.assertNothingLeft();
     }
   }
 
   @Test
   @Tag("DROP-7")
   @Tag("DROP-8")
-  void aReaderAcrossARestartIsNotForgotten() throws Exception {
+  void resumesDeferredDropAfterRestart() throws Exception {
     start(StepListener.NONE.dropRetryInterval());
     StoredTable table = table("Cities");
-    try (Connection reader = deletes.holding(Cities.relation(table, 0), "ACCESS SHARE")) {
+    try (Connection reader = drops.lockRelation(TableFixture.relation(table, 0), "ACCESS SHARE")) {
       defer(table);
-      cities.restart();
+      fixture.restart();
       PollerState state =
-          deletes.awaitPoller(
+          drops.awaitPoller(
               seen -> seen.passes() > 0 && seen.active(),
               "[DROP-7/restart] a deferred drop keeps the poller active after a restart");
       assertEquals(1, state.wakes().get(WakeReason.START));
       assertEquals(
           TableState.DELETING,
-          cities.storage().describe(table.id(), Cities.soon()).orElseThrow().state());
+          fixture
+              .storage()
+              .describe(table.id(), TableFixture.defaultDeadline())
+              .orElseThrow()
+              .state());
       reader.rollback();
-      deletes.awaitGone(table.id(), SOON, "[DROP-8/restart] it goes when its reader lets go");
-      deletes.requireNothingLeft();
+      drops.awaitDeleted(
+          table.id(), TIMEOUT, "[DROP-8/restart] the table is dropped once its reader finishes");
+      drops.assertNothingLeft();
     }
   }
 
-  /** None of them is waited for, so none makes another wait. */
+  /** The poller never waits for a blocked table, so one table cannot delay another. */
   @Test
   @Tag("DROP-7")
-  void ofFourHeldTablesTheFirstReleasedGoesFirst() throws Exception {
+  void dropsReleasedTableWhileOthersAreBlocked() throws Exception {
     start(StepListener.NONE.dropRetryInterval());
     List<StoredTable> tables = new ArrayList<>();
     List<Connection> readers = new ArrayList<>();
@@ -238,35 +254,39 @@ class PollerTest {
       for (int i = 0; i < 4; i++) {
         StoredTable table = table("t" + i);
         tables.add(table);
-        // A writer is waited for by the delete itself, and by the poller not at all.
+        // The delete waits briefly for a writer, but the poller must not.
         readers.add(
-            deletes.holding(Cities.relation(table, 0), i == 0 ? "ROW EXCLUSIVE" : "ACCESS SHARE"));
+            drops.lockRelation(
+                TableFixture.relation(table, 0), i == 0 ? "ROW EXCLUSIVE" : "ACCESS SHARE"));
       }
       for (StoredTable table : tables) {
         defer(table);
       }
-      long waits = cities.poller().passes();
-      long began = System.nanoTime();
-      deletes.awaitPoller(
-          state -> state.passes() >= waits + 2 && state.deferred().size() == 4,
-          "[DROP-7/no-wait] every held table is looked at in every pass, without a wait");
-      long millis = Deletes.millisSince(began);
+      long passes = fixture.pollerState().passes();
+      long startNanos = System.nanoTime();
+      drops.awaitPoller(
+          state -> state.passes() >= passes + 2 && state.deferred().size() == 4,
+          "[DROP-7/no-wait] every pass checks every blocked table");
+      long millis = DropFixture.millisSince(startNanos);
       assertTrue(
           millis < 3_900,
-          () -> "[DROP-7/no-wait] a held table is passed over without a wait; two took " + millis);
+          () ->
+              "[DROP-7/no-wait] the poller skips a blocked table without waiting; two passes took "
+                  + millis);
       readers.get(2).rollback();
-      deletes.awaitGone(
+      drops.awaitDeleted(
           tables.get(2).id(),
           Duration.ofSeconds(2),
-          "[DROP-7/first-released] the first released is gone within 2 s");
-      assertEquals(3, cities.storage().tables(Cities.soon()).size());
+          "[DROP-7/first-released] the first table released is dropped within 2 s");
+      assertEquals(3, fixture.storage().tables(TableFixture.defaultDeadline()).size());
       for (Connection reader : readers) {
         reader.rollback();
       }
       for (StoredTable table : tables) {
-        deletes.awaitGone(table.id(), SOON, "[DROP-7/rest] the others go when they are released");
+        drops.awaitDeleted(
+            table.id(), TIMEOUT, "[DROP-7/rest] the other tables are dropped once released");
       }
-      deletes.requireNothingLeft();
+      drops.assertNothingLeft();
     } finally {
       for (Connection reader : readers) {
         reader.close();
@@ -277,52 +297,52 @@ class PollerTest {
   @Test
   @Tag("DROP-1")
   @Tag("DROP-9")
-  void itNamesEveryHolderOfEveryRelation() throws Exception {
+  void reportsEveryHolderOfEveryRelation() throws Exception {
     start(StepListener.NONE.dropRetryInterval());
     StoredTable table = table("Cities");
-    try (Connection reader = deletes.holding(Cities.relation(table, 16), "ACCESS SHARE");
-        Connection writer = deletes.holding(Cities.relation(table, 0), "ROW EXCLUSIVE")) {
+    try (Connection reader = drops.lockRelation(TableFixture.relation(table, 16), "ACCESS SHARE");
+        Connection writer = drops.lockRelation(TableFixture.relation(table, 0), "ROW EXCLUSIVE")) {
       reader.setClientInfo("ApplicationName", "the reader");
       defer(table);
       PollerState state =
-          deletes.awaitPoller(
+          drops.awaitPoller(
               seen -> seen.deferred().stream().anyMatch(d -> d.holders().size() == 2),
               "[DROP-9/holders] both holders are named");
       assertEquals(
           List.of("RowExclusiveLock", "AccessShareLock"),
           state.deferred().get(0).holders().stream().map(h -> h.mode()).toList());
       assertEquals(
-          "pid " + deletes.pid(reader) + " the reader",
+          "pid " + drops.pid(reader) + " the reader",
           state.deferred().get(0).holders().get(1).session());
       assertTrue(
           state.deferred().get(0).holders().stream()
               .allMatch(h -> h.session().matches("pid [1-9].*")));
       assertTrue(state.deferred().get(0).holders().stream().allMatch(h -> h.since().isPresent()));
-      Map<String, Long> numbers =
-          cities.storage().diagnostics().gauges().stream()
+      Map<String, Long> gauges =
+          fixture.storage().diagnostics().gauges().stream()
               .collect(Collectors.toMap(Gauge::name, Gauge::value));
-      assertEquals(1, numbers.get("deferred_drops"));
-      assertEquals(1, numbers.get("poller_active"));
-      assertTrue(numbers.get("poller_passes") > 0, numbers::toString);
+      assertEquals(1, gauges.get("deferred_drops"));
+      assertEquals(1, gauges.get("poller_active"));
+      assertTrue(gauges.get("poller_passes") > 0, gauges::toString);
       assertTrue(
-          numbers.get("poller_wakes_table_deleted") > 0,
-          () -> "[DROP-9/numbers] operators see what made the poller look; seen: " + numbers);
+          gauges.get("poller_wakes_table_deleted") > 0,
+          () -> "[DROP-9/numbers] gauges show the wake-up reasons; seen: " + gauges);
       reader.rollback();
-      deletes.awaitPoller(
+      drops.awaitPoller(
           seen -> seen.deferred().stream().anyMatch(d -> d.holders().size() == 1),
           "[DROP-1/every-lock] the poller waits for a writer too");
       writer.rollback();
-      deletes.awaitGone(table.id(), SOON, "[DROP-9/gone] it goes");
-      deletes.awaitPoller(
+      drops.awaitDeleted(table.id(), TIMEOUT, "[DROP-9/gone] the table is dropped");
+      drops.awaitPoller(
           seen -> !seen.active() && seen.deferred().isEmpty(),
           "[DROP-9/idle] a poller with nothing left is idle");
     }
   }
 
-  /** Each statement of the page is run as it is printed there. */
+  /** Runs the SQL from the troubleshooting guide verbatim. */
   @Test
   @Tag("DROP-9")
-  void thePagesStatementsFindTheHolder() throws Exception {
+  void documentedQueriesFindHolder() throws Exception {
     start(StepListener.NONE.dropRetryInterval());
     StoredTable table = table("Cities");
     List<String> statements =
@@ -332,44 +352,50 @@ class PollerTest {
             .map(MatchResult::group)
             .toList();
     assertEquals(2, statements.size());
-    try (Connection reader = deletes.holding(Cities.relation(table, 16), "ACCESS SHARE")) {
+    try (Connection reader = drops.lockRelation(TableFixture.relation(table, 16), "ACCESS SHARE")) {
       defer(table);
-      String pid = Long.toString(deletes.pid(reader));
-      assertEquals(3, deletes.rows(statements.get(0)).size(), "relations to drop");
-      List<List<String>> holders = deletes.rows(statements.get(1));
+      String pid = Long.toString(drops.pid(reader));
+      assertEquals(3, drops.rows(statements.get(0)).size(), "relations to drop");
+      List<List<String>> holders = drops.rows(statements.get(1));
       assertEquals(1, holders.size(), "[DROP-9/by-hand] the statement finds the one holder");
-      assertEquals(pid, holders.get(0).get(1), "[DROP-9/by-hand] and names it");
+      assertEquals(
+          pid,
+          holders.get(0).get(1),
+          "[DROP-9/by-hand] the statement reports the holder's process ID");
     }
-    deletes.awaitGone(table.id(), SOON, "[DROP-9/gone] it goes");
+    drops.awaitDeleted(table.id(), TIMEOUT, "[DROP-9/gone] the table is dropped");
   }
 
-  /** Two servers that drop a table's last relations at once both see the other's. */
+  /**
+   * This state arises when two servers drop a table's last relations concurrently, and each still
+   * sees the other's.
+   */
   @Test
   @Tag("DROP-3")
-  void aTableWithoutRelationsLosesItsRow() throws Exception {
+  void removesDeletingTableWithNothingToDrop() throws Exception {
     start(StepListener.NONE.dropRetryInterval());
     StoredTable table = table("Cities");
-    try (Connection reader = deletes.holding(Cities.relation(table, 0), "ACCESS SHARE")) {
+    try (Connection reader = drops.lockRelation(TableFixture.relation(table, 0), "ACCESS SHARE")) {
       defer(table);
-      cities.execute("DELETE FROM stillpoint.reclaim");
+      fixture.execute("DELETE FROM stillpoint.reclaim");
       reader.rollback();
-      cities.wake();
-      deletes.awaitGone(
-          table.id(), SOON, "[DROP-3/row] a DELETING table with nothing to drop goes");
+      fixture.wakePoller();
+      drops.awaitDeleted(
+          table.id(), TIMEOUT, "[DROP-3/row] a DELETING table with nothing to drop is removed");
     }
   }
 
   @Test
   @Tag("DROP-10")
-  void aDeferredDropIsDueAtOnce() throws Exception {
-    start(FAR);
+  void schedulesDeferredDropImmediately() throws Exception {
+    start(LONG_INTERVAL);
     StoredTable table = table("Cities");
-    try (Connection reader = deletes.holding(Cities.relation(table, 0), "ACCESS SHARE")) {
-      assertEquals(TableState.DELETING, deletes.delete(table).orElseThrow().state());
+    try (Connection reader = drops.lockRelation(TableFixture.relation(table, 0), "ACCESS SHARE")) {
+      assertEquals(TableState.DELETING, drops.delete(table).orElseThrow().state());
       assertEquals(
           0,
-          deletes.count("SELECT count(*) FROM stillpoint.reclaim WHERE due > clock_timestamp()"),
-          "[DROP-10/due] what a delete deferred is due at once");
+          drops.count("SELECT count(*) FROM stillpoint.reclaim WHERE due > clock_timestamp()"),
+          "[DROP-10/due] a deferred drop is due immediately");
       reader.rollback();
     }
   }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The same with the catalog in a database of its own. */
+/** Runs the inherited tests with a separate catalog database. */
 class SeparateDropWaitsTest extends DropWaitsTest {
   @Override
   TestLayout layout() {
@@ -19,26 +19,26 @@ class SeparateDropWaitsTest extends DropWaitsTest {
   }
 
   /**
-   * It waits after its catalog's commit: the deletion has begun, and goes on without its caller.
+   * In this layout the lock wait follows the catalog commit, so a canceled delete still completes.
    */
   @Test
   @Tag("DROP-10")
   @Override
-  void aDeleteThatIsCancelledChangesNothing() throws Exception {
-    StoredTable table = cities.create("Cities");
-    cities.load(table, 0, 20, 10);
-    try (Connection holder = deletes.holding(Cities.relation(table, 0), "ROW EXCLUSIVE")) {
+  void canceledDeleteIsAllOrNothing() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    fixture.load(table, 0, 20, 10);
+    try (Connection holder = drops.lockRelation(TableFixture.relation(table, 0), "ROW EXCLUSIVE")) {
       assertEquals(
           Optional.of(TableState.DELETING),
-          cities
+          fixture
               .storage()
               .delete(table.id(), Deadline.after(Duration.ofMillis(300)))
               .map(StoredTable::state),
-          "[DROP-10/begun] a delete that is cancelled after its catalog's commit has begun");
+          "[DROP-10/begun] a delete canceled after its catalog commit reports DELETING");
       holder.rollback();
     }
-    deletes.awaitGone(
+    drops.awaitDeleted(
         table.id(), Duration.ofSeconds(5), "[DROP-10/completes] a delete that has begun completes");
-    deletes.requireNothingLeft();
+    drops.assertNothingLeft();
   }
 }

@@ -1,6 +1,6 @@
 package io.stillpoint.postgres.snapshot;
 
-/** The same with the catalog in a database of its own. */
+/** Runs the inherited tests with a separate catalog database. */
 class SeparateManyDeletesTest extends ManyDeletesTest {
   @Override
   TestLayout layout() {

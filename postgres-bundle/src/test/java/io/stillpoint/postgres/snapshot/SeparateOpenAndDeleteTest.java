@@ -27,43 +27,47 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The same with the catalog in a database of its own. */
+/** Runs the inherited tests with a separate catalog database. */
 class SeparateOpenAndDeleteTest extends OpenAndDeleteTest {
   @Override
   TestLayout layout() {
     return TestLayout.SEPARATE;
   }
 
-  /** The open has the table's row, and its relations before it lets go of that. */
+  /**
+   * In this layout the delete waits, because the open holds the catalog row until it has locked the
+   * relations.
+   */
   @Test
   @Tag("PG-2")
   @Override
-  void aDeleteBetweenTheInstantAndTheLockMakesTheTableNotFound() throws Exception {
-    deleteWaits(
+  void handlesDeleteAfterDefinitionIsRead() throws Exception {
+    assertDeleteWaits(
         deleting -> steps.afterDefinition = deleting,
-        "[PG-2/barrier] a delete waits for an open that knows the definition");
+        "[PG-2/barrier] a delete waits for an open that has read the definition");
   }
 
-  /** Until then the relations of its indexes could go. */
+  /** Otherwise the delete could drop an index relation that the snapshot needs. */
   @Test
   @Tag("PG-2")
-  void aDeleteWaitsUntilTheRelationsAreLocked() throws Exception {
-    deleteWaits(
+  void blocksDeleteUntilRelationsAreLocked() throws Exception {
+    assertDeleteWaits(
         deleting -> steps.beforeLocks = deleting,
         "[PG-2/probed] a delete waits for an open that has not locked the relations yet");
   }
 
-  /** Has a delete begin where an open passes by, which must come to its end first. */
-  private void deleteWaits(Consumer<Runnable> passing, String promise) throws Exception {
-    StoredTable table = cities.create("Cities");
-    cities.load(table, 0, 20, 10);
+  /** Starts a delete at one step of an open, and asserts that it waits for the open to finish. */
+  private void assertDeleteWaits(Consumer<Runnable> installAtStep, String message)
+      throws Exception {
+    StoredTable table = fixture.create("Cities");
+    fixture.load(table, 0, 20, 10);
     AtomicReference<CompletableFuture<Optional<StoredTable>>> deleted = new AtomicReference<>();
-    passing.accept(
+    installAtStep.accept(
         () -> {
           CompletableFuture<Optional<StoredTable>> deleting =
               CompletableFuture.supplyAsync(() -> delete(table));
           try {
-            LockWaits.await(cities.catalog, "transactionid", 1, deleting, promise);
+            LockWaits.await(fixture.catalog, "transactionid", 1, deleting, message);
           } catch (SQLException e) {
             throw new AssertionError(e);
           }
@@ -71,32 +75,32 @@ class SeparateOpenAndDeleteTest extends OpenAndDeleteTest {
         });
     assertEquals(
         20,
-        Cities.drain(cities.open("Cities").items()).size(),
-        "[PG-2/whole] what was opened before the delete is whole");
+        TableFixture.drain(fixture.open("Cities").items()).size(),
+        "[PG-2/whole] a snapshot opened before the delete is complete");
     Optional<StoredTable> unused = deleted.get().get(20, TimeUnit.SECONDS);
-    awaitGone(table.id());
-    requireNoOrphan();
+    awaitDeleted(table.id());
+    assertNoOrphans();
   }
 
   @Test
   @Tag("SNAP-8")
-  void anOpenThatWaitsForAConnectionHoldsNobodyUp() throws Exception {
-    cities.create("Cities");
+  void holdsNoLockWhileWaitingForConnection() throws Exception {
+    fixture.create("Cities");
     List<KeyLock> busy = new ArrayList<>();
     CompletableFuture<TableSnapshot> opening;
     try {
-      for (int i = 0; i < cities.connections(); i++) {
-        busy.add(lockSomething(cities.create("Busy" + i)));
+      for (int i = 0; i < fixture.connections(); i++) {
+        busy.add(occupyConnection(fixture.create("Busy" + i)));
       }
-      opening = CompletableFuture.supplyAsync(() -> cities.open("Cities"));
+      opening = CompletableFuture.supplyAsync(() -> fixture.open("Cities"));
       awaitWaitingCall();
-      try (Connection other = TestServer.connect(cities.catalog);
+      try (Connection other = TestServer.connect(fixture.catalog);
           Statement statement = other.createStatement()) {
         assertDoesNotThrow(
             () ->
                 statement.execute(
                     "SELECT FROM stillpoint.tables WHERE name = 'Cities' FOR UPDATE NOWAIT"),
-            "[SNAP-8/no-lock] no lock is held while a connection is waited for");
+            "[SNAP-8/no-lock] an open holds no lock while waiting for a connection");
       }
     } finally {
       busy.forEach(KeyLock::close);
@@ -104,46 +108,47 @@ class SeparateOpenAndDeleteTest extends OpenAndDeleteTest {
     opening.get(20, TimeUnit.SECONDS).close();
   }
 
-  /** Takes a connection of the data's for as long as the keys are held. */
-  private KeyLock lockSomething(StoredTable table) {
+  /** Occupies a data connection until the returned lock is closed. */
+  private KeyLock occupyConnection(StoredTable table) {
     EntryKey key = new EntryKey(Bytes.utf8("busy"), Bytes.EMPTY);
-    return cities
+    return fixture
         .storage()
         .lock(
-            List.of(table.at()), List.of(new ReadKey(table.id(), Spaces.ITEMS, key)), Cities.soon())
+            List.of(table.at()),
+            List.of(new ReadKey(table.id(), Spaces.ITEMS, key)),
+            TableFixture.defaultDeadline())
         .orElseThrow();
   }
 
   private void awaitWaitingCall() {
-    Deadline deadline = Cities.soon();
-    while (cities.storage().diagnostics().gauges().stream()
+    Deadline deadline = TableFixture.defaultDeadline();
+    while (fixture.storage().diagnostics().gauges().stream()
         .noneMatch(number -> number.name().equals("waiting_calls") && number.value() > 0)) {
       assertFalse(deadline.hasPassed(), "the open waits for a connection");
       Thread.onSpinWait();
     }
   }
 
-  /** For as long as the items are read, nobody waits. */
   @Test
   @Tag("PG-2")
-  void theBarrierEndsWithTheOpen() throws Exception {
-    StoredTable table = cities.create("Cities");
-    cities.load(table, 0, 20, 10);
+  void releasesDefinitionLockBeforeReadingItems() throws Exception {
+    StoredTable table = fixture.create("Cities");
+    fixture.load(table, 0, 20, 10);
     steps.beforeItems =
         () -> {
           StoredTable altered =
-              cities
+              fixture
                   .storage()
                   .alter(
                       table.id(),
                       table.revision(),
                       table.document(),
                       table.spaces(),
-                      Cities.soon());
+                      TableFixture.defaultDeadline());
           assertEquals(table.revision() + 1, altered.revision());
         };
-    assertEquals(20, Cities.drain(cities.open("Cities").items()).size());
+    assertEquals(20, TableFixture.drain(fixture.open("Cities").items()).size());
     assertFalse(delete(table).isPresent());
-    requireNoOrphan();
+    assertNoOrphans();
   }
 }

@@ -16,7 +16,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The same with the catalog in a database of its own, where a creation is three commits. */
+/**
+ * Runs the inherited tests with a separate catalog database, where a creation takes three commits.
+ */
 @Tag("DROP-11")
 class SeparateOrphansTest extends OrphansTest {
   @Override
@@ -24,31 +26,37 @@ class SeparateOrphansTest extends OrphansTest {
     return TestLayout.SEPARATE;
   }
 
-  /** What a creation has begun before the catalog was restored may be tried again at any time. */
+  /** A creation that started before the catalog was restored can be retried at any time. */
   @Test
-  void aCreationThatIsTriedAgainMeanwhileIsWholeOrRefused() throws Exception {
-    StoredTable lost = lost("Lost");
+  void creationDuringReclaimKeepsDataOrFails() throws Exception {
+    StoredTable orphaned = createOrphaned("Lost");
     CompletableFuture<List<String>> reclaimed;
     CompletableFuture<StoredTable> created;
-    try (Connection reader = TestServer.connect(cities.database);
+    try (Connection reader = TestServer.connect(fixture.database);
         Statement statement = reader.createStatement()) {
       reader.setAutoCommit(false);
-      statement.execute("LOCK TABLE " + Cities.relation(lost, Spaces.ITEMS) + " IN SHARE MODE");
+      statement.execute(
+          "LOCK TABLE " + TableFixture.relation(orphaned, Spaces.ITEMS) + " IN SHARE MODE");
       reclaimed =
           CompletableFuture.supplyAsync(
-              () -> cities.storage().diagnostics().reclaim(relations(lost), Cities.soon()));
-      LockWaits.await(cities.database, "relation", 1, reclaimed, "the drop waits for a reader");
-      created = CompletableFuture.supplyAsync(() -> create(lost, lost.id(), "Lost"));
+              () ->
+                  fixture
+                      .storage()
+                      .diagnostics()
+                      .reclaim(relations(orphaned), TableFixture.defaultDeadline()));
+      LockWaits.await(fixture.database, "relation", 1, reclaimed, "the drop waits for a reader");
+      created = CompletableFuture.supplyAsync(() -> create(orphaned, orphaned.id(), "Lost"));
       LockWaits.await(
-          cities.catalog,
+          fixture.catalog,
           "transactionid",
           1,
           reclaimed,
-          "[DROP-11/id] a creation waits until it is known whether its relations stay");
+          "[DROP-11/id] a creation waits for a reclaim of the same table ID");
     }
     boolean dropped = !reclaimed.get(20, TimeUnit.SECONDS).isEmpty();
     try {
-      requireWhole(created.get(20, TimeUnit.SECONDS), 20, "[DROP-11/id] a table has its data");
+      assertItemCount(
+          created.get(20, TimeUnit.SECONDS), 20, "[DROP-11/id] the created table keeps its data");
       assertEquals(false, dropped);
     } catch (ExecutionException e) {
       assertEquals(TableInUseException.class, e.getCause().getClass());

@@ -2,7 +2,7 @@ package io.stillpoint.postgres.snapshot;
 
 import org.junit.jupiter.api.Tag;
 
-/** The same with the catalog in a database of its own. */
+/** Runs the inherited tests with a separate catalog database. */
 @Tag("layouts")
 class SeparatePollerTest extends PollerTest {
   @Override

@@ -11,15 +11,15 @@ import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.postgres.OwnServer;
+import io.stillpoint.postgres.RestartableServer;
+import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.Settings;
-import io.stillpoint.postgres.Started;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.postgres.database.Address;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot whose database is stopped while it is read, and what the instance does after. */
+/** Tests stopping the database while a snapshot is being read, and the recovery afterward. */
 class StoppedDatabaseTest {
   static final StepListener SMALL_PAGES =
       new StepListener() {
@@ -29,14 +29,15 @@ class StoppedDatabaseTest {
         }
       };
 
-  /** An instance whose items are on the server that is stopped. */
+  /** Returns the settings of an instance whose data database is at the given address. */
   Settings settings(Address items) {
     return Settings.of("test", items);
   }
 
-  static StoredTable hundredCities(StorageEngine storage) {
-    StoredTable table = storage.create(Cities.table("Cities"), Cities.soon());
-    Cities.load(storage, table, 0, 100, 10);
+  static StoredTable createTableWith100Items(StorageEngine storage) {
+    StoredTable table =
+        storage.create(TableFixture.table("Cities"), TableFixture.defaultDeadline());
+    TableFixture.load(storage, table, 0, 100, 10);
     return table;
   }
 
@@ -44,34 +45,42 @@ class StoppedDatabaseTest {
   @Tag("PG-7")
   @Tag("SNAP-3")
   @Tag("DDB-12")
-  void aStreamEndsWithOneErrorAndTheNextIsWholeWhenTheDatabaseIsBack() throws Exception {
-    try (OwnServer server = OwnServer.start(TestServer.folder());
-        Started started = Started.serving(settings(server.address("postgres")), SMALL_PAGES)) {
-      StorageEngine storage = started.instance.storage();
-      SnapshotEngine snapshots = started.instance.snapshots();
-      StoredTable unused = hundredCities(storage);
+  void expiresSnapshotAndRecoversAfterRestart() throws Exception {
+    try (RestartableServer server = RestartableServer.start(TestServer.folder());
+        RunningInstance running =
+            RunningInstance.serving(settings(server.address("postgres")), SMALL_PAGES)) {
+      StorageEngine storage = running.instance.storage();
+      SnapshotEngine snapshots = running.instance.snapshots();
+      StoredTable unused = createTableWith100Items(storage);
       int free = storage.limits().freePermits();
-      try (EntryCursor items = snapshots.openTableSnapshot(Cities.ACCOUNT, "Cities").items()) {
+      try (EntryCursor items =
+          snapshots.openTableSnapshot(TableFixture.ACCOUNT, "Cities").items()) {
         items.next();
         server.stop();
         assertThrows(
             SnapshotExpiredException.class,
-            () -> Cities.drain(items),
-            "[PG-7/stopped] a snapshot whose database stops is expired, never short and clean");
-        assertNull(items.next(), "[SNAP-3/once] the error is told once");
+            () -> TableFixture.drain(items),
+            "[PG-7/stopped] a snapshot whose database stops expires instead of ending silently");
+        assertNull(items.next(), "[SNAP-3/once] the error is thrown once");
         assertEquals(
             free, storage.limits().freePermits(), "[SNAP-2/stopped] the error frees the permit");
       }
-      started.await(InstanceStatus.CONNECTING);
+      running.await(InstanceStatus.CONNECTING);
       assertThrows(
-          TransientException.class, () -> snapshots.openTableSnapshot(Cities.ACCOUNT, "Cities"));
+          TransientException.class,
+          () -> snapshots.openTableSnapshot(TableFixture.ACCOUNT, "Cities"));
       assertEquals(
-          free, storage.limits().freePermits(), "[SNAP-2/not-opened] so does an open that fails");
+          free,
+          storage.limits().freePermits(),
+          "[SNAP-2/not-opened] a failed open releases its permit");
       server.start();
-      started.await(InstanceStatus.SERVING);
-      try (EntryCursor items = snapshots.openTableSnapshot(Cities.ACCOUNT, "Cities").items()) {
+      running.await(InstanceStatus.SERVING);
+      try (EntryCursor items =
+          snapshots.openTableSnapshot(TableFixture.ACCOUNT, "Cities").items()) {
         assertEquals(
-            100, Cities.drain(items).size(), "[DDB-12/back] the instance goes on by itself");
+            100,
+            TableFixture.drain(items).size(),
+            "[DDB-12/back] the instance recovers automatically");
       }
     }
   }

@@ -1,9 +1,9 @@
 package io.stillpoint.postgres.snapshot;
 
-/** Where an instance under test keeps its catalog. */
+/** The location of the catalog of an instance under test. */
 enum TestLayout {
-  /** With the data. */
+  /** In the data database. */
   SHARED,
-  /** In a database of its own. */
+  /** In a separate database. */
   SEPARATE
 }

@@ -31,48 +31,54 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Puts that come at the same time: one commit for them, and an outcome for each. */
+/** Tests that concurrent puts share one commit and still get individual outcomes. */
 @Tag("DDB-11")
 @Tag("DDB-12")
 class CommitterTest {
-  private final TestTable test = new TestTable();
+  private final TestTable fixture = new TestTable();
 
   @AfterEach
   void close() {
-    test.close();
+    fixture.close();
   }
 
-  private CompletableFuture<CommitOutcome> begin(String key) {
-    return begin(key, TestTable.soon());
+  private CompletableFuture<CommitOutcome> startPut(String key) {
+    return startPut(key, TestTable.defaultDeadline());
   }
 
-  private CompletableFuture<CommitOutcome> begin(String key, Deadline deadline) {
-    return test.storage()
+  private CompletableFuture<CommitOutcome> startPut(String key, Deadline deadline) {
+    return fixture
+        .storage()
         .commit(
             new Batch(
-                WriteId.fresh(), List.of(test.table.at()), List.of(test.put(TestTable.key(key)))),
+                WriteId.fresh(),
+                List.of(fixture.table.at()),
+                List.of(fixture.put(TestTable.key(key)))),
             deadline)
         .toCompletableFuture();
   }
 
-  private static CommitOutcome end(CompletableFuture<CommitOutcome> commit) throws Exception {
+  private static CommitOutcome await(CompletableFuture<CommitOutcome> commit) throws Exception {
     return commit.get(20, TimeUnit.SECONDS);
   }
 
-  /** Lets puts wait for a row each, so that those begun afterwards gather. */
-  private List<CompletableFuture<CommitOutcome>> fill(Connection other) throws SQLException {
+  /**
+   * Blocks the maximum number of in-flight statements on row locks, so that later puts queue up.
+   */
+  private List<CompletableFuture<CommitOutcome>> saturate(Connection other) throws SQLException {
     List<CompletableFuture<CommitOutcome>> puts = new ArrayList<>();
     for (int i = 0; i < Committer.MAX_IN_FLIGHT; i++) {
-      TestTable.hold(other, test.table, TestTable.key("first " + i));
+      TestTable.insertUncommitted(other, fixture.table, TestTable.key("first " + i));
     }
     for (int i = 0; i < Committer.MAX_IN_FLIGHT; i++) {
-      puts.add(begin("first " + i));
-      test.awaitWaiting("transactionid", i + 1, puts.get(i), "a put waits for the other's row");
+      puts.add(startPut("first " + i));
+      fixture.awaitWaiting(
+          "transactionid", i + 1, puts.get(i), "the put waits for the other session's row lock");
     }
     return puts;
   }
 
-  private static long one(Connection connection, String sql) throws SQLException {
+  private static long queryLong(Connection connection, String sql) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(sql)) {
       row.next();
@@ -81,144 +87,147 @@ class CommitterTest {
   }
 
   @Test
-  void putsThatComeAtTheSameTimeAreOneTransaction() throws Exception {
-    try (Connection other = test.begin()) {
-      List<CompletableFuture<CommitOutcome>> puts = fill(other);
+  void groupsConcurrentPutsIntoOneTransaction() throws Exception {
+    try (Connection other = fixture.begin()) {
+      List<CompletableFuture<CommitOutcome>> puts = saturate(other);
       for (String key : List.of("a", "c", "b", "a", "d")) {
-        puts.add(begin(key));
+        puts.add(startPut(key));
       }
       other.rollback();
       for (CompletableFuture<CommitOutcome> put : puts) {
-        assertInstanceOf(CommitOutcome.Applied.class, end(put));
+        assertInstanceOf(CommitOutcome.Applied.class, await(put));
       }
-      String items = " FROM " + Relation.items(test.table.id());
-      assertEquals(Committer.MAX_IN_FLIGHT + 4, one(other, "SELECT count(*)" + items));
+      String items = " FROM " + Relation.items(fixture.table.id());
+      assertEquals(Committer.MAX_IN_FLIGHT + 4, queryLong(other, "SELECT count(*)" + items));
       assertEquals(
           1,
-          one(other, "SELECT count(DISTINCT xmin::text)" + items + " WHERE p >= 'b' AND p < 'e'"),
-          "what gathers is committed at once");
+          queryLong(
+              other, "SELECT count(DISTINCT xmin::text)" + items + " WHERE p >= 'b' AND p < 'e'"),
+          "queued puts commit in one transaction");
     }
   }
 
   @Test
-  void aPutWhoseKeyIsJudgedKeepsNoOtherWaiting() throws Exception {
-    ReadKey judged = new ReadKey(test.table.id(), Spaces.ITEMS, TestTable.key("judged"));
-    CompletableFuture<CommitOutcome> waits;
-    try (Connection other = test.begin();
+  void lockedKeyDoesNotDelayOtherPuts() throws Exception {
+    ReadKey lockedKey = new ReadKey(fixture.table.id(), Spaces.ITEMS, TestTable.key("judged"));
+    CompletableFuture<CommitOutcome> blocked;
+    try (Connection other = fixture.begin();
         KeyLock held =
-            test.storage()
-                .lock(List.of(test.table.at()), List.of(judged), TestTable.soon())
+            fixture
+                .storage()
+                .lock(List.of(fixture.table.at()), List.of(lockedKey), TestTable.defaultDeadline())
                 .orElseThrow()) {
       assertEquals(1, held.entries().size());
-      List<CompletableFuture<CommitOutcome>> first = fill(other);
-      waits = begin("judged");
-      CompletableFuture<CommitOutcome> goes = begin("free");
+      List<CompletableFuture<CommitOutcome>> first = saturate(other);
+      blocked = startPut("judged");
+      CompletableFuture<CommitOutcome> unblocked = startPut("free");
       other.rollback();
-      assertInstanceOf(CommitOutcome.Applied.class, end(first.get(0)));
-      assertInstanceOf(CommitOutcome.Applied.class, end(goes));
-      test.awaitWaiting(
-          "advisory", 1, waits, "[DDB-11/judged] a key that was judged is not changed");
-      assertFalse(waits.isDone());
+      assertInstanceOf(CommitOutcome.Applied.class, await(first.get(0)));
+      assertInstanceOf(CommitOutcome.Applied.class, await(unblocked));
+      fixture.awaitWaiting("advisory", 1, blocked, "[DDB-11/judged] a put waits for a locked key");
+      assertFalse(blocked.isDone());
     }
-    assertInstanceOf(CommitOutcome.Applied.class, end(waits));
+    assertInstanceOf(CommitOutcome.Applied.class, await(blocked));
   }
 
-  private StoredTable second() {
-    return test.storage()
+  private StoredTable createSecondTable() {
+    return fixture
+        .storage()
         .create(
             new NewTable(TableId.random(), "0", "Second", Spaces.FIXED, Bytes.utf8("v1")),
-            TestTable.soon());
+            TestTable.defaultDeadline());
   }
 
-  /** Has another session take all stripes of the table. */
-  private void takeAll(Connection large) throws SQLException {
+  /** Takes the table-wide lock in another session, as a large batch would. */
+  private void lockWholeTable(Connection large) throws SQLException {
     assertEquals(
         1,
-        one(
+        queryLong(
             large,
             "SELECT count(pg_advisory_xact_lock("
-                + LockStripes.tableLock(test.table.id())
+                + LockStripes.tableLock(fixture.table.id())
                 + ")::text)"));
   }
 
   private void assertReads(StoredTable second) throws Exception {
     CompletableFuture<Entry> read =
-        CompletableFuture.supplyAsync(() -> test.read(second, TestTable.key("k")));
+        CompletableFuture.supplyAsync(() -> fixture.read(second, TestTable.key("k")));
     assertDoesNotThrow(
         () -> read.get(5, TimeUnit.SECONDS),
         "[DDB-11/tables] a read does not wait for another table's large batch");
   }
 
-  /** By itself each would wait on a connection of its own, and there are ten. */
+  /** If each put waited on its own connection, they would exhaust the pool of ten. */
   @Test
-  void putsThatWaitForALargeBatchLeaveOtherTablesTheirConnections() throws Exception {
-    StoredTable second = second();
+  void putsBehindLargeBatchDoNotExhaustPool() throws Exception {
+    StoredTable second = createSecondTable();
     List<CompletableFuture<CommitOutcome>> puts = new ArrayList<>();
-    try (Connection large = test.begin()) {
-      takeAll(large);
+    try (Connection large = fixture.begin()) {
+      lockWholeTable(large);
       for (int i = 0; i < 20; i++) {
-        puts.add(begin("k" + i));
+        puts.add(startPut("k" + i));
       }
-      test.awaitWaiting(
+      fixture.awaitWaiting(
           "advisory", Committer.MAX_IN_FLIGHT, puts.get(0), "puts wait for a large batch");
       assertReads(second);
     }
     for (CompletableFuture<CommitOutcome> put : puts) {
-      assertInstanceOf(CommitOutcome.Applied.class, end(put));
+      assertInstanceOf(CommitOutcome.Applied.class, await(put));
     }
   }
 
-  /** Their statement is cancelled for its sake. */
+  /** The put with the shortest deadline cancels the statement of the whole group. */
   @Test
-  void soDoThoseThatWaitedWithOneThatHadLessTime() throws Exception {
-    StoredTable second = second();
-    List<CompletableFuture<CommitOutcome>> hasty = new ArrayList<>();
+  void retriesCanceledGroupWithoutExhaustingPool() throws Exception {
+    StoredTable second = createSecondTable();
+    List<CompletableFuture<CommitOutcome>> expiring = new ArrayList<>();
     List<CompletableFuture<CommitOutcome>> puts = new ArrayList<>();
-    try (Connection large = test.begin()) {
-      takeAll(large);
-      // While these have the places, the others gather.
+    try (Connection large = fixture.begin()) {
+      lockWholeTable(large);
+      // These puts reach the in-flight limit, so the later ones queue up.
       Deadline first = Deadline.after(Duration.ofSeconds(1));
       for (int i = 0; i < Committer.MAX_IN_FLIGHT; i++) {
-        hasty.add(begin("first " + i, first));
+        expiring.add(startPut("first " + i, first));
       }
       for (int i = 0; i < 20; i++) {
-        puts.add(begin("k" + i));
+        puts.add(startPut("k" + i));
       }
-      hasty.add(begin("k", Deadline.after(Duration.ofSeconds(2))));
-      for (CompletableFuture<CommitOutcome> put : hasty) {
-        assertInstanceOf(CommitOutcome.Transient.class, end(put));
+      expiring.add(startPut("k", Deadline.after(Duration.ofSeconds(2))));
+      for (CompletableFuture<CommitOutcome> put : expiring) {
+        assertInstanceOf(CommitOutcome.Transient.class, await(put));
       }
-      test.awaitWaiting("advisory", 1, puts.get(0), "the others go on waiting");
+      fixture.awaitWaiting("advisory", 1, puts.get(0), "the remaining puts keep waiting");
       assertReads(second);
     }
     for (CompletableFuture<CommitOutcome> put : puts) {
-      assertInstanceOf(CommitOutcome.Applied.class, end(put), "who has time left is not given up");
+      assertInstanceOf(
+          CommitOutcome.Applied.class, await(put), "a put with time remaining is retried");
     }
   }
 
-  /** A statement that commits may have done so although its session ended. */
+  /** An auto-commit statement may have committed before its session was terminated. */
   @Test
-  void theEndOfASessionLeavesEachOfItsPutsUnknown() throws Exception {
-    try (Connection other = test.begin();
-        Connection killer = test.begin()) {
-      List<CompletableFuture<CommitOutcome>> first = fill(other);
-      CompletableFuture<CommitOutcome> a = begin("a");
-      CompletableFuture<CommitOutcome> b = begin("b");
-      TestTable.hold(killer, test.table, TestTable.key("b"));
+  void reportsUnknownForEachPutAfterConnectionLoss() throws Exception {
+    try (Connection other = fixture.begin();
+        Connection killer = fixture.begin()) {
+      List<CompletableFuture<CommitOutcome>> first = saturate(other);
+      CompletableFuture<CommitOutcome> a = startPut("a");
+      CompletableFuture<CommitOutcome> b = startPut("b");
+      TestTable.insertUncommitted(killer, fixture.table, TestTable.key("b"));
       other.rollback();
-      assertInstanceOf(CommitOutcome.Applied.class, end(first.get(0)));
-      test.awaitWaiting("transactionid", 1, b, "the group waits for a row");
+      assertInstanceOf(CommitOutcome.Applied.class, await(first.get(0)));
+      fixture.awaitWaiting("transactionid", 1, b, "the group waits for a row");
       assertEquals(
           1,
-          one(
+          queryLong(
               killer,
               "SELECT count(pg_terminate_backend(pid)) FROM pg_locks"
                   + " WHERE locktype = 'transactionid' AND NOT granted"));
       for (CompletableFuture<CommitOutcome> put : List.of(a, b)) {
         assertInstanceOf(
             CommitOutcome.Unknown.class,
-            end(put),
-            "[DDB-12/unknown] nobody knows whether it was committed");
+            await(put),
+            "[DDB-12/unknown] the outcome of the commit is unknown");
       }
     }
   }

@@ -25,133 +25,140 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Writers and changes of the definition that meet, each in the order that is the dangerous one. */
+/** Tests the critical interleavings of writes and definition changes. */
 @Tag("DDB-5")
 class FenceTest {
   private static final String ALTER_WAITS =
-      "[DDB-5/alter-waits] a change of the definition waits for who has seen the old one";
+      "[DDB-5/alter-waits] a definition change waits for writers that saw the old revision";
 
-  private final TestTable test = new TestTable();
+  private final TestTable fixture = new TestTable();
   private final EntryKey key = TestTable.key("a");
 
   @AfterEach
   void close() {
-    test.close();
+    fixture.close();
   }
 
   private CompletableFuture<StoredTable> alter() {
     return CompletableFuture.supplyAsync(
         () ->
-            test.storage()
+            fixture
+                .storage()
                 .alter(
-                    test.table.id(),
-                    test.table.revision(),
+                    fixture.table.id(),
+                    fixture.table.revision(),
                     Bytes.utf8("v2"),
-                    test.table.spaces(),
-                    TestTable.soon()));
+                    fixture.table.spaces(),
+                    TestTable.defaultDeadline()));
   }
 
-  private static <T> T end(CompletableFuture<T> call) throws Exception {
+  private static <T> T await(CompletableFuture<T> call) throws Exception {
     return call.get(20, TimeUnit.SECONDS);
   }
 
-  /** The put has looked at the fence and waits for a row: the definition waits for the put. */
+  /**
+   * The put has passed the fence and is blocked on a row, so the definition change must wait for
+   * it.
+   */
   @Test
-  void alterWaitsForAWriterThatHasSeenTheOldRevision() throws Exception {
-    // Plans on the server, as a connection that is in use has them.
-    assertInstanceOf(CommitOutcome.Applied.class, test.commit(test.put(TestTable.key("b"))));
-    Connection other = test.holding(key);
+  void alterWaitsForWriterThatSawOldRevision() throws Exception {
+    // Warm up the cached plan, as on a busy connection.
+    assertInstanceOf(CommitOutcome.Applied.class, fixture.commit(fixture.put(TestTable.key("b"))));
+    Connection other = fixture.blockKey(key);
     try {
       CompletableFuture<CommitOutcome> put =
-          CompletableFuture.supplyAsync(() -> test.commit(test.put(key)));
-      test.awaitWaiting("transactionid", 1, put, "the put waits for the other's row");
+          CompletableFuture.supplyAsync(() -> fixture.commit(fixture.put(key)));
+      fixture.awaitWaiting(
+          "transactionid", 1, put, "the put waits for the other session's row lock");
       CompletableFuture<StoredTable> altered = alter();
-      test.awaitWaiting("relation", 1, altered, ALTER_WAITS);
+      fixture.awaitWaiting("relation", 1, altered, ALTER_WAITS);
       assertFalse(altered.isDone(), ALTER_WAITS);
       other.commit();
-      assertInstanceOf(CommitOutcome.Applied.class, end(put));
-      assertNotNull(test.read(end(altered), key));
+      assertInstanceOf(CommitOutcome.Applied.class, await(put));
+      assertNotNull(fixture.read(await(altered), key));
     } finally {
       other.close();
     }
   }
 
-  /** The same for a batch that writes to no relation but an index's. */
+  /** The batch must lock the items relation even though it does not write to it. */
   @Test
-  void alterWaitsForABatchThatWritesToAnIndexAlone() throws Exception {
-    Connection other = test.begin();
+  void alterWaitsForIndexOnlyBatch() throws Exception {
+    Connection other = fixture.begin();
     try {
       other
           .createStatement()
-          .execute("LOCK TABLE " + Relation.of(test.table.id(), Spaces.FIRST_INDEX).name());
+          .execute("LOCK TABLE " + Relation.of(fixture.table.id(), Spaces.FIRST_INDEX).name());
       CompletableFuture<CommitOutcome> put =
           CompletableFuture.supplyAsync(
               () ->
-                  test.commit(
+                  fixture.commit(
                       Change.put(
-                          test.table.id(),
+                          fixture.table.id(),
                           Spaces.FIRST_INDEX,
                           key,
                           Expectation.any(),
                           Bytes.utf8("entry"))));
-      test.awaitWaiting("relation", 1, put, "the put waits for the relation");
+      fixture.awaitWaiting("relation", 1, put, "the put waits for the relation");
       CompletableFuture<StoredTable> altered = alter();
-      test.awaitWaiting("relation", 2, altered, ALTER_WAITS);
+      fixture.awaitWaiting("relation", 2, altered, ALTER_WAITS);
       assertFalse(altered.isDone(), ALTER_WAITS);
       other.commit();
-      assertInstanceOf(CommitOutcome.Applied.class, end(put));
-      assertEquals(2, end(altered).revision());
+      assertInstanceOf(CommitOutcome.Applied.class, await(put));
+      assertEquals(2, await(altered).revision());
     } finally {
       other.close();
     }
   }
 
-  /** The put comes while the definition is being changed, and sees the new one. */
+  /** The put arrives during a definition change and must see the new revision. */
   @Test
-  void aWriterThatWaitedForTheChangeIsStale() throws Exception {
-    assertInstanceOf(CommitOutcome.Applied.class, test.commit(test.put(TestTable.key("b"))));
-    Connection other = test.begin();
+  void rejectsWriterThatWaitedForAlter() throws Exception {
+    assertInstanceOf(CommitOutcome.Applied.class, fixture.commit(fixture.put(TestTable.key("b"))));
+    Connection other = fixture.begin();
     try {
-      // What alter does, in pieces.
+      // Perform the steps of alter by hand.
       other
           .createStatement()
           .execute(
-              "LOCK TABLE " + Relation.items(test.table.id()) + " IN SHARE ROW EXCLUSIVE MODE");
+              "LOCK TABLE " + Relation.items(fixture.table.id()) + " IN SHARE ROW EXCLUSIVE MODE");
       CompletableFuture<CommitOutcome> put =
-          CompletableFuture.supplyAsync(() -> test.commit(test.put(key)));
-      test.awaitWaiting("relation", 1, put, "the put waits for the relation");
+          CompletableFuture.supplyAsync(() -> fixture.commit(fixture.put(key)));
+      fixture.awaitWaiting("relation", 1, put, "the put waits for the relation");
       other.createStatement().execute("UPDATE fence SET revision = 2");
       other.createStatement().execute("UPDATE tables SET revision = 2");
       other.commit();
       assertEquals(
-          new CommitOutcome.Stale(test.table.id(), 2, TableState.LIVE),
-          end(put),
-          "[DDB-5/fence] a writer that waited for a change of the definition sees it");
+          new CommitOutcome.Stale(fixture.table.id(), 2, TableState.LIVE),
+          await(put),
+          "[DDB-5/fence] a writer that waited for a definition change sees the new revision");
     } finally {
       other.close();
     }
-    StoredTable now = test.storage().describe(test.table.id(), TestTable.soon()).orElseThrow();
-    assertNull(test.read(now, key));
+    StoredTable now =
+        fixture.storage().describe(fixture.table.id(), TestTable.defaultDeadline()).orElseThrow();
+    assertNull(fixture.read(now, key));
   }
 
-  /** Its snapshot was older than its wait. */
+  /** Under SERIALIZABLE, the writer's snapshot would predate its lock wait. */
   @Test
-  void soItIsWhereTheDatabaseIsSerializable() throws Exception {
-    test.set("default_transaction_isolation = 'serializable'");
-    // Finds the old sessions gone: a put would not know what came of it.
-    test.storage().tables(TestTable.soon());
-    aWriterThatWaitedForTheChangeIsStale();
+  void rejectsStaleWriterDespiteSerializableDefault() throws Exception {
+    fixture.set("default_transaction_isolation = 'serializable'");
+    // Flush the terminated connections with a read. A put on one would have an unknown outcome.
+    fixture.storage().tables(TestTable.defaultDeadline());
+    rejectsWriterThatWaitedForAlter();
   }
 
-  /** A create that was sent long ago must not bring a deleted table back. */
+  /** A delayed create must not resurrect a deleted table. */
   @Test
-  void aCreateThatComesAfterTheDeleteIsRefused() {
-    StoredTable table = test.table;
-    test.storage().delete(table.id(), TestTable.soon());
+  void rejectsDelayedCreateAfterDelete() {
+    StoredTable table = fixture.table;
+    fixture.storage().delete(table.id(), TestTable.defaultDeadline());
     assertThrows(
         TableInUseException.class,
         () ->
-            test.storage()
+            fixture
+                .storage()
                 .create(
                     new NewTable(
                         table.id(),
@@ -159,7 +166,7 @@ class FenceTest {
                         table.name(),
                         table.spaces(),
                         table.document()),
-                    TestTable.soon()),
-        "[DDB-1/tombstone] an id is never used again");
+                    TestTable.defaultDeadline()),
+        "[DDB-1/tombstone] the ID of a deleted table is not reused");
   }
 }

@@ -14,8 +14,8 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.Settings;
-import io.stillpoint.postgres.Started;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.postgres.snapshot.StepListener;
 import java.sql.Connection;
@@ -28,10 +28,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What people see of a table's items in the database. */
+/** Tests the SQL function {@code items()}. */
 @Tag("DROP-2")
 class ItemsFunctionTest {
-  private static final String ZERO = "{\"a\":{\"S\":\"x\\u0000y\"}}";
+  private static final String WITH_NUL = "{\"a\":{\"S\":\"x\\u0000y\"}}";
   private static final String OTHER = "{\"a\":{\"N\":\"1\"}}";
 
   private static List<String> items(String database, String arguments) throws SQLException {
@@ -51,9 +51,12 @@ class ItemsFunctionTest {
     StoredTable table =
         storage.create(
             new NewTable(TableId.random(), "000000000000", "Music", Spaces.FIXED, Bytes.utf8("v1")),
-            TestTable.soon());
+            TestTable.defaultDeadline());
     storage.load(
-        table.at(), Spaces.ITEMS, List.of(entry("2", OTHER), entry("1", ZERO)), TestTable.soon());
+        table.at(),
+        Spaces.ITEMS,
+        List.of(entry("2", OTHER), entry("1", WITH_NUL)),
+        TestTable.defaultDeadline());
     return table;
   }
 
@@ -63,32 +66,32 @@ class ItemsFunctionTest {
   }
 
   @Test
-  void itemsAreJsonByTheirTablesName() throws Exception {
+  void returnsItemsAsJsonByTableName() throws Exception {
     String database = TestServer.createDatabase();
-    try (Started started = Started.serving(TestServer.address(database))) {
-      StoredTable table = table(started.instance.storage());
-      assertEquals(List.of(ZERO, OTHER), items(database, "'Music'"));
-      assertEquals(List.of(ZERO), items(database, "'Music', 1"));
+    try (RunningInstance running = RunningInstance.serving(TestServer.address(database))) {
+      StoredTable table = table(running.instance.storage());
+      assertEquals(List.of(WITH_NUL, OTHER), items(database, "'Music'"));
+      assertEquals(List.of(WITH_NUL), items(database, "'Music', 1"));
       SQLException missing = assertThrows(SQLException.class, () -> items(database, "'Musik'"));
       assertTrue(missing.getMessage().contains("no table 'Musik'"), missing.getMessage());
       assertEquals(
           Optional.empty(),
-          started.instance.storage().delete(table.id(), TestTable.soon()),
-          "[DROP-2/no-view] nothing of ours is in the way of a drop");
+          running.instance.storage().delete(table.id(), TestTable.defaultDeadline()),
+          "[DROP-2/no-view] the function does not block a drop");
     } finally {
       TestServer.dropDatabase(database);
     }
   }
 
   @Test
-  void whereTheCatalogIsElsewhereTheTableIsNamedByItsId() throws Exception {
+  void acceptsTableIdInSeparateLayout() throws Exception {
     String catalog = TestServer.createDatabase();
     String data = TestServer.createDatabase();
     Settings settings =
         Settings.of("test", TestServer.address(data)).withCatalog(TestServer.address(catalog));
-    try (Started started = Started.serving(settings, StepListener.NONE)) {
-      StoredTable table = table(started.instance.storage());
-      assertEquals(List.of(ZERO, OTHER), items(data, "'" + table.id() + "'"));
+    try (RunningInstance running = RunningInstance.serving(settings, StepListener.NONE)) {
+      StoredTable table = table(running.instance.storage());
+      assertEquals(List.of(WITH_NUL, OTHER), items(data, "'" + table.id() + "'"));
     } finally {
       TestServer.dropDatabase(catalog);
       TestServer.dropDatabase(data);

@@ -20,163 +20,171 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a batch judged stays as it was until the batch is committed, also where there is no row. */
+/**
+ * Tests that a key a batch has evaluated cannot change until the batch commits, even if the key has
+ * no row.
+ */
 @Tag("DDB-11")
 class LocksTest {
-  private static final String JUDGED =
-      "[DDB-11/judged] a key that was judged is not changed before the commit";
+  private static final String KEY_STAYS_LOCKED =
+      "[DDB-11/judged] an evaluated key does not change before the commit";
 
-  private final TestTable test = new TestTable();
-  private final EntryKey judged = TestTable.key("judged");
+  private final TestTable fixture = new TestTable();
+  private final EntryKey checked = TestTable.key("judged");
   private final EntryKey written = TestTable.key("written");
 
   @AfterEach
   void close() {
-    test.close();
+    fixture.close();
   }
 
   private Change check(Expectation expectation) {
-    return Change.check(test.table.id(), Spaces.ITEMS, judged, expectation);
+    return Change.check(fixture.table.id(), Spaces.ITEMS, checked, expectation);
   }
 
   private Change delete() {
-    return Change.delete(test.table.id(), Spaces.ITEMS, judged, Expectation.any());
+    return Change.delete(fixture.table.id(), Spaces.ITEMS, checked, Expectation.any());
   }
 
-  /** Begins a batch that has judged its keys and waits for a row of another session's. */
-  private CompletableFuture<CommitOutcome> judging(Change judgement) throws Exception {
+  /** Starts a batch that evaluates a change and then blocks on another session's row lock. */
+  private CompletableFuture<CommitOutcome> startBlockedBatch(Change evaluated) throws Exception {
     CompletableFuture<CommitOutcome> batch =
-        CompletableFuture.supplyAsync(() -> test.commit(judgement, test.put(written)));
-    test.awaitWaiting("transactionid", 1, batch, "the batch waits for the other's row");
+        CompletableFuture.supplyAsync(() -> fixture.commit(evaluated, fixture.put(written)));
+    fixture.awaitWaiting(
+        "transactionid", 1, batch, "the batch waits for the other session's row lock");
     return batch;
   }
 
-  private void requireWait(Change judgement, Change... intruder) throws Exception {
-    try (Connection other = test.holding(written)) {
-      CompletableFuture<CommitOutcome> batch = judging(judgement);
+  private void assertBlocks(Change evaluated, Change... competitor) throws Exception {
+    try (Connection other = fixture.blockKey(written)) {
+      CompletableFuture<CommitOutcome> batch = startBlockedBatch(evaluated);
       CompletableFuture<CommitOutcome> put =
-          CompletableFuture.supplyAsync(() -> test.commit(intruder));
-      test.awaitWaiting("advisory", 1, put, JUDGED);
-      assertFalse(put.isDone(), JUDGED);
+          CompletableFuture.supplyAsync(() -> fixture.commit(competitor));
+      fixture.awaitWaiting("advisory", 1, put, KEY_STAYS_LOCKED);
+      assertFalse(put.isDone(), KEY_STAYS_LOCKED);
       other.rollback();
       assertInstanceOf(CommitOutcome.Applied.class, batch.get(20, TimeUnit.SECONDS));
       assertInstanceOf(CommitOutcome.Applied.class, put.get(20, TimeUnit.SECONDS));
     }
-    assertNotNull(test.read(test.table, judged));
+    assertNotNull(fixture.read(fixture.table, checked));
   }
 
   @Test
-  void aPutWaitsForWhoFoundItsKeyAbsent() throws Exception {
-    requireWait(check(Expectation.absent()), test.put(judged));
+  void putWaitsForAbsenceCheck() throws Exception {
+    assertBlocks(check(Expectation.absent()), fixture.put(checked));
   }
 
   @Test
-  void aPutInABatchWaitsForWhoFoundItsKeyAbsent() throws Exception {
-    requireWait(check(Expectation.absent()), test.put(judged), test.put(TestTable.key("another")));
+  void batchWaitsForAbsenceCheck() throws Exception {
+    assertBlocks(
+        check(Expectation.absent()), fixture.put(checked), fixture.put(TestTable.key("another")));
   }
 
   @Test
-  void aPutWaitsForWhoDeletedNothing() throws Exception {
-    requireWait(delete(), test.put(judged));
+  void putWaitsForDeleteOfAbsentKey() throws Exception {
+    assertBlocks(delete(), fixture.put(checked));
   }
 
   @Test
-  void aPutWaitsForWhoWantedTheOldEntryAndFoundNone() throws Exception {
-    requireWait(check(Expectation.any()).wantingOld(), test.put(judged));
+  void putWaitsForOldEntryReadOfAbsentKey() throws Exception {
+    assertBlocks(check(Expectation.any()).wantingOld(), fixture.put(checked));
   }
 
   @Test
-  void aPutWaitsForWhoReliesOnTheEntry() throws Exception {
-    test.commit(test.put(judged));
-    requireWait(check(Expectation.unchanged(test.read(test.table, judged))), test.put(judged));
+  void putWaitsForUnchangedCheck() throws Exception {
+    fixture.commit(fixture.put(checked));
+    assertBlocks(
+        check(Expectation.unchanged(fixture.read(fixture.table, checked))), fixture.put(checked));
   }
 
-  /** Also where the database has transactions of one snapshot by default. */
+  /** Must hold even if the database defaults to REPEATABLE READ. */
   @Test
   @Tag("DDB-4")
-  void whoWaitedForAKeySeesWhatItsHolderLeft() throws Exception {
-    test.set("default_transaction_isolation = 'repeatable read'");
+  void seesPreviousHoldersWriteAfterLockWait() throws Exception {
+    fixture.set("default_transaction_isolation = 'repeatable read'");
     Change put =
         Change.put(
-            test.table.id(),
+            fixture.table.id(),
             Spaces.ITEMS,
-            judged,
+            checked,
             Expectation.absent(),
             io.stillpoint.api.bytes.Bytes.EMPTY);
-    try (Connection other = test.holding(written)) {
-      CompletableFuture<CommitOutcome> first = judging(put);
+    try (Connection other = fixture.blockKey(written)) {
+      CompletableFuture<CommitOutcome> first = startBlockedBatch(put);
       CompletableFuture<CommitOutcome> second =
           CompletableFuture.supplyAsync(
-              () -> test.commit(check(Expectation.absent()), test.put(TestTable.key("another"))));
-      test.awaitWaiting("advisory", 1, second, JUDGED);
+              () ->
+                  fixture.commit(
+                      check(Expectation.absent()), fixture.put(TestTable.key("another"))));
+      fixture.awaitWaiting("advisory", 1, second, KEY_STAYS_LOCKED);
       other.rollback();
       assertInstanceOf(CommitOutcome.Applied.class, first.get(20, TimeUnit.SECONDS));
       assertInstanceOf(
           CommitOutcome.Mismatch.class,
           second.get(20, TimeUnit.SECONDS),
-          "[DDB-4/isolation] a key that was put while a batch waited for it is not absent");
+          "[DDB-4/isolation] a batch sees an entry that was written during its lock wait");
     }
   }
 
-  /** Autovacuum would let go after a second, and one by hand not at all. */
+  /** PostgreSQL would cancel an autovacuum after a second, but never a manual VACUUM. */
   @Test
-  void aLargeBatchWaitsForNoVacuum() throws Exception {
+  void largeBatchDoesNotWaitForVacuum() throws Exception {
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i <= LockStripes.MAX_KEYS; i++) {
-      changes.add(test.put(TestTable.key("k" + i)));
+      changes.add(fixture.put(TestTable.key("k" + i)));
     }
-    try (Connection vacuum = test.begin();
+    try (Connection vacuum = fixture.begin();
         Statement statement = vacuum.createStatement()) {
       statement.execute(
-          "LOCK TABLE " + Relation.items(test.table.id()) + " IN SHARE UPDATE EXCLUSIVE MODE");
+          "LOCK TABLE " + Relation.items(fixture.table.id()) + " IN SHARE UPDATE EXCLUSIVE MODE");
       assertInstanceOf(
           CommitOutcome.Applied.class,
-          test.commit(changes.toArray(Change[]::new)),
+          fixture.commit(changes.toArray(Change[]::new)),
           "[DDB-11/vacuum] a large batch is applied while the table is vacuumed");
     }
   }
 
-  /** A batch of many keys locks the table instead. */
+  /** A large batch takes the table-wide lock instead of stripes. */
   @Test
-  void aPutWaitsForALargeBatch() throws Exception {
+  void putWaitsForLargeBatch() throws Exception {
     List<Change> changes = new ArrayList<>();
     changes.add(check(Expectation.absent()));
-    changes.add(test.put(written));
+    changes.add(fixture.put(written));
     for (int i = 0; i < LockStripes.MAX_KEYS; i++) {
-      changes.add(test.put(TestTable.key("k" + i)));
+      changes.add(fixture.put(TestTable.key("k" + i)));
     }
-    try (Connection other = test.begin()) {
-      // It will wait for the index relation's lock, after it has judged.
+    try (Connection other = fixture.begin()) {
+      // Block the batch on the index relation, after it has evaluated its expectations.
       other
           .createStatement()
-          .execute("LOCK TABLE " + Relation.of(test.table.id(), Spaces.FIRST_INDEX).name());
+          .execute("LOCK TABLE " + Relation.of(fixture.table.id(), Spaces.FIRST_INDEX).name());
       changes.add(
           Change.put(
-              test.table.id(),
+              fixture.table.id(),
               Spaces.FIRST_INDEX,
               written,
               Expectation.any(),
               io.stillpoint.api.bytes.Bytes.EMPTY));
       CompletableFuture<CommitOutcome> batch =
-          CompletableFuture.supplyAsync(() -> test.commit(changes.toArray(Change[]::new)));
-      test.awaitWaiting("relation", 1, batch, "the batch waits for the index's relation");
+          CompletableFuture.supplyAsync(() -> fixture.commit(changes.toArray(Change[]::new)));
+      fixture.awaitWaiting("relation", 1, batch, "the batch waits for the index's relation");
       CompletableFuture<CommitOutcome> put =
-          CompletableFuture.supplyAsync(() -> test.commit(test.put(judged)));
-      test.awaitWaiting("advisory", 1, put, JUDGED);
+          CompletableFuture.supplyAsync(() -> fixture.commit(fixture.put(checked)));
+      fixture.awaitWaiting("advisory", 1, put, KEY_STAYS_LOCKED);
       CompletableFuture<CommitOutcome> small =
           CompletableFuture.supplyAsync(
-              () -> test.commit(test.put(judged), test.put(TestTable.key("another"))));
-      test.awaitWaiting("advisory", 2, small, JUDGED);
-      Change looking =
+              () -> fixture.commit(fixture.put(checked), fixture.put(TestTable.key("another"))));
+      fixture.awaitWaiting("advisory", 2, small, KEY_STAYS_LOCKED);
+      Change conditional =
           Change.put(
-              test.table.id(),
+              fixture.table.id(),
               Spaces.ITEMS,
               TestTable.key("looking"),
               Expectation.absent(),
               io.stillpoint.api.bytes.Bytes.EMPTY);
       CompletableFuture<CommitOutcome> single =
-          CompletableFuture.supplyAsync(() -> test.commit(looking));
-      test.awaitWaiting("advisory", 3, single, JUDGED);
+          CompletableFuture.supplyAsync(() -> fixture.commit(conditional));
+      fixture.awaitWaiting("advisory", 3, single, KEY_STAYS_LOCKED);
       other.commit();
       assertInstanceOf(CommitOutcome.Applied.class, batch.get(20, TimeUnit.SECONDS));
       assertInstanceOf(CommitOutcome.Applied.class, put.get(20, TimeUnit.SECONDS));

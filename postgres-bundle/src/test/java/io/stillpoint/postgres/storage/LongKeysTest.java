@@ -25,16 +25,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Keys that are longer than what a b-tree holds, and that differ only where it does not look. */
+/** Tests the order and uniqueness of keys that differ only after the indexed prefix. */
 @Tag("PG-10")
 class LongKeysTest {
   private final long seed = Long.getLong("stillpoint.seed", System.nanoTime());
   private final Random random = new Random(seed);
-  private final TestTable test = new TestTable();
+  private final TestTable fixture = new TestTable();
 
   @AfterEach
   void close() {
-    test.close();
+    fixture.close();
   }
 
   private Bytes random(int length) {
@@ -51,7 +51,8 @@ class LongKeysTest {
   }
 
   /**
-   * Incompressible keys, zeros (which are stored doubled), and families that share their prefix.
+   * Returns incompressible keys, keys of zero bytes (which escaping doubles), and keys that share a
+   * prefix.
    */
   private List<EntryKey> keys() {
     List<EntryKey> keys = new ArrayList<>();
@@ -67,22 +68,24 @@ class LongKeysTest {
     return keys;
   }
 
-  private List<EntryKey> walk(int space, KeyRange range, int most) {
-    List<EntryKey> walked = new ArrayList<>();
-    KeyRange left = range;
+  private List<EntryKey> scan(int space, KeyRange range, int pageSize) {
+    List<EntryKey> scanned = new ArrayList<>();
+    KeyRange remaining = range;
     while (true) {
       Page page =
-          test.storage()
+          fixture
+              .storage()
               .range(
-                  new RangeRequest(test.table.at(), space, left, most, 1 << 20, Fetch.KEYS, true),
-                  TestTable.soon());
-      page.entries().stream().map(Entry::key).forEach(walked::add);
+                  new RangeRequest(
+                      fixture.table.at(), space, remaining, pageSize, 1 << 20, Fetch.KEYS, true),
+                  TestTable.defaultDeadline());
+      page.entries().stream().map(Entry::key).forEach(scanned::add);
       if (!page.more()) {
-        return walked;
+        return scanned;
       }
-      EntryKey last = walked.get(walked.size() - 1);
-      left =
-          left instanceof KeyRange.OfPartition part
+      EntryKey last = scanned.get(scanned.size() - 1);
+      remaining =
+          remaining instanceof KeyRange.OfPartition part
               ? new KeyRange.OfPartition(
                   part.partition(),
                   part.backwards()
@@ -93,43 +96,44 @@ class LongKeysTest {
     }
   }
 
-  private void requireOrder(int space) {
+  private void assertOrder(int space) {
     List<EntryKey> keys = keys();
     for (EntryKey key : keys) {
       assertInstanceOf(
           CommitOutcome.Applied.class,
-          test.commit(
-              Change.put(test.table.id(), space, key, Expectation.absent(), Bytes.utf8("value"))),
-          "[PG-10/unique] every key is one of its own; replay with -Dstillpoint.seed=" + seed);
+          fixture.commit(
+              Change.put(
+                  fixture.table.id(), space, key, Expectation.absent(), Bytes.utf8("value"))),
+          "[PG-10/unique] distinct keys do not collide; replay with -Dstillpoint.seed=" + seed);
     }
     String replay = "[PG-10/order] keys are in order; replay with -Dstillpoint.seed=" + seed;
     TreeSet<EntryKey> sorted = new TreeSet<>(keys);
-    assertEquals(new ArrayList<>(sorted), walk(space, new KeyRange.OfSpace(null, null), 7), replay);
+    assertEquals(new ArrayList<>(sorted), scan(space, new KeyRange.OfSpace(null, null), 7), replay);
     for (EntryKey key : keys) {
       List<EntryKey> partition =
           new ArrayList<>(
               sorted.stream().filter(k -> k.partition().equals(key.partition())).toList());
       SortRange all = SortRange.ALL;
       assertEquals(
-          partition, walk(space, new KeyRange.OfPartition(key.partition(), all, false), 3), replay);
+          partition, scan(space, new KeyRange.OfPartition(key.partition(), all, false), 3), replay);
       Collections.reverse(partition);
       assertEquals(
-          partition, walk(space, new KeyRange.OfPartition(key.partition(), all, true), 3), replay);
+          partition, scan(space, new KeyRange.OfPartition(key.partition(), all, true), 3), replay);
     }
   }
 
   @Test
-  void itemsAreInOrder() {
-    requireOrder(Spaces.ITEMS);
+  void ordersLongItemKeys() {
+    assertOrder(Spaces.ITEMS);
   }
 
   @Test
-  void indexEntriesAreInOrder() {
-    requireOrder(Spaces.FIRST_INDEX);
+  void ordersLongIndexKeys() {
+    assertOrder(Spaces.FIRST_INDEX);
   }
 
   @Test
-  void entriesOfSmallSpacesAreInOrder() {
-    requireOrder(Spaces.TOKENS);
+  void ordersLongKeysInSharedRelation() {
+    assertOrder(Spaces.TOKENS);
   }
 }

@@ -16,7 +16,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.postgres.LockWaits;
-import io.stillpoint.postgres.Started;
+import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.catalog.StoredKey;
@@ -29,10 +29,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
 
-/** A table on an instance of its own, and another session on the same database. */
+/** Provides one table on a new instance, and external sessions that compete for its locks. */
 final class TestTable implements AutoCloseable {
   private final String database = TestServer.createDatabase();
-  private final Started started = Started.serving(TestServer.address(database));
+  private final RunningInstance running = RunningInstance.serving(TestServer.address(database));
   final StoredTable table;
 
   TestTable() {
@@ -40,10 +40,12 @@ final class TestTable implements AutoCloseable {
     spaces.add(Spaces.FIRST_INDEX);
     table =
         storage()
-            .create(new NewTable(TableId.random(), "0", "Test", spaces, Bytes.utf8("v1")), soon());
+            .create(
+                new NewTable(TableId.random(), "0", "Test", spaces, Bytes.utf8("v1")),
+                defaultDeadline());
   }
 
-  static Deadline soon() {
+  static Deadline defaultDeadline() {
     return Deadline.after(Duration.ofSeconds(20));
   }
 
@@ -52,7 +54,7 @@ final class TestTable implements AutoCloseable {
   }
 
   StorageEngine storage() {
-    return started.instance.storage();
+    return running.instance.storage();
   }
 
   Change put(EntryKey key) {
@@ -61,24 +63,29 @@ final class TestTable implements AutoCloseable {
 
   CommitOutcome commit(Change... changes) {
     return storage()
-        .commit(new Batch(WriteId.fresh(), List.of(table.at()), List.of(changes)), soon())
+        .commit(
+            new Batch(WriteId.fresh(), List.of(table.at()), List.of(changes)), defaultDeadline())
         .toCompletableFuture()
         .join();
   }
 
   Entry read(StoredTable at, EntryKey key) {
     return storage()
-        .read(List.of(at.at()), List.of(new ReadKey(at.id(), Spaces.ITEMS, key)), true, soon())
+        .read(
+            List.of(at.at()),
+            List.of(new ReadKey(at.id(), Spaces.ITEMS, key)),
+            true,
+            defaultDeadline())
         .get(0);
   }
 
-  /** A setting that every session has from now on. */
+  /** Sets a database default and terminates all sessions, so that it takes effect. */
   void set(String setting) {
     TestServer.execute(database, "ALTER DATABASE " + database + " SET " + setting);
     TestServer.endSessions(database);
   }
 
-  /** Another session, in a transaction, in our schema. */
+  /** Opens an external session on the instance's schema, with auto-commit off. */
   Connection begin() throws SQLException {
     Connection other = TestServer.connect(database);
     other.setSchema("stillpoint");
@@ -86,15 +93,18 @@ final class TestTable implements AutoCloseable {
     return other;
   }
 
-  /** Has another session write an entry and keep its transaction open. */
-  Connection holding(EntryKey key) throws SQLException {
+  /** Inserts an entry in a new external session and leaves the transaction open. */
+  Connection blockKey(EntryKey key) throws SQLException {
     Connection other = begin();
-    hold(other, table, key);
+    insertUncommitted(other, table, key);
     return other;
   }
 
-  /** Writes an entry in another session's transaction. */
-  static void hold(Connection other, StoredTable table, EntryKey key) throws SQLException {
+  /**
+   * Inserts an entry in an external session's transaction, which blocks other writers of the key.
+   */
+  static void insertUncommitted(Connection other, StoredTable table, EntryKey key)
+      throws SQLException {
     StoredKey stored = Relation.of(table.id(), Spaces.ITEMS).key(key);
     try (PreparedStatement put =
         other.prepareStatement(
@@ -105,20 +115,15 @@ final class TestTable implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits until so many sessions of this database wait for a lock of a type.
-   *
-   * @param call one that must be among them: if it is done, it did not wait
-   * @param promise what is broken then, by its ID
-   */
-  void awaitWaiting(String lockType, int sessions, Future<?> call, String promise)
+  /** Calls {@link LockWaits#await} on this table's database. */
+  void awaitWaiting(String lockType, int sessions, Future<?> call, String message)
       throws SQLException {
-    LockWaits.await(database, lockType, sessions, call, promise);
+    LockWaits.await(database, lockType, sessions, call, message);
   }
 
   @Override
   public void close() {
-    started.close();
+    running.close();
     TestServer.dropDatabase(database);
   }
 }

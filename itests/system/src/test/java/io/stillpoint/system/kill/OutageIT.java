@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.postgres.OwnServer;
+import io.stillpoint.postgres.RestartableServer;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.tck.history.History;
@@ -36,7 +36,7 @@ class OutageIT {
 
   @Test
   void writesSurviveDatabaseOutage(@TempDir Path data) throws Exception {
-    try (OwnServer database = OwnServer.start(TestServer.folder());
+    try (RestartableServer database = RestartableServer.start(TestServer.folder());
         ServerProcess server =
             ServerProcess.start(data, PostgresServers.homeConfig(database.port(), "postgres"));
         DynamoDbClient sdk = Workloads.connect(server)) {

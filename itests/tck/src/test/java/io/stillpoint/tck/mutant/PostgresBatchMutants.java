@@ -9,7 +9,8 @@ final class PostgresBatchMutants {
   private static final String RANGE = CONTRACT + "Ranges#aPartitionsRangeIsWhatItsBoundsSay";
   private static final String LOCKS = "io.stillpoint.postgres.storage.LocksTest#";
   private static final String FENCE = "io.stillpoint.postgres.storage.FenceTest#";
-  private static final String LONG = "io.stillpoint.postgres.storage.LongKeysTest#itemsAreInOrder";
+  private static final String LONG =
+      "io.stillpoint.postgres.storage.LongKeysTest#ordersLongItemKeys";
   private static final String DATABASE = "io.stillpoint.postgres.database.DatabaseTest#";
   private static final String JUDGED = "DDB-11/judged";
   private static final String WAITS = "DDB-5/alter-waits";
@@ -19,40 +20,37 @@ final class PostgresBatchMutants {
 
   static List<Mutant> all() {
     return List.of(
-        Mutant.ofPostgres(
-                "a put that takes no stripe", LOCKS + "aPutWaitsForWhoFoundItsKeyAbsent", JUDGED)
+        Mutant.ofPostgres("a put that takes no stripe", LOCKS + "putWaitsForAbsenceCheck", JUDGED)
             .edit(
                 "storage/SingleWrite.java",
                 "pg_advisory_xact_lock_shared(?) FROM",
                 "?::bigint FROM"),
         Mutant.ofPostgres(
-                "a put that does not mind a large batch", LOCKS + "aPutWaitsForALargeBatch", JUDGED)
+                "a put that does not mind a large batch", LOCKS + "putWaitsForLargeBatch", JUDGED)
             .edit(
                 "storage/SingleWrite.java",
                 "(SELECT pg_advisory_xact_lock_shared(?), ",
                 "(SELECT ?::bigint, "),
         Mutant.ofPostgres(
                 "puts together that do not mind a large batch",
-                LOCKS + "aPutWaitsForALargeBatch",
+                LOCKS + "putWaitsForLargeBatch",
                 JUDGED)
             .edit(
                 "storage/PutStatement.java",
                 "WHERE pg_advisory_xact_lock_shared(?) IS NOT NULL",
                 "WHERE ?::bigint IS NOT NULL"),
         Mutant.ofPostgres(
-                "puts that take no stripes together",
-                LOCKS + "aPutWaitsForWhoFoundItsKeyAbsent",
-                JUDGED)
+                "puts that take no stripes together", LOCKS + "putWaitsForAbsenceCheck", JUDGED)
             .edit("storage/PutStatement.java", "pg_try_advisory_xact_lock_shared(k.s) AND ", ""),
         Mutant.ofPostgres(
-                "a delete that shares its stripe", LOCKS + "aPutWaitsForWhoDeletedNothing", JUDGED)
+                "a delete that shares its stripe", LOCKS + "putWaitsForDeleteOfAbsentKey", JUDGED)
             .edit(
                 "storage/CommitBatch.java",
                 "return isJudged(change) || change.kind() != Change.Kind.PUT;",
                 "return isJudged(change);"),
         Mutant.ofPostgres(
                 "an old entry wanted that shares its stripe",
-                LOCKS + "aPutWaitsForWhoWantedTheOldEntryAndFoundNone",
+                LOCKS + "putWaitsForOldEntryReadOfAbsentKey",
                 JUDGED)
             .edit(
                 "storage/CommitBatch.java",
@@ -61,16 +59,14 @@ final class PostgresBatchMutants {
                 "stripes.add(change.table(), relation, relation.key(change.key()),"
                     + " isAlone(change) && !change.wantOld());"),
         Mutant.ofPostgres(
-                "a batch that takes no stripes",
-                LOCKS + "aPutInABatchWaitsForWhoFoundItsKeyAbsent",
-                JUDGED)
+                "a batch that takes no stripes", LOCKS + "batchWaitsForAbsenceCheck", JUDGED)
             .edit(
                 "storage/LockStripes.java",
                 "lock + \" IN ROW EXCLUSIVE MODE; \" + sql()",
                 "lock + \" IN ROW EXCLUSIVE MODE\""),
         Mutant.ofPostgres(
                 "a large batch that does not lock its table",
-                LOCKS + "aPutWaitsForALargeBatch",
+                LOCKS + "putWaitsForLargeBatch",
                 JUDGED)
             .edit(
                 "storage/LockStripes.java",
@@ -78,13 +74,13 @@ final class PostgresBatchMutants {
                 "locks.put(all(table.table()), false)"),
         Mutant.ofPostgres(
                 "a batch that does not lock the items",
-                FENCE + "alterWaitsForABatchThatWritesToAnIndexAlone",
+                FENCE + "alterWaitsForIndexOnlyBatch",
                 WAITS)
             .edit(
                 "storage/LockStripes.java", "lock + \" IN ROW EXCLUSIVE MODE; \" + sql()", "sql()"),
         Mutant.ofPostgres(
                 "a change of a definition that locks nothing",
-                FENCE + "alterWaitsForAWriterThatHasSeenTheOldRevision",
+                FENCE + "alterWaitsForWriterThatSawOldRevision",
                 WAITS)
             .edit(
                 "storage/TableOperations.java",
@@ -92,7 +88,7 @@ final class PostgresBatchMutants {
                 ""),
         Mutant.ofPostgres(
                 "a change of a definition that lets writers in",
-                FENCE + "alterWaitsForAWriterThatHasSeenTheOldRevision",
+                FENCE + "alterWaitsForWriterThatSawOldRevision",
                 WAITS)
             .edit(
                 "storage/TableOperations.java",
@@ -100,18 +96,18 @@ final class PostgresBatchMutants {
                 "IN SHARE UPDATE EXCLUSIVE MODE"),
         Mutant.ofPostgres(
                 "stale revision accepted by a single write",
-                FENCE + "aWriterThatWaitedForTheChangeIsStale",
+                FENCE + "rejectsWriterThatWaitedForAlter",
                 "DDB-5/fence")
             .edit("storage/SingleWrite.java", "AND f.revision = ?", "AND f.revision >= ?"),
         Mutant.ofPostgres(
                 "stale revision accepted by puts together",
-                FENCE + "aWriterThatWaitedForTheChangeIsStale",
+                FENCE + "rejectsWriterThatWaitedForAlter",
                 "DDB-5/fence")
             .edit("storage/PutStatement.java", "AND f.revision = ?", "AND f.revision >= ?"),
         Mutant.ofPostgres(
                 "puts whose session ended that count as not applied",
                 "io.stillpoint.postgres.storage.CommitterTest#"
-                    + "theEndOfASessionLeavesEachOfItsPutsUnknown",
+                    + "reportsUnknownForEachPutAfterConnectionLoss",
                 "DDB-12/unknown")
             .edit(
                 "storage/Committer.java",
@@ -120,7 +116,7 @@ final class PostgresBatchMutants {
         Mutant.ofPostgres(
                 "puts cut short that wait on a connection each",
                 "io.stillpoint.postgres.storage.CommitterTest#"
-                    + "soDoThoseThatWaitedWithOneThatHadLessTime",
+                    + "retriesCanceledGroupWithoutExhaustingPool",
                 "DDB-11/tables")
             .edit(
                 "storage/Committer.java",
@@ -143,9 +139,7 @@ final class PostgresBatchMutants {
                 "state == TableState.LIVE && revision == planned.revision()",
                 "state == TableState.LIVE"),
         Mutant.ofPostgres(
-                "no tombstone",
-                FENCE + "aCreateThatComesAfterTheDeleteIsRefused",
-                "DDB-1/tombstone")
+                "no tombstone", FENCE + "rejectsDelayedCreateAfterDelete", "DDB-1/tombstone")
             .edit(
                 "storage/Catalog.java",
                 "\"UPDATE fence SET state = ?, spaces = '{}' WHERE table_id = ?\"",
@@ -213,12 +207,12 @@ final class PostgresBatchMutants {
                 "revision = 1;\n                create.setLong(3, revision);"),
         Mutant.ofPostgres(
                 "a discarded transaction that is committed",
-                DATABASE + "aDiscardedTransactionAnswersAndChangesNothing",
+                DATABASE + "rollbackOnlyTransactionReturnsResultWithoutWriting",
                 "DDB-4/discarded")
             .edit("database/Database.java", "if (session.isDiscarded()) {", "if (false) {"),
         Mutant.ofPostgres(
                 "a connection lost in a commit that counts as not applied",
-                DATABASE + "aConnectionThatEndsInACommittingStatementIsUnknown",
+                DATABASE + "reportsUnknownAfterConnectionLossInAutoCommit",
                 "DDB-12/unknown")
             .edit(
                 "database/SqliteErrors.java",
@@ -242,7 +236,7 @@ final class PostgresBatchMutants {
                 "ROLLBACK TO SAVEPOINT copy\");\n      return true;"),
         Mutant.ofPostgres(
                 "a lost COMMIT that nobody asks for",
-                LOST + "aCommitThatTheServerNeverHadIsKnownNotToBeApplied",
+                LOST + "reportsNotAppliedWhenCommitNeverArrives",
                 "DDB-12/aborted")
             .edit(
                 "storage/Commits.java",
@@ -250,7 +244,7 @@ final class PostgresBatchMutants {
                 "return status.isEmpty();"),
         Mutant.ofPostgres(
                 "any lost COMMIT that counts as undone",
-                LOST + "aCommitWhoseAnswerWasLostIsNotCalledUndone",
+                LOST + "neverReportsNotAppliedWhenResponseIsLost",
                 "DDB-12/committed")
             .edit(
                 "storage/Commits.java",

@@ -5,7 +5,7 @@ import java.util.List;
 /** PostgreSQL's coordination without the mechanism that a guarantee rests on, one each. */
 final class PostgresCoordinationMutants {
   private static final String TEST = "PostgresCoordinationTest$";
-  private static final String HELD = "io.stillpoint.postgres.coordination.HeldRowsTest#";
+  private static final String HELD = "io.stillpoint.postgres.coordination.RowLockingTest#";
   private static final String EPOCHS = "io.stillpoint.postgres.database.EpochTest#";
   private static final String PROCESSES = "io.stillpoint.tck.process.ProcessesTest#";
   private static final String JOBS = "coordination/PostgresJobs.java";
@@ -24,7 +24,7 @@ final class PostgresCoordinationMutants {
     return List.of(
         Mutant.ofPostgres(
                 "commits that a crash takes back",
-                "io.stillpoint.postgres.database.SessionsTest#everySessionWaitsForTheDisk",
+                "io.stillpoint.postgres.database.ConnectionFactoryTest#enforcesSynchronousCommit",
                 "DDB-12/synchronous")
             .edit("database/ConnectionFactory.java", "      statement.execute(PROMISES);\n", ""),
         Mutant.ofPostgres(
@@ -42,12 +42,12 @@ final class PostgresCoordinationMutants {
                 "p USING gone WHERE p.publication = ''"),
         Mutant.ofPostgres(
                 "sources that are read without a lock",
-                HELD + "aWriterOfASourceWaitsForThePublication",
+                HELD + "sourceUpdateWaitsForPublication",
                 "COORD-2/held")
             .edit(SOURCES, " FOR SHARE OF r", ""),
         Mutant.ofPostgres(
                 "absent sources that are not held",
-                HELD + "whoCreatesAnAbsentSourceWaitsForThePublication",
+                HELD + "sourceCreationWaitsForPublication",
                 "COORD-2/absence-held")
             .edit(SOURCES, "run(session, TAKE_ABSENT, absent);", ""),
         Mutant.ofPostgres(
@@ -84,17 +84,17 @@ final class PostgresCoordinationMutants {
                 "if (session == null) {"),
         Mutant.ofPostgres(
                 "a publisher that is not held",
-                HELD + "aTakeoverWaitsForAPublication",
+                HELD + "takeoverWaitsForPublication",
                 "COORD-4/publication-held")
             .edit(TOKENS, "\" FOR NO KEY UPDATE\"", "\"\""),
         Mutant.ofPostgres(
                 "an owner that is read without a lock",
-                HELD + "aTakeoverWaitsForAnAction",
+                HELD + "takeoverWaitsForAction",
                 "COORD-4/action-held")
             .edit(TOKENS, "\" FOR NO KEY UPDATE\"", "\"\""),
         Mutant.ofPostgres(
                 "owners' actions beside each other",
-                HELD + "anOwnersActionsAreRecordedOneAfterTheOther",
+                HELD + "serializesActionsOfOneOwner",
                 "COORD-4/order")
             .edit(TOKENS, "\" FOR NO KEY UPDATE\"", "\" FOR SHARE\""),
         Mutant.ofPostgres(
@@ -122,9 +122,7 @@ final class PostgresCoordinationMutants {
                 "the naive claim", TEST + "Jobs#workersCompleteEachJobOnce", "COORD-5/claimed-once")
             .edit(JOBS, " FOR UPDATE SKIP LOCKED) AND \"\n          + ELIGIBLE", ")\""),
         Mutant.ofPostgres(
-                "a claim that waits for another",
-                HELD + "aClaimPassesByAJobThatAnotherClaimHas",
-                "COORD-5/skips")
+                "a claim that waits for another", HELD + "claimSkipsLockedJob", "COORD-5/skips")
             .edit(JOBS, "LIMIT 1 FOR UPDATE SKIP LOCKED", "LIMIT 1 FOR UPDATE"),
         Mutant.ofPostgres(
                 "an update that does not compare the revision",
@@ -197,22 +195,22 @@ final class PostgresCoordinationMutants {
             .edit(EPOCH, "if (alone || !same || outside > inside) {", "if (!same) {"),
         Mutant.ofPostgres(
                 "the epoch is raised by everybody",
-                EPOCHS + "whoJoinsOthersLeavesTheEpochAndFencesNobody",
+                EPOCHS + "keepsEpochWhenJoiningRunningServers",
                 "COORD-7/joined")
             .edit(EPOCH, "if (alone || !same || outside > inside) {", "if (inside >= 0) {"),
         Mutant.ofPostgres(
                 "the database's identity is not compared",
-                EPOCHS + "whoJoinsAnotherDatabaseThanItWasRaisesTheEpoch",
+                EPOCHS + "raisesEpochWhenDatabaseIdentityChanges",
                 "COORD-7/identity")
             .edit(EPOCH, "same = row.getString(2).equals(identity);", "same = true;"),
         Mutant.ofPostgres(
                 "a mark that is higher raises nothing",
-                EPOCHS + "whoHasAHigherMarkRaisesTheEpochAboveIt",
+                EPOCHS + "raisesEpochAboveHigherMark",
                 "COORD-7/mark")
             .edit(EPOCH, "if (alone || !same || outside > inside) {", "if (alone || !same) {"),
         Mutant.ofPostgres(
                 "a raise that waits for nobody",
-                EPOCHS + "aRaiseWaitsForAnActionThatSawTheFormerEpoch",
+                EPOCHS + "epochRaiseWaitsForInFlightAction",
                 "COORD-7/raise-waits")
             .edit(EPOCH, "statement.execute(\"LOCK TABLE owners, jobs IN EXCLUSIVE MODE\");", ""),
         Mutant.ofPostgres("the epoch is not compared", REOPENED, "COORD-7/owner-fenced")

@@ -20,7 +20,7 @@ final class PostgresDropMutants {
     return List.of(
         Mutant.ofPostgres(
                 "an open that takes two connections",
-                MANY + "anOpenCompletesWhileNineDeletesWait",
+                MANY + "opensSnapshotWhileNineDeletesWait",
                 "PG-5/one-connection")
             .edit(
                 "snapshot/PostgresSnapshots.java",
@@ -28,7 +28,7 @@ final class PostgresDropMutants {
                 "held = database.hold(deadline); database.hold(deadline).close();"),
         Mutant.ofPostgres(
                 "a probe on a second connection",
-                MANY + "manyDeletesAtOnceAllFinish",
+                MANY + "completesMoreDeletesThanConnections",
                 "PG-5/all-finish")
             .edit(
                 "catalog/SharedLayout.java",
@@ -37,7 +37,7 @@ final class PostgresDropMutants {
                     + " Tables.delete("),
         Mutant.ofPostgres(
                 "a row that goes while its relations are held",
-                DELETE + "aReaderOfAnIndexThatComesAfterTheProbeDefersTheDelete",
+                DELETE + "defersForReaderThatArrivesAfterCheck",
                 "PG-6/late-reader")
             .edit(
                 "storage/TableOperations.java",
@@ -45,7 +45,7 @@ final class PostgresDropMutants {
                 "if (Drops.tryDrop(session, relations) != Drops.Result.FAILED) {"),
         Mutant.ofPostgres(
                 "drops that are kept although one is held",
-                DELETE + "aReaderOfAnIndexThatComesAfterTheProbeDefersTheDelete",
+                DELETE + "defersForReaderThatArrivesAfterCheck",
                 "PG-6/all-or-none")
             .edit(
                 "catalog/RelationDrops.java",
@@ -54,7 +54,7 @@ final class PostgresDropMutants {
                     + "        session.execute(\"SET LOCAL lock_timeout = \" + millis);"),
         Mutant.ofPostgres(
                 "a deferred delete that wakes nobody",
-                POLLER + "anEarlyCloseWakesIt",
+                POLLER + "wakesWhenSnapshotIsClosedEarly",
                 "DROP-7/active")
             .edit(
                 "storage/PostgresStorage.java",
@@ -62,35 +62,38 @@ final class PostgresDropMutants {
                 ""),
         Mutant.ofPostgres(
                 "a dropped index that wakes nobody",
-                DELETE + "anIndexThatIsDroppedLeavesNoRelation",
+                DELETE + "dropsRelationOfDeletedIndex",
                 "DDB-5/index-gone")
             .edit("storage/PostgresStorage.java", "    poller.wake(Wake.TABLE_CHANGED);\n", ""),
         Mutant.ofPostgres(
                 "a delete that drops the items alone",
-                PACKAGE + "BoundariesTest#theWayAddsNothing",
+                PACKAGE + "StatementFaultsTest#deletesCleanlyWithoutFault",
                 "DROP-3/no-orphan")
             .edit(
                 "storage/TableOperations.java",
                 "Drops.tryDrop(session, relations)",
                 "Drops.tryDrop(session, relations.subList(0, 1))"),
-        Mutant.ofPostgres("an end that wakes nobody", POLLER + "theLastPageWakesIt", "DROP-8/woken")
+        Mutant.ofPostgres(
+                "an end that wakes nobody", POLLER + "wakesWhenSnapshotIsFullyRead", "DROP-8/woken")
             .edit("snapshot/OpenSnapshot.java", "        onEnd.accept(how);\n", ""),
         Mutant.ofPostgres(
                 "a last page that does not end the snapshot",
-                POLLER + "theLastPageWakesIt",
+                POLLER + "wakesWhenSnapshotIsFullyRead",
                 "DROP-8/woken")
             .edit(
                 "snapshot/PostgresSnapshot.java",
                 "    open.end(how",
                 "    if (how != End.DRAINED)\n      open.end(how"),
         Mutant.ofPostgres(
-                "an early close that ends nothing", POLLER + "anEarlyCloseWakesIt", "DROP-8/woken")
+                "an early close that ends nothing",
+                POLLER + "wakesWhenSnapshotIsClosedEarly",
+                "DROP-8/woken")
             .edit(
                 "snapshot/PostgresSnapshot.java",
                 "    open.end(how",
                 "    if (how != End.CLOSED)\n      open.end(how"),
         Mutant.ofPostgres(
-                "a failed fetch that ends nothing", POLLER + "aFetchErrorWakesIt", "DROP-8/woken")
+                "a failed fetch that ends nothing", POLLER + "wakesWhenFetchFails", "DROP-8/woken")
             .edit(
                 "snapshot/SnapshotPageReader.java",
                 "    snapshot.end(Wake.SNAPSHOT_FAILED, why);\n    return earlier",
@@ -98,7 +101,7 @@ final class PostgresDropMutants {
             .edit("support/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
         Mutant.ofPostgres(
                 "an open that is cut off and keeps all",
-                POLLER + "anOpenThatIsCutOffWakesIt",
+                POLLER + "wakesWhenSnapshotFailsToOpen",
                 "DROP-8/woken")
             .edit(
                 "snapshot/PostgresSnapshots.java",
@@ -106,7 +109,7 @@ final class PostgresDropMutants {
                 ""),
         Mutant.ofPostgres(
                 "an end that wakes for another reason",
-                POLLER + "anEarlyCloseWakesIt",
+                POLLER + "wakesWhenSnapshotIsClosedEarly",
                 "DROP-8/reason")
             .edit(
                 "snapshot/OpenSnapshot.java",
@@ -114,17 +117,17 @@ final class PostgresDropMutants {
                 "onEnd.accept(Wake.TABLE_DELETED)"),
         Mutant.ofPostgres(
                 "a poller that sleeps on its timer alone",
-                POLLER + "theLastPageWakesIt",
+                POLLER + "wakesWhenSnapshotIsFullyRead",
                 "DROP-7/active")
             .edit("storage/Reclaimer.java", "log.woken(why); wakes.release();", "log.woken(why);"),
         Mutant.ofPostgres(
                 "a poller that does not look again at what is held",
-                POLLER + "aPlainReaderIsLookedForEverySecondForAsLongAsItReads",
+                POLLER + "pollsEverySecondWhileExternalReaderBlocks",
                 "DROP-8/cadence")
             .edit("storage/Reclaimer.java", "rest = least(rest, heldLook);", ""),
         Mutant.ofPostgres(
                 "a poller that does not rest",
-                POLLER + "aPlainReaderIsLookedForEverySecondForAsLongAsItReads",
+                POLLER + "pollsEverySecondWhileExternalReaderBlocks",
                 "DROP-8/rests")
             .edit(
                 "storage/Reclaimer.java",
@@ -132,7 +135,7 @@ final class PostgresDropMutants {
                 "!wakes.tryAcquire(rest.toMillis() / 8, TimeUnit.MILLISECONDS)"),
         Mutant.ofPostgres(
                 "a start that does not look for what is held",
-                POLLER + "aReaderAcrossARestartIsNotForgotten",
+                POLLER + "resumesDeferredDropAfterRestart",
                 "DROP-7/restart")
             .edit(
                 "storage/Reclaimer.java",
@@ -140,7 +143,7 @@ final class PostgresDropMutants {
                 "    try {\n      wakes.acquire();\n      while (!stopped) {"),
         Mutant.ofPostgres(
                 "a poller that waits for who holds a table",
-                POLLER + "ofFourHeldTablesTheFirstReleasedGoesFirst",
+                POLLER + "dropsReleasedTableWhileOthersAreBlocked",
                 "DROP-7/no-wait")
             .edit(
                 "catalog/PendingDrops.java",
@@ -148,12 +151,12 @@ final class PostgresDropMutants {
                 "if (holders == null) {"),
         Mutant.ofPostgres(
                 "a poller that waits too briefly for autovacuum to let go",
-                VACUUM + "aDeletedTableIsNotKeptUntilItIsVacuumed",
+                VACUUM + "dropsTableDuringAutovacuum",
                 "DROP-7/autovacuum")
             .edit("catalog/RelationDrops.java", "yielding == 0 ?", "yielding >= 0 ?"),
         Mutant.ofPostgres(
                 "a worker of autovacuum that only a superuser tells from others",
-                VACUUM + "aDeletedTableIsNotKeptUntilItIsVacuumed",
+                VACUUM + "dropsTableDuringAutovacuum",
                 "DROP-7/autovacuum")
             .edit(
                 "catalog/BlockingSession.java",
@@ -161,7 +164,7 @@ final class PostgresDropMutants {
                 "coalesce(a.backend_type, '') = 'autovacuum worker'"),
         Mutant.ofPostgres(
                 "a change that waits too briefly for autovacuum to let go",
-                VACUUM + "aDefinitionIsChangedMeanwhileAndWritersGoOn",
+                VACUUM + "altersTableDuringAutovacuumWithoutBlockingWriters",
                 "DDB-5/autovacuum")
             .edit(
                 "storage/TableOperations.java",
@@ -169,7 +172,7 @@ final class PostgresDropMutants {
                 "SHORT_WAIT"),
         Mutant.ofPostgres(
                 "a change that holds writers up while it waits for autovacuum",
-                VACUUM + "aDefinitionIsChangedMeanwhileAndWritersGoOn",
+                VACUUM + "altersTableDuringAutovacuumWithoutBlockingWriters",
                 "DDB-5/writers")
             .edit(
                 "storage/TableOperations.java",
@@ -177,7 +180,7 @@ final class PostgresDropMutants {
                 "IN SHARE ROW EXCLUSIVE MODE"),
         Mutant.ofPostgres(
                 "a poller that ends its pass at the first held table",
-                POLLER + "ofFourHeldTablesTheFirstReleasedGoesFirst",
+                POLLER + "dropsReleasedTableWhileOthersAreBlocked",
                 "DROP-7/active")
             .edit(
                 "storage/Reclaimer.java",
@@ -188,7 +191,7 @@ final class PostgresDropMutants {
                     + "        break;"),
         Mutant.ofPostgres(
                 "a poller that waits for readers alone",
-                POLLER + "itNamesEveryHolderOfEveryRelation",
+                POLLER + "reportsEveryHolderOfEveryRelation",
                 "DROP-9/holders")
             .edit(
                 "catalog/BlockingSession.java",
@@ -196,7 +199,7 @@ final class PostgresDropMutants {
                 "+ \" AND l.mode = 'AccessShareLock' AND c.relname = ANY (?::text[])\";"),
         Mutant.ofPostgres(
                 "a probe of the base relation only",
-                DELETE + "aReaderOfAnIndexAloneDefersTheDelete",
+                DELETE + "defersImmediatelyForIndexReader",
                 "DROP-1/index-reader")
             .edit(
                 "storage/TableOperations.java",
@@ -204,12 +207,12 @@ final class PostgresDropMutants {
                 "!Holder.isRead(session, relations.subList(0, 1))"),
         Mutant.ofPostgres(
                 "a poller that forgets to be active",
-                POLLER + "ofFourHeldTablesTheFirstReleasedGoesFirst",
+                POLLER + "dropsReleasedTableWhileOthersAreBlocked",
                 "DROP-7/active")
             .edit("storage/Reclaimer.java", "        active = true;\n", ""),
         Mutant.ofPostgres(
                 "a DELETING table without relations that stays",
-                POLLER + "aTableWithoutRelationsLosesItsRow",
+                POLLER + "removesDeletingTableWithNothingToDrop",
                 "DROP-3/row")
             .edit(
                 "catalog/PendingDrops.java",
@@ -217,7 +220,7 @@ final class PostgresDropMutants {
                 "WHERE state = 'GONE') AS leftovers"),
         Mutant.ofPostgres(
                 "a deferred drop that is due later",
-                POLLER + "aDeferredDropIsDueAtOnce",
+                POLLER + "schedulesDeferredDropImmediately",
                 "DROP-10/due")
             .edit(
                 "storage/TableOperations.java",
@@ -225,27 +228,27 @@ final class PostgresDropMutants {
                 "Catalog.reclaim(session, id, relations, delayMillis + 60_000);"),
         Mutant.ofPostgres(
                 "index relations first",
-                WAITS + "aWriteThatGoesOnToAnIndexFinishesFirst",
+                WAITS + "letsInFlightWriterReachItsIndex",
                 "DROP-2/in-the-request")
             .edit("storage/Relation.java", "all.add(0, items(table));", "all.add(items(table));"),
         Mutant.ofPostgres(
-                "40P01 unclassified", WAITS + "aDeadlocksVictimIsDeferred", "DROP-2/deadlock")
+                "40P01 unclassified", WAITS + "defersDropAfterDeadlock", "DROP-2/deadlock")
             .edit(
                 "database/SqliteErrors.java",
                 "private static final String DEADLOCK = \"40P01\";",
                 "private static final String DEADLOCK = \"40P99\";")
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
-                "57014 unclassified", WAITS + "aStatementsTimeDefers", "DROP-2/statement-timeout")
+                "57014 unclassified",
+                WAITS + "defersDropAfterStatementTimeout",
+                "DROP-2/statement-timeout")
             .edit(
                 "database/SqliteErrors.java",
                 "DEADLOCK.equals(state(e)) || QUERY_CANCELED.equals(state(e));",
                 "DEADLOCK.equals(state(e));")
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
-                "55P03 unclassified",
-                WAITS + "whoKeepsWritersOutIsWaitedForASecond",
-                "DROP-2/share")
+                "55P03 unclassified", WAITS + "defersAfterWaitingForShareLock", "DROP-2/share")
             .edit(
                 "database/SqliteErrors.java",
                 "return isLockTimeout(e) || DEADLOCK",
@@ -253,17 +256,17 @@ final class PostgresDropMutants {
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
                 "every drop failure counted as deferred",
-                WAITS + "whatIsNoWaitIsLoggedAndLeftToTheNormalCadence",
+                WAITS + "retriesFailedDropAtIdleInterval",
                 "DROP-2/normal-cadence")
             .edit("catalog/RelationDrops.java", "return Result.FAILED;", "return Result.HELD;"),
         Mutant.ofPostgres(
                 "a failed drop that fails the delete",
-                WAITS + "whatIsNoWaitIsLoggedAndLeftToTheNormalCadence",
+                WAITS + "retriesFailedDropAtIdleInterval",
                 "DROP-2/view")
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
                 "a cancelled delete that goes on",
-                WAITS + "aDeleteThatIsCancelledChangesNothing",
+                WAITS + "canceledDeleteIsAllOrNothing",
                 "DROP-10/cancelled")
             .edit(
                 "catalog/RelationDrops.java",
@@ -271,7 +274,7 @@ final class PostgresDropMutants {
                 "Failures.isConnectionLost(e)"),
         Mutant.ofPostgres(
                 "a reclaim that does not look whether there is a table",
-                ORPHANS + "whatBelongsToNoTableIsFoundAndRemoved",
+                ORPHANS + "findsAndReclaimsOnlyOrphans",
                 "DROP-11/kept")
             .edit(
                 "catalog/Orphans.java",
@@ -279,7 +282,7 @@ final class PostgresDropMutants {
                 "    if (!takeId(catalog, table) && table == null) {"),
         Mutant.ofPostgres(
                 "a creation under way that passes for an orphan",
-                SEPARATE_ORPHANS + "aTableThatIsBeingCreatedIsNeverNamed",
+                SEPARATE_ORPHANS + "ignoresTableBeingCreated",
                 "DROP-11/creating")
             .edit(
                 "catalog/Orphans.java",
@@ -287,12 +290,12 @@ final class PostgresDropMutants {
                 "WHERE id = ANY (?::uuid[]) AND state <> 'CREATING'"),
         Mutant.ofPostgres(
                 "an orphan's id that a creation can take meanwhile",
-                SEPARATE_ORPHANS + "aCreationThatIsTriedAgainMeanwhileIsWholeOrRefused",
+                SEPARATE_ORPHANS + "creationDuringReclaimKeepsDataOrFails",
                 "DROP-11/id")
             .edit("catalog/Orphans.java", "return insert.executeUpdate() == 1;", "return true;"),
         Mutant.ofPostgres(
                 "a deferred drop that no other server learns of",
-                PACKAGE + "OtherServersTest#aTableThatOneCannotDropIsDroppedByAnother",
+                PACKAGE + "OtherServersTest#otherServerCompletesDeferredDrop",
                 "DROP-8/told")
             .edit(
                 "PostgresInstance.java",
@@ -300,7 +303,7 @@ final class PostgresDropMutants {
                 "if (told.size() > held.size()) {"),
         Mutant.ofPostgres(
                 "a server that hears nothing",
-                PACKAGE + "OtherServersTest#aJobIsToldToTheOthers",
+                PACKAGE + "OtherServersTest#notifiesOtherServersOfNewJob",
                 "COORD-5/told")
             .edit(
                 "database/MembershipLock.java",

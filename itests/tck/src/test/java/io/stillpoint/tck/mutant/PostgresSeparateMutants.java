@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Broken ways of keeping PostgreSQL's catalog in a database of its own. */
 final class PostgresSeparateMutants {
-  private static final String LAYOUT = "io.stillpoint.postgres.storage.SeparateLayoutTest#";
+  private static final String LAYOUT = "io.stillpoint.postgres.catalog.SeparateLayoutTest#";
   private static final String DELETE = "io.stillpoint.postgres.snapshot.SeparateOpenAndDeleteTest#";
 
   private PostgresSeparateMutants() {}
@@ -12,13 +12,11 @@ final class PostgresSeparateMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofPostgres(
-                "no FOR SHARE",
-                DELETE + "aDeleteBetweenTheInstantAndTheLockMakesTheTableNotFound",
-                "PG-2/barrier")
+                "no FOR SHARE", DELETE + "handlesDeleteAfterDefinitionIsRead", "PG-2/barrier")
             .edit("catalog/DefinitionLock.java", "                + \"' FOR SHARE\"", "+ \"'\""),
         Mutant.ofPostgres(
                 "a barrier that is released early",
-                DELETE + "aDeleteBetweenTheInstantAndTheLockMakesTheTableNotFound",
+                DELETE + "handlesDeleteAfterDefinitionIsRead",
                 "PG-2/barrier")
             .edit(
                 "catalog/DefinitionLock.java",
@@ -26,7 +24,7 @@ final class PostgresSeparateMutants {
                 "    close();\n    definitionRead.run();\n    return row == null"),
         Mutant.ofPostgres(
                 "a barrier that ends with the instant, before the relations are locked",
-                DELETE + "aDeleteWaitsUntilTheRelationsAreLocked",
+                DELETE + "blocksDeleteUntilRelationsAreLocked",
                 "PG-2/probed")
             .edit(
                 "snapshot/PostgresSnapshots.java",
@@ -34,7 +32,7 @@ final class PostgresSeparateMutants {
                 "    barrier.close();\n    steps.instantFixed();"),
         Mutant.ofPostgres(
                 "a row that is locked before there is a connection for the data",
-                DELETE + "anOpenThatWaitsForAConnectionHoldsNobodyUp",
+                DELETE + "holdsNoLockWhileWaitingForConnection",
                 "SNAP-8/no-lock")
             .edit(
                 "catalog/DefinitionLock.java",
@@ -57,7 +55,7 @@ final class PostgresSeparateMutants {
                 "    steps.beforeItems();"),
         Mutant.ofPostgres(
                 "a row that goes before its data",
-                LAYOUT + "aDeleteWhileTheDataIsAwayIsDeletingAndGoesOn",
+                LAYOUT + "completesDeleteAfterDataOutage",
                 "DROP-3/row-last")
             .edit(
                 "catalog/SeparateLayout.java",
@@ -68,7 +66,7 @@ final class PostgresSeparateMutants {
                     + "      if (data.change(\n"),
         Mutant.ofPostgres(
                 "a failed data commit that nobody repeats",
-                LAYOUT + "aDeleteWhileTheDataIsAwayIsDeletingAndGoesOn",
+                LAYOUT + "completesDeleteAfterDataOutage",
                 "DROP-3/no-orphan")
             .edit(
                 "catalog/SeparateLayout.java",
@@ -76,17 +74,17 @@ final class PostgresSeparateMutants {
                 "Leftovers.drop(session, id)"),
         Mutant.ofPostgres(
                 "a row that stays when its data is gone",
-                LAYOUT + "aDeleteThatEndedBetweenAnyTwoCommitsGoesOnAfterAStart",
+                LAYOUT + "resumesInterruptedDeleteAfterRestart",
                 "DROP-3/restart")
             .edit("catalog/SeparateLayout.java", "if (deleting && left.isAll()) {", "if (false) {"),
         Mutant.ofPostgres(
                 "a deletion that takes the next table of its id along",
-                LAYOUT + "aDeletionThatStalledSparesTheTableThatCameAfterIt",
+                LAYOUT + "delayedDeletionSparesRecreatedTable",
                 "DROP-3/spared")
             .edit("catalog/DataSteps.java", "fence.revision() > deleting.revision()", "false"),
         Mutant.ofPostgres(
                 "a row that is removed whatever it says by now",
-                LAYOUT + "aDeletionThatStalledSparesTheTableThatCameAfterIt",
+                LAYOUT + "delayedDeletionSparesRecreatedTable",
                 "DROP-3/spared")
             .edit(
                 "catalog/SeparateLayout.java",
@@ -94,7 +92,7 @@ final class PostgresSeparateMutants {
                 "session -> { Catalog.removeRow(session, id); return null; }"),
         Mutant.ofPostgres(
                 "a pending change that nobody sees",
-                LAYOUT + "aChangeThatReachedTheDataIsTheDefinitionForEverybody",
+                LAYOUT + "pendingChangeTakesEffectWithFence",
                 "DDB-5/pending")
             .edit(
                 "catalog/PendingDefinition.java",
@@ -102,7 +100,7 @@ final class PostgresSeparateMutants {
                 "return false;"),
         Mutant.ofPostgres(
                 "a pending change that nobody ends",
-                LAYOUT + "aChangeThatDidNotReachTheDataIsEndedByThePoller",
+                LAYOUT + "pollerCompletesPendingChange",
                 "DDB-5/ended")
             .edit(
                 "catalog/SeparateLayout.java",
@@ -110,7 +108,7 @@ final class PostgresSeparateMutants {
                 ""),
         Mutant.ofPostgres(
                 "a change that is not taken back",
-                LAYOUT + "aChangeIsTakenBackWhileTheDataIsAway",
+                LAYOUT + "rollsBackChangeDuringDataOutage",
                 "DDB-5/taken-back")
             .edit(
                 "catalog/DefinitionChanges.java",
@@ -118,7 +116,7 @@ final class PostgresSeparateMutants {
                 "    if (written"),
         Mutant.ofPostgres(
                 "a change that is taken back by whoever finds it",
-                LAYOUT + "aChangeWhoseCommitIsLateIsNotTakenBackByOthers",
+                LAYOUT + "keepsPendingChangeWithDelayedCommit",
                 "DDB-5/late")
             .edit(
                 "catalog/DefinitionChanges.java",
@@ -126,7 +124,7 @@ final class PostgresSeparateMutants {
                 "true"),
         Mutant.ofPostgres(
                 "a change that its owner takes back though others went on with it",
-                LAYOUT + "aChangeThatOthersWentOnWithIsNotTakenBackByItsOwner",
+                LAYOUT + "doesNotRollBackChangeResumedElsewhere",
                 "DDB-5/unknown")
             .edit(
                 "catalog/DefinitionChanges.java",
@@ -134,7 +132,7 @@ final class PostgresSeparateMutants {
                 "untried.getAndSet(null) != null"),
         Mutant.ofPostgres(
                 "a change that others go on with and do not say so",
-                LAYOUT + "whoGoesOnWithAChangeTellsItsOwnerEvenIfItFails",
+                LAYOUT + "marksChangeAsResumedEvenOnFailure",
                 "DDB-5/told")
             .edit(
                 "catalog/DefinitionChanges.java",
@@ -142,12 +140,12 @@ final class PostgresSeparateMutants {
                 ""),
         Mutant.ofPostgres(
                 "a deletion that has not seen the relations that came late",
-                LAYOUT + "relationsThatComeWhileTheirTableIsDeletedGoWithIt",
+                LAYOUT + "dropsRelationsCreatedDuringDeletion",
                 "DROP-3/no-orphan")
             .edit("catalog/DataSteps.java", "{ fence = locked(session, deleting.id());", "{"),
         Mutant.ofPostgres(
                 "a creation that is called undone though the data has it",
-                LAYOUT + "aCreationWhoseCatalogGoesAwayMidwayIsUnknownAndCanBeRepeated",
+                LAYOUT + "creationIsUnknownAndRetryableAfterCatalogOutage",
                 "DDB-1/unknown")
             .edit(
                 "catalog/SeparateLayout.java",
@@ -155,12 +153,12 @@ final class PostgresSeparateMutants {
                 "      throw e;"),
         Mutant.ofPostgres(
                 "a creation that gives up and leaves its row",
-                LAYOUT + "aCreationWhileTheDataIsAwayLeavesNothing",
+                LAYOUT + "abortsCreationDuringDataOutage",
                 "DDB-1/given-up")
             .edit("catalog/SeparateLayout.java", "      giveUp(creation, e);\n", ""),
         Mutant.ofPostgres(
                 "a creation that is forgotten though others went on with it",
-                LAYOUT + "aCreationThatOthersWentOnWithIsNotForgottenByWhoGivesItUp",
+                LAYOUT + "keepsRowWhenAbortingCreationResumedElsewhere",
                 "DROP-3/row-last")
             .edit(
                 "catalog/CatalogSteps.java",

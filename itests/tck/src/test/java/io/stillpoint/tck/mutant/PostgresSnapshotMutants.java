@@ -6,7 +6,7 @@ import java.util.List;
 final class PostgresSnapshotMutants {
   private static final String CONTRACT = "PostgresSnapshotTest$";
   private static final String RELEASES = CONTRACT + "Releases#";
-  private static final String ONE = "io.stillpoint.postgres.snapshot.OneTransactionTest#";
+  private static final String ONE = "io.stillpoint.postgres.snapshot.SnapshotTransactionTest#";
   private static final String MANY = "io.stillpoint.postgres.snapshot.ManyDeletesTest#";
   private static final String WAITS = "io.stillpoint.postgres.snapshot.DropWaitsTest#";
   private static final String DELETE = "io.stillpoint.postgres.snapshot.OpenAndDeleteTest#";
@@ -86,7 +86,7 @@ final class PostgresSnapshotMutants {
                 "session.execute(\"SELECT pg_sleep(2.5)\");\n    StoredTable"),
         Mutant.ofPostgres(
                 "the separate layout's barrier on the shared one",
-                MANY + "anOpenCompletesWhileNineDeletesWait",
+                MANY + "opensSnapshotWhileNineDeletesWait",
                 "PG-5/one-connection")
             .edit(
                 "catalog/DefinitionLock.java",
@@ -94,7 +94,7 @@ final class PostgresSnapshotMutants {
                 "if (databases == null) {"),
         Mutant.ofPostgres(
                 "no lock of the relations",
-                DELETE + "aDeleteAfterTheLockIsDeferred",
+                DELETE + "defersDeleteAfterRelationsAreLocked",
                 "PG-6/deferred")
             .edit(
                 "catalog/PinnedTable.java",
@@ -109,9 +109,7 @@ final class PostgresSnapshotMutants {
                 "\"LOCK TABLE \" + relation + \" IN ACCESS SHARE MODE\"",
                 "\"SELECT 1\""),
         Mutant.ofPostgres(
-                "a lock that holds writers up",
-                ONE + "itHoldsTheRelationsAgainstDropsAndNothingElse",
-                "PG-3/locks")
+                "a lock that holds writers up", ONE + "takesOnlyAccessShareLocks", "PG-3/locks")
             .edit("catalog/PinnedTable.java", "IN ACCESS SHARE MODE", "IN SHARE MODE"),
         Mutant.ofPostgres(
                 "an open that waits for writers",
@@ -119,9 +117,7 @@ final class PostgresSnapshotMutants {
                 "CONF-2/held-commit")
             .edit("catalog/PinnedTable.java", "IN ACCESS SHARE MODE", "IN SHARE MODE"),
         Mutant.ofPostgres(
-                "42P01 not mapped",
-                DELETE + "aDeleteBetweenTheInstantAndTheLockMakesTheTableNotFound",
-                "PG-6/not-found")
+                "42P01 not mapped", DELETE + "handlesDeleteAfterDefinitionIsRead", "PG-6/not-found")
             .edit(
                 "snapshot/PostgresSnapshots.java",
                 "if (Failures.isUndefinedRelation(e)) {",
@@ -179,7 +175,7 @@ final class PostgresSnapshotMutants {
             .edit("snapshot/PageQuery.java", "page.size() < most && ", ""),
         Mutant.ofPostgres(
                 "the index's order for keys that it has in part",
-                "io.stillpoint.postgres.snapshot.LongKeySnapshotTest#theyComeInTheirOrder",
+                "io.stillpoint.postgres.snapshot.LongKeySnapshotTest#returnsLongKeysInOrder",
                 "PG-10/snapshot")
             .edit(
                 "snapshot/PageQuery.java",
@@ -187,7 +183,7 @@ final class PostgresSnapshotMutants {
                 "if (space == null) {"),
         Mutant.ofPostgres(
                 "an order that is claimed without an index",
-                ONE + "withoutTheIndexItStreamsUnorderedAndComplete",
+                ONE + "streamsUnorderedWithoutKeyIndex",
                 "PG-9/unordered")
             .edit(
                 "snapshot/PostgresSnapshots.java",
@@ -195,7 +191,7 @@ final class PostgresSnapshotMutants {
                 "true"),
         Mutant.ofPostgres(
                 "an index without its relation described",
-                ONE + "anIndexWithoutItsRelationIsLeftOut",
+                ONE + "omitsIndexWithMissingRelation",
                 "PG-8/left-out")
             .edit(
                 "snapshot/PostgresSnapshots.java",
@@ -203,7 +199,7 @@ final class PostgresSnapshotMutants {
                 "pinned.lock(session);"),
         Mutant.ofPostgres(
                 "an ended session that is an internal error",
-                ONE + "aSessionThatIsEndedExpiresTheSnapshotOnce",
+                ONE + "expiresOnceWhenSessionIsTerminated",
                 "PG-7/expired")
             .edit(
                 "snapshot/SnapshotPageReader.java",
@@ -211,7 +207,7 @@ final class PostgresSnapshotMutants {
                 "earlier != null"),
         Mutant.ofPostgres(
                 "an undecodable entry that keeps its permit",
-                ONE + "anEntryThatCannotBeReadEndsTheStreamWithThatError",
+                ONE + "failsStreamOnUndecodableEntry",
                 "PG-7/freed")
             .edit(
                 "snapshot/SnapshotPageReader.java",
@@ -220,35 +216,33 @@ final class PostgresSnapshotMutants {
             .edit("support/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
         Mutant.ofPostgres(
                 "a close that waits for the fetch",
-                ONE + "closeEndsAFetchThatTheDatabaseDoesNotAnswer",
+                ONE + "closeAbortsBlockedFetch",
                 "SNAP-2/close-during-fetch")
             .edit("snapshot/OpenSnapshot.java", "      held.kill();\n", ""),
         Mutant.ofPostgres(
-                "a page that may take for ever",
-                ONE + "aPageThatIsNeverAnsweredEndsTheSnapshot",
-                "SNAP-2/silent")
+                "a page that may take for ever", ONE + "expiresWhenPageTimesOut", "SNAP-2/silent")
             .edit(
                 "snapshot/OpenSnapshot.java",
                 "killAfter(patience,",
                 "killAfter(patience.plusDays(1),"),
         Mutant.ofPostgres(
                 "a probe that finds no reader",
-                DELETE + "aTableThatIsReadIsDeletingUntilItsReaderIsDone",
+                DELETE + "staysDeletingUntilSnapshotEnds",
                 "DROP-1/at-once")
             .edit("catalog/BlockingSession.java", "return rows.getBoolean(1);", "return false;"),
         Mutant.ofPostgres(
                 "a budget for each relation",
-                WAITS + "writersOfSeveralRelationsAreWaitedForASecondInAll",
+                WAITS + "sharesOneLockBudgetAcrossRelations",
                 "DROP-2/one-budget")
             .edit("catalog/RelationDrops.java", "(end - System.nanoTime()) / 1_000_000", "1000"),
         Mutant.ofPostgres(
                 "a dropped index that keeps its relation",
-                DELETE + "anIndexThatIsDroppedLeavesNoRelation",
+                DELETE + "dropsRelationOfDeletedIndex",
                 "DDB-5/index-gone")
             .edit("storage/TableOperations.java", "Catalog.reclaim(session, id, dropped, 0);", ""),
         Mutant.ofPostgres(
                 "a deferred table whose row stays",
-                DELETE + "aTableThatIsReadIsDeletingUntilItsReaderIsDone",
+                DELETE + "staysDeletingUntilSnapshotEnds",
                 "DROP-6/goes-away")
             .edit("catalog/PendingDrops.java", "      Catalog.remove(session, table);\n", ""));
   }

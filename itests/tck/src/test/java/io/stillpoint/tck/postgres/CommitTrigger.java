@@ -10,8 +10,8 @@ import java.sql.Statement;
 import java.time.Duration;
 
 /**
- * Commits that change a table's items stand inside COMMIT: a deferred trigger asks for a lock that
- * a connection of ours has until the hold is closed.
+ * Blocks writes to a table's items inside COMMIT. A deferred trigger waits for an advisory lock
+ * that this object holds until it is closed.
  */
 final class CommitTrigger implements CommitHold {
   private static final long LOCK = 7_001;
@@ -40,16 +40,16 @@ final class CommitTrigger implements CommitHold {
       }
       return new CommitTrigger(connection);
     } catch (SQLException e) {
-      throw new IllegalStateException("commits cannot be held", e);
+      throw new IllegalStateException("cannot install the trigger that blocks commits", e);
     }
   }
 
   @Override
-  public void awaitHeld(Duration most) {
-    long end = System.nanoTime() + most.toNanos();
+  public void awaitHeld(Duration timeout) {
+    long end = System.nanoTime() + timeout.toNanos();
     while (!isHeld()) {
       if (System.nanoTime() - end > 0) {
-        throw new AssertionError("no commit was held within " + most);
+        throw new AssertionError("no commit was blocked within " + timeout);
       }
     }
   }
@@ -68,7 +68,7 @@ final class CommitTrigger implements CommitHold {
     }
   }
 
-  /** The session's end gives its lock up; the trigger then finds it free. */
+  /** Releases the lock by ending the session, which lets the commits proceed. */
   @Override
   public void close() {
     try {

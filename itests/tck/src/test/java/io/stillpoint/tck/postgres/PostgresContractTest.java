@@ -15,7 +15,7 @@ import io.stillpoint.tck.storage.RevisionsContract;
 import java.io.IOException;
 import org.junit.jupiter.api.Nested;
 
-/** The storage contract on PostgreSQL, catalog and data in one database. */
+/** Runs the storage contract on PostgreSQL with the shared layout. */
 class PostgresContractTest implements BackendSource {
   @Override
   public BackendUnderTest backend() throws IOException {

@@ -10,7 +10,8 @@ import java.io.IOException;
 import org.junit.jupiter.api.Nested;
 
 /**
- * The coordination contract on PostgreSQL; rows and intents are in {@link PostgresContractTest}.
+ * Runs the coordination contract on PostgreSQL. {@link PostgresContractTest} covers versioned rows
+ * and intents.
  */
 class PostgresCoordinationTest implements BackendSource {
   @Override

@@ -9,13 +9,11 @@ import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.Optional;
 
-/** The kit's hooks where one instance's snapshots pass by. */
+/** Connects the TCK's snapshot hooks to the steps of one PostgreSQL instance. */
 final class PostgresHooks implements StepListener {
   private final StandardHooks hooks;
 
-  /**
-   * @param database where the instance keeps its tables
-   */
+  /** Creates hooks for an instance whose items are in the named database. */
   PostgresHooks(String database) {
     hooks =
         new StandardHooks(

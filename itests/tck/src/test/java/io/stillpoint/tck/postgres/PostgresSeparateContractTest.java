@@ -16,7 +16,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
-/** The storage contract on PostgreSQL, the catalog in a database of its own. */
+/** Runs the storage contract on PostgreSQL with a separate catalog database. */
 class PostgresSeparateContractTest implements BackendSource {
   @Override
   public BackendUnderTest backend() throws IOException {

@@ -10,7 +10,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
-/** The coordination contract on PostgreSQL, the catalog in a database of its own. */
+/** Runs the coordination contract on PostgreSQL with a separate catalog database. */
 @Tag("layouts")
 class PostgresSeparateCoordinationTest implements BackendSource {
   @Override

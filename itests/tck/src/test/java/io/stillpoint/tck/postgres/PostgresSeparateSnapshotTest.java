@@ -14,7 +14,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
-/** The snapshot contract on PostgreSQL, the catalog in a database of its own. */
+/** Runs the snapshot contract on PostgreSQL with a separate catalog database. */
 class PostgresSeparateSnapshotTest implements BackendSource {
   @Override
   public BackendUnderTest backend() throws IOException {

@@ -13,7 +13,7 @@ import io.stillpoint.tck.storage.BackendUnderTest;
 import java.io.IOException;
 import org.junit.jupiter.api.Nested;
 
-/** The snapshot contract on PostgreSQL, catalog and data in one database. */
+/** Runs the snapshot contract on PostgreSQL with the shared layout. */
 class PostgresSnapshotTest implements BackendSource {
   @Override
   public BackendUnderTest backend() throws IOException {

@@ -23,14 +23,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** PostgreSQL, in a database of its own on the server of the tests' JVM. */
+/** Adapts the PostgreSQL backend to the TCK, using new databases on the {@link TestServer}. */
 final class PostgresUnderTest implements BackendUnderTest {
-  /** One database: no row is locked, and nobody waits for an open. */
+  /** In the shared layout, opening a snapshot locks no row and blocks no other operation. */
   private static final SnapshotBehavior SHARED =
       new SnapshotBehavior(
           true, true, true, Set.of(), Ending.COMPLETE, Ending.COMPLETE, Ending.ONE_ERROR);
 
-  /** Two databases: whoever changes the definition waits for an open that has read it. */
+  /**
+   * In the separate layout, a definition change waits for an opening snapshot that has read the
+   * definition.
+   */
   private static final SnapshotBehavior SEPARATE =
       new SnapshotBehavior(
           true,
@@ -43,7 +46,7 @@ final class PostgresUnderTest implements BackendUnderTest {
 
   private final String database = TestServer.createDatabase();
 
-  /** The catalog's own; null on the shared layout. */
+  /** The catalog database, or null in the shared layout. */
   private final String catalog;
 
   private final Path folder;
@@ -57,7 +60,7 @@ final class PostgresUnderTest implements BackendUnderTest {
     return new PostgresUnderTest(Files.createTempDirectory("stillpoint-tck"), null);
   }
 
-  /** With the catalog in a database of its own. */
+  /** Creates a backend with a separate catalog database. */
   static PostgresUnderTest separate() throws IOException {
     return new PostgresUnderTest(
         Files.createTempDirectory("stillpoint-tck"), TestServer.createDatabase());
@@ -105,7 +108,7 @@ final class PostgresUnderTest implements BackendUnderTest {
       serving.get(30, TimeUnit.SECONDS);
     } catch (Exception e) {
       instance.close();
-      throw new IOException("PostgreSQL does not serve, or not within 30 s", e);
+      throw new IOException("the PostgreSQL instance did not start serving within 30 s", e);
     }
     return new OpenInstance(instance, hooks);
   }
@@ -138,13 +141,15 @@ final class PostgresUnderTest implements BackendUnderTest {
     Files.delete(folder);
   }
 
-  /** Copies of the databases, with nobody connected to them. */
+  /**
+   * Backs up and restores databases with CREATE DATABASE ... TEMPLATE, after ending their sessions.
+   */
   private record TemplateRestores(List<String> databases, Path mark) implements Restores {
-    private static String kept(String database) {
+    private static String backupName(String database) {
       return database + "kept";
     }
 
-    private Path keptMark() {
+    private Path markBackup() {
       return mark.resolveSibling("mark.kept");
     }
 
@@ -155,19 +160,19 @@ final class PostgresUnderTest implements BackendUnderTest {
 
     @Override
     public void keep() throws IOException {
-      databases.forEach(database -> copy(database, kept(database)));
-      Files.copy(mark, keptMark(), StandardCopyOption.REPLACE_EXISTING);
+      databases.forEach(database -> copy(database, backupName(database)));
+      Files.copy(mark, markBackup(), StandardCopyOption.REPLACE_EXISTING);
     }
 
     @Override
     public void restore(boolean withMark) throws IOException {
       for (String database : databases) {
         TestServer.dropDatabase(database);
-        copy(kept(database), database);
-        TestServer.dropDatabase(kept(database));
+        copy(backupName(database), database);
+        TestServer.dropDatabase(backupName(database));
       }
       if (withMark) {
-        Files.copy(keptMark(), mark, StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(markBackup(), mark, StandardCopyOption.REPLACE_EXISTING);
       }
     }
   }

@@ -6,7 +6,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.write.Commits;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.Projection;
-import io.stillpoint.postgres.Started;
+import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.TestServer;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,16 +26,16 @@ class TwoServersTest {
   private static final String GET = "{'TableName':'tab','Key':{'h':{'S':'a'}}}";
 
   private final String database = TestServer.createDatabase();
-  private Started firstInstance;
-  private Started secondInstance;
+  private RunningInstance firstInstance;
+  private RunningInstance secondInstance;
   private FaultyStorage storage;
   private Server first;
   private Server second;
 
   @BeforeEach
   void start() {
-    firstInstance = Started.serving(TestServer.address(database));
-    secondInstance = Started.serving(TestServer.address(database));
+    firstInstance = RunningInstance.serving(TestServer.address(database));
+    secondInstance = RunningInstance.serving(TestServer.address(database));
     storage = new FaultyStorage(firstInstance.instance.storage(), true);
     first = new Server(storage);
     second = new Server(secondInstance.instance.storage());

@@ -25,10 +25,10 @@ import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
-import io.stillpoint.postgres.Patience;
+import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.Settings;
-import io.stillpoint.postgres.Started;
 import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestTimeouts;
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.support.drop.PollerState;
 import io.stillpoint.support.drop.WakeReason;
@@ -39,89 +39,85 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Tables with one index on an instance of its own, and their snapshots. */
-final class Cities implements AutoCloseable {
+/** Runs an instance on new databases, with helpers to create, load and snapshot tables. */
+final class TableFixture implements AutoCloseable {
   static final String ACCOUNT = "000000000000";
 
-  /** Where fences and relations are. */
+  /** The data database. */
   final String database = TestServer.createDatabase();
 
-  /** Where definitions are; the same on the shared layout. */
+  /** The catalog database, which is the data database in the shared layout. */
   final String catalog;
 
   private final Settings settings;
-  private Started started;
+  private RunningInstance running;
   private final StepListener steps;
 
-  Cities(StepListener steps, TestLayout layout) {
+  TableFixture(StepListener steps, TestLayout layout) {
     this(steps, layout, TestServer.port());
   }
 
-  /**
-   * @param port where the instance reaches the server
-   */
-  Cities(StepListener steps, TestLayout layout, int port) {
+  /** Connects through the given port, such as a proxy's. */
+  TableFixture(StepListener steps, TestLayout layout, int port) {
     this(steps, layout, name -> TestServer.address(port, name));
   }
 
-  /**
-   * @param address how the instance reaches a database
-   */
-  Cities(StepListener steps, TestLayout layout, Function<String, Address> address) {
+  /** Connects with a function from database name to address. */
+  TableFixture(StepListener steps, TestLayout layout, Function<String, Address> address) {
     this.steps = steps;
     Settings shared = Settings.of("test", address.apply(database));
     catalog = layout == TestLayout.SHARED ? database : TestServer.createDatabase();
     settings = layout == TestLayout.SHARED ? shared : shared.withCatalog(address.apply(catalog));
-    started = Started.serving(settings, steps);
+    running = RunningInstance.serving(settings, steps);
   }
 
-  /** Another server on the same database; the caller closes it. */
-  Started another() {
-    return Started.serving(settings, steps);
+  /** Starts a second instance on the same databases. The caller must close it. */
+  RunningInstance startAnotherServer() {
+    return RunningInstance.serving(settings, steps);
   }
 
-  static Deadline soon() {
-    return Deadline.after(Patience.usual());
+  static Deadline defaultDeadline() {
+    return Deadline.after(TestTimeouts.standard());
   }
 
-  /** Closes the instance; others on the same database go on. */
+  /** Closes the instance and keeps its databases. */
   void stop() {
-    started.close();
+    running.close();
   }
 
   /** Closes the instance and starts another on the same database. */
   void restart() {
-    started.close();
-    started = Started.serving(settings, steps);
+    running.close();
+    running = RunningInstance.serving(settings, steps);
   }
 
-  PollerState poller() {
-    return started.instance.poller().state();
+  PollerState pollerState() {
+    return running.instance.poller().state();
   }
 
-  /** Makes the poller look, as the end of a snapshot would. */
-  void wake() {
-    started.instance.poller().wake(WakeReason.SNAPSHOT_CLOSED);
+  /** Wakes the poller, as the end of a snapshot would. */
+  void wakePoller() {
+    running.instance.poller().wake(WakeReason.SNAPSHOT_CLOSED);
   }
 
   CoordinationStore coordination() {
-    return started.instance.coordination();
+    return running.instance.coordination();
   }
 
   StorageEngine storage() {
-    return started.instance.storage();
+    return running.instance.storage();
   }
 
   StoredTable create(String name) {
-    return storage().create(table(name), soon());
+    return storage().create(table(name), defaultDeadline());
   }
 
-  /** A table with one index that is yet to be created. */
+  /** Returns the definition of a new table with one index. */
   static NewTable table(String name) {
     return table(name, 1);
   }
 
-  /** The same with several indexes, whose spaces follow each other. */
+  /** Returns the definition of a new table whose indexes have consecutive spaces. */
   static NewTable table(String name, int indexes) {
     KeySchema key = new KeySchema(new KeyAttribute("p", AttributeValue.Type.S), null);
     List<IndexDefinition> definitions = new ArrayList<>();
@@ -161,12 +157,15 @@ final class Cities implements AutoCloseable {
         Throughput.NONE);
   }
 
-  /** Loads items of some size, whose order is that of their numbers. */
+  /**
+   * Loads items of the given size, numbered in key order from {@code from} up to but excluding
+   * {@code to}.
+   */
   void load(StoredTable table, int from, int to, int bytes) {
     load(storage(), table, from, to, bytes);
   }
 
-  /** The same on any instance. */
+  /** Loads numbered items into any storage engine. */
   static void load(StorageEngine storage, StoredTable table, int from, int to, int bytes) {
     List<Entry> entries = new ArrayList<>();
     for (int i = from; i < to; i++) {
@@ -174,14 +173,14 @@ final class Cities implements AutoCloseable {
       Bytes json = Bytes.wrap(new byte[bytes]);
       entries.add(new Entry(key, WriteId.fresh(), ItemEntry.value(key, bytes, json)));
     }
-    storage.load(table.at(), Spaces.ITEMS, entries, soon());
+    storage.load(table.at(), Spaces.ITEMS, entries, defaultDeadline());
   }
 
   TableSnapshot open(String name) {
-    return TableSnapshots.open(started.instance.snapshots(), ACCOUNT, name);
+    return TableSnapshots.open(running.instance.snapshots(), ACCOUNT, name);
   }
 
-  /** How many the data's pool has. */
+  /** Returns the size of the data database's pool. */
   int connections() {
     return settings.connections();
   }
@@ -198,7 +197,7 @@ final class Cities implements AutoCloseable {
     return entries;
   }
 
-  /** A relation as operators see it: docs/backends/postgres.md. */
+  /** Returns a relation's qualified name, as documented in docs/backends/postgres.md. */
   static String relation(StoredTable table, int space) {
     String id = table.id().toString().replace("-", "");
     return "stillpoint.t_" + id + (space == Spaces.ITEMS ? "_items" : "_x" + space);
@@ -210,7 +209,7 @@ final class Cities implements AutoCloseable {
 
   @Override
   public void close() {
-    started.close();
+    running.close();
     TestServer.dropDatabase(database);
     if (!catalog.equals(database)) {
       TestServer.dropDatabase(catalog);

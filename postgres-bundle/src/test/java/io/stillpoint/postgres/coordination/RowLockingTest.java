@@ -15,7 +15,7 @@ import io.stillpoint.api.coordination.Publications.PublishResult;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.LockWaits;
-import io.stillpoint.postgres.Started;
+import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.TestServer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -32,32 +32,32 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a change looked at stays so until its commit. Another session, in the way of the change's
- * last statement, has it wait there, and lets it go at the end.
+ * Tests that the rows a change depends on stay locked until it commits. Each test pauses the change
+ * by blocking its last statement from another session.
  */
-class HeldRowsTest {
+class RowLockingTest {
   private final String database = TestServer.createDatabase();
-  private Started started;
+  private RunningInstance running;
   private CoordinationStore store;
 
   @BeforeEach
   void start() {
-    started = Started.serving(TestServer.address(database));
-    store = started.instance.coordination();
+    running = RunningInstance.serving(TestServer.address(database));
+    store = running.instance.coordination();
   }
 
   @AfterEach
   void close() {
-    started.close();
+    running.close();
     TestServer.dropDatabase(database);
   }
 
-  private static Deadline soon() {
+  private static Deadline defaultDeadline() {
     return Deadline.after(Duration.ofSeconds(20));
   }
 
-  /** A session in the middle of a transaction that has run a statement. */
-  private Connection inTheWay(String sql) throws SQLException {
+  /** Runs a statement in a new session and leaves its transaction open. */
+  private Connection openTransaction(String sql) throws SQLException {
     Connection other = TestServer.connect(database);
     other.setSchema("stillpoint");
     other.setAutoCommit(false);
@@ -68,14 +68,14 @@ class HeldRowsTest {
   }
 
   private Connection publishing(String name) throws SQLException {
-    return inTheWay(
+    return openTransaction(
         "INSERT INTO publications (id, name, digest, epoch, parts) VALUES ('x', '"
             + name
             + "', '', 1, 0)");
   }
 
   private Connection recording(String subject, String action) throws SQLException {
-    return inTheWay(
+    return openTransaction(
         "INSERT INTO owned_actions (kind, subject, action, owner, epoch, generation, token, value)"
             + " VALUES ('RESOURCE', '"
             + subject
@@ -84,26 +84,33 @@ class HeldRowsTest {
             + "', 'x', 1, 1, 'x', '')");
   }
 
-  /** Has a change wait for another session, and an intruder wait for the change. */
-  private <T, U> void requireWait(
-      String promise, Connection other, Supplier<T> change, Supplier<U> intruder, Ended<T, U> ended)
+  /**
+   * Pauses a change behind another session, and asserts that a competing operation waits for that
+   * change.
+   */
+  private <T, U> void assertBlocks(
+      String message,
+      Connection other,
+      Supplier<T> change,
+      Supplier<U> competitor,
+      ResultCheck<T, U> results)
       throws Exception {
     try (other) {
       CompletableFuture<T> held = CompletableFuture.supplyAsync(change);
       LockWaits.await(database, "transactionid", 1, held, "the change waits for the other session");
-      CompletableFuture<U> waiting = CompletableFuture.supplyAsync(intruder);
-      LockWaits.await(database, "transactionid", 2, waiting, promise);
-      assertFalse(waiting.isDone(), promise);
+      CompletableFuture<U> waiting = CompletableFuture.supplyAsync(competitor);
+      LockWaits.await(database, "transactionid", 2, waiting, message);
+      assertFalse(waiting.isDone(), message);
       other.rollback();
-      ended.check(held.get(20, TimeUnit.SECONDS), waiting.get(20, TimeUnit.SECONDS));
+      results.check(held.get(20, TimeUnit.SECONDS), waiting.get(20, TimeUnit.SECONDS));
     }
   }
 
-  private interface Ended<T, U> {
-    void check(T change, U intruder);
+  private interface ResultCheck<T, U> {
+    void check(T change, U competitor);
   }
 
-  private PublishResult publish(String name, PinnedRevision source, FencingToken by) {
+  private PublishResult publish(String name, PinnedRevision source, FencingToken token) {
     return store
         .publications()
         .publish(
@@ -112,51 +119,55 @@ class HeldRowsTest {
                 Bytes.utf8("d"),
                 source == null ? List.of() : List.of(source),
                 List.of(Bytes.utf8("part")),
-                Optional.ofNullable(by)),
-            soon());
+                Optional.ofNullable(token)),
+            defaultDeadline());
   }
 
   private FencingToken owner() {
-    return assertInstanceOf(AcquireResult.Won.class, store.ownership().acquire("r", "x", soon()))
+    return assertInstanceOf(
+            AcquireResult.Won.class, store.ownership().acquire("r", "x", defaultDeadline()))
         .token();
   }
 
   @Test
   @Tag("COORD-2")
-  void aWriterOfASourceWaitsForThePublication() throws Exception {
-    VersionedRow row = store.keyValues().create("source", "a", Bytes.EMPTY, soon());
-    requireWait(
+  void sourceUpdateWaitsForPublication() throws Exception {
+    VersionedRow row = store.keyValues().create("source", "a", Bytes.EMPTY, defaultDeadline());
+    assertBlocks(
         "[COORD-2/held] a source does not change before the publication's commit",
         publishing("p"),
         () -> publish("p", new PinnedRevision("source", "a", row.revision()), null),
-        () -> store.keyValues().update("source", "a", row.revision(), Bytes.EMPTY, soon()),
+        () ->
+            store.keyValues().update("source", "a", row.revision(), Bytes.EMPTY, defaultDeadline()),
         (published, updated) -> assertInstanceOf(PublishResult.Created.class, published));
   }
 
   @Test
   @Tag("COORD-2")
-  void whoCreatesAnAbsentSourceWaitsForThePublication() throws Exception {
-    requireWait(
+  void sourceCreationWaitsForPublication() throws Exception {
+    assertBlocks(
         "[COORD-2/absence-held] an absent source does not appear before the publication's commit",
         publishing("p"),
         () -> publish("p", new PinnedRevision("source", "a", 0), null),
-        () -> store.keyValues().create("source", "a", Bytes.EMPTY, soon()),
+        () -> store.keyValues().create("source", "a", Bytes.EMPTY, defaultDeadline()),
         (published, created) -> {
           assertInstanceOf(PublishResult.Created.class, published);
           assertEquals(
-              List.of(created), store.keyValues().list("source", "", 10, soon()), "no more rows");
+              List.of(created),
+              store.keyValues().list("source", "", 10, defaultDeadline()),
+              "no placeholder row remains");
         });
   }
 
   @Test
   @Tag("COORD-4")
-  void aTakeoverWaitsForAPublication() throws Exception {
+  void takeoverWaitsForPublication() throws Exception {
     FencingToken token = owner();
-    requireWait(
-        "[COORD-4/publication-held] a takeover waits for a publication of the owner's",
+    assertBlocks(
+        "[COORD-4/publication-held] a takeover waits for the owner's publication",
         publishing("p"),
         () -> publish("p", null, token),
-        () -> store.ownership().takeOver(token, "y", soon()),
+        () -> store.ownership().takeOver(token, "y", defaultDeadline()),
         (published, taking) -> {
           assertInstanceOf(PublishResult.Created.class, published);
           assertInstanceOf(AcquireResult.Won.class, taking);
@@ -165,56 +176,61 @@ class HeldRowsTest {
 
   @Test
   @Tag("COORD-4")
-  void aTakeoverWaitsForAnAction() throws Exception {
+  void takeoverWaitsForAction() throws Exception {
     FencingToken token = owner();
-    requireWait(
+    assertBlocks(
         "[COORD-4/action-held] a takeover waits for an action that is being recorded",
         recording("r", "a"),
-        () -> store.ownership().record(token, "a", Bytes.EMPTY, soon()),
-        () -> store.ownership().takeOver(token, "y", soon()),
+        () -> store.ownership().record(token, "a", Bytes.EMPTY, defaultDeadline()),
+        () -> store.ownership().takeOver(token, "y", defaultDeadline()),
         (recording, taking) -> {
           assertEquals(RecordResult.RECORDED, recording);
           assertInstanceOf(AcquireResult.Won.class, taking);
         });
   }
 
-  /** Or a reader of what came after an action could miss the one before it. */
+  /**
+   * Otherwise a reader that resumes after one action could miss an earlier one that commits late.
+   */
   @Test
   @Tag("COORD-4")
-  void anOwnersActionsAreRecordedOneAfterTheOther() throws Exception {
+  void serializesActionsOfOneOwner() throws Exception {
     FencingToken token = owner();
-    requireWait(
-        "[COORD-4/order] an owner's actions have the order of their commits",
+    assertBlocks(
+        "[COORD-4/order] an owner's actions are numbered in commit order",
         recording("r", "a"),
-        () -> store.ownership().record(token, "a", Bytes.EMPTY, soon()),
-        () -> store.ownership().record(token, "b", Bytes.EMPTY, soon()),
+        () -> store.ownership().record(token, "a", Bytes.EMPTY, defaultDeadline()),
+        () -> store.ownership().record(token, "b", Bytes.EMPTY, defaultDeadline()),
         (first, second) ->
             assertEquals(
                 List.of("a", "b"),
-                store.ownership().actions(FencingToken.Kind.RESOURCE, "r", 0, 10, soon()).stream()
+                store
+                    .ownership()
+                    .actions(FencingToken.Kind.RESOURCE, "r", 0, 10, defaultDeadline())
+                    .stream()
                     .map(action -> action.action())
                     .toList()));
   }
 
   @Test
   @Tag("COORD-5")
-  void aClaimPassesByAJobThatAnotherClaimHas() throws Exception {
+  void claimSkipsLockedJob() throws Exception {
     for (String id : List.of("a", "b")) {
-      store.jobs().add(id, "q", Bytes.EMPTY, Duration.ZERO, soon());
+      store.jobs().add(id, "q", Bytes.EMPTY, Duration.ZERO, defaultDeadline());
     }
-    try (Connection other = inTheWay("SELECT 1 FROM jobs WHERE id = 'a' FOR UPDATE")) {
-      Deadline brief = Deadline.after(Duration.ofSeconds(5));
+    try (Connection other = openTransaction("SELECT 1 FROM jobs WHERE id = 'a' FOR UPDATE")) {
+      Deadline deadline = Deadline.after(Duration.ofSeconds(5));
       CompletableFuture<String> claim =
           CompletableFuture.supplyAsync(
               () ->
                   store
                       .jobs()
-                      .claim("q", "w", Duration.ofHours(1), brief)
+                      .claim("q", "w", Duration.ofHours(1), deadline)
                       .map(c -> c.job().id())
                       .orElse("none"));
       String claimed =
           claim.handle((id, failure) -> failure == null ? id : "nothing: " + failure).get();
-      assertEquals("b", claimed, "[COORD-5/skips] a claim waits for no other claim");
+      assertEquals("b", claimed, "[COORD-5/skips] a claim does not wait for another claim");
       other.rollback();
     }
   }

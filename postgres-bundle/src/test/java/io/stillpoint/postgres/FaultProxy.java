@@ -18,24 +18,27 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The way from an instance to the tests' PostgreSQL server, which can be cut at any round trip of a
- * session: the first that sends a marker, counted from there. Each round trip is one statement, or
- * the transaction's end.
+ * A TCP proxy in front of the {@link TestServer} that injects a fault at a chosen round trip. A
+ * round trip is one statement, commit or rollback. Counting starts when a session sends a given
+ * byte sequence, the marker.
  */
-public final class Wire implements AutoCloseable {
-  /** What happens at the round trip. */
+public final class FaultProxy implements AutoCloseable {
+  /** The fault to inject. */
   public enum Fault {
-    /** The session is cut before the server has the statement. */
+    /** Disconnects the session before PostgreSQL receives the statement. */
     CUT_BEFORE(false, false),
-    /** The session is cut after the server has answered, and the answer is lost. */
+    /** Disconnects the session after PostgreSQL has responded, and discards the response. */
     CUT_AFTER(true, false),
-    /** The same before, for all sessions and for good, as if the client had died. */
+    /**
+     * Like {@link #CUT_BEFORE}, but disconnects all sessions and rejects new ones, as if the client
+     * had crashed.
+     */
     KILL_BEFORE(false, true),
-    /** The same after. */
+    /** Like {@link #CUT_AFTER}, but disconnects all sessions and rejects new ones. */
     KILL_AFTER(true, true),
-    /** The statement does not arrive until {@link #disarm}, and the session is cut then. */
+    /** Withholds the statement until {@link #disarm}, then disconnects the session. */
     STALL(false, false),
-    /** The statement arrives at {@link #disarm}, and the session goes on. */
+    /** Withholds the statement until {@link #disarm}, then delivers it. */
     HOLD(false, false);
 
     private final boolean delivers;
@@ -51,24 +54,24 @@ public final class Wire implements AutoCloseable {
     }
   }
 
-  private static final int SECONDS = 20;
+  private static final int TIMEOUT_SECONDS = 20;
 
   private final ServerSocket listener;
   private final int serverPort;
   private final Set<Link> links = ConcurrentHashMap.newKeySet();
   private boolean dead;
   private byte[] marker;
-  private int wanted;
+  private int faultAtRoundTrip;
   private Fault fault;
   private final Set<Link> targets = new HashSet<>();
-  private int most;
+  private int maxSessions;
   private int count;
   private boolean fired;
   private CountDownLatch stalled = new CountDownLatch(0);
   private volatile String replaced = "";
   private volatile String replacement = "";
 
-  public Wire() {
+  public FaultProxy() {
     serverPort = TestServer.port();
     try {
       listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -78,20 +81,22 @@ public final class Wire implements AutoCloseable {
     start(this::accept);
   }
 
-  /** Where instances connect. */
+  /** Returns the port on which the proxy listens. */
   public int port() {
     return listener.getLocalPort();
   }
 
   /**
-   * Has a fault happen at a round trip; 1 is the first with the marker.
+   * Schedules a fault.
    *
-   * @param sessions those of so many sessions count: the first ones that send the marker
+   * @param sessions how many sessions to count round trips on, taking the first that send the
+   *     marker
+   * @param roundTrip when to inject the fault; 1 is the first round trip that contains the marker
    */
   public synchronized void arm(byte[] newMarker, int sessions, int roundTrip, Fault newFault) {
-    most = sessions;
+    maxSessions = sessions;
     marker = newMarker;
-    wanted = roundTrip;
+    faultAtRoundTrip = roundTrip;
     fault = newFault;
     targets.clear();
     count = 0;
@@ -99,13 +104,13 @@ public final class Wire implements AutoCloseable {
     stalled = new CountDownLatch(1);
   }
 
-  /** Has the server read something else where clients send a text; as long as that, in ASCII. */
+  /** Replaces text in all requests. Both strings must be ASCII and have the same length. */
   public void replace(String text, String by) {
     replacement = by;
     replaced = text;
   }
 
-  private byte[] asRead(byte[] sent) {
+  private byte[] applyReplacement(byte[] sent) {
     if (replaced.isEmpty()) {
       return sent;
     }
@@ -114,7 +119,7 @@ public final class Wire implements AutoCloseable {
         .getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /** Says whether the fault happened; from here on the way is as usual. */
+  /** Resumes normal forwarding and returns whether the fault was injected. */
   public synchronized boolean disarm() {
     marker = null;
     targets.clear();
@@ -123,7 +128,7 @@ public final class Wire implements AutoCloseable {
     return fired;
   }
 
-  /** Whether the fault has happened. */
+  /** Returns whether the fault has been injected. */
   public synchronized boolean hasFired() {
     return fired;
   }
@@ -143,11 +148,11 @@ public final class Wire implements AutoCloseable {
         } else {
           Link link = new Link(client, new Socket(InetAddress.getLoopbackAddress(), serverPort));
           links.add(link);
-          start(link::send);
-          start(link::answer);
+          start(link::forwardRequests);
+          start(link::forwardResponses);
         }
       } catch (IOException e) {
-        // The listener was closed, or a client was gone at once.
+        // The proxy was closed, or the client disconnected immediately.
       }
     }
   }
@@ -156,15 +161,15 @@ public final class Wire implements AutoCloseable {
     return dead;
   }
 
-  /** The fault that happens now, if one does. */
-  private synchronized Fault next(Link link, byte[] unit) {
+  /** Counts a round trip and returns the fault to inject into it, or null. */
+  private synchronized Fault nextFault(Link link, byte[] request) {
     if (marker == null || fired) {
       return null;
     }
-    if (targets.size() < most && contains(unit, marker)) {
+    if (targets.size() < maxSessions && contains(request, marker)) {
       targets.add(link);
     }
-    if (!targets.contains(link) || ++count < wanted) {
+    if (!targets.contains(link) || ++count < faultAtRoundTrip) {
       return null;
     }
     fired = true;
@@ -172,9 +177,9 @@ public final class Wire implements AutoCloseable {
     return fault;
   }
 
-  private static boolean contains(byte[] in, byte[] what) {
-    for (int i = 0; i + what.length <= in.length; i++) {
-      if (java.util.Arrays.equals(in, i, i + what.length, what, 0, what.length)) {
+  private static boolean contains(byte[] in, byte[] needle) {
+    for (int i = 0; i + needle.length <= in.length; i++) {
+      if (java.util.Arrays.equals(in, i, i + needle.length, needle, 0, needle.length)) {
         return true;
       }
     }
@@ -197,14 +202,16 @@ public final class Wire implements AutoCloseable {
     }
   }
 
-  /** One session, or one request to cancel what another does. */
+  /** One proxied connection: a session or a cancel request. */
   private final class Link {
-    /** Sync, simple query, end, password: after these the server acts. */
-    private static final String COMPLETE = "SQXp";
+    /**
+     * The protocol messages that complete a request: Sync, Query, Terminate and PasswordMessage.
+     */
+    private static final String REQUEST_TERMINATORS = "SQXp";
 
     private final Socket client;
     private final Socket server;
-    private final CountDownLatch answered = new CountDownLatch(1);
+    private final CountDownLatch responded = new CountDownLatch(1);
     private volatile boolean withheld;
 
     Link(Socket client, Socket server) throws IOException {
@@ -214,68 +221,68 @@ public final class Wire implements AutoCloseable {
       server.setTcpNoDelay(true);
     }
 
-    void send() {
+    void forwardRequests() {
       try {
         DataInputStream in = new DataInputStream(client.getInputStream());
         OutputStream out = server.getOutputStream();
         int length = in.readInt();
         out.write(ByteBuffer.allocate(4).putInt(length).array());
-        out.write(asRead(in.readNBytes(length - 4)));
-        ByteArrayOutputStream unit = new ByteArrayOutputStream();
+        out.write(applyReplacement(in.readNBytes(length - 4)));
+        ByteArrayOutputStream request = new ByteArrayOutputStream();
         for (int type = in.read(); type >= 0; type = in.read()) {
           int size = in.readInt();
-          unit.write(ByteBuffer.allocate(5).put((byte) type).putInt(size).array());
-          unit.write(in.readNBytes(size - 4));
-          if (COMPLETE.indexOf(type) >= 0) {
-            Fault now = next(this, unit.toByteArray());
-            if (now != null) {
-              fail(now, out, unit.toByteArray());
+          request.write(ByteBuffer.allocate(5).put((byte) type).putInt(size).array());
+          request.write(in.readNBytes(size - 4));
+          if (REQUEST_TERMINATORS.indexOf(type) >= 0) {
+            Fault injected = nextFault(this, request.toByteArray());
+            if (injected != null) {
+              inject(injected, out, request.toByteArray());
             }
-            if (now != null && now != Fault.HOLD) {
+            if (injected != null && injected != Fault.HOLD) {
               return;
             }
-            out.write(asRead(unit.toByteArray()));
-            unit.reset();
+            out.write(applyReplacement(request.toByteArray()));
+            request.reset();
           }
         }
       } catch (IOException | InterruptedException e) {
-        // One of the two is gone; so is the other, soon.
+        // One peer has disconnected.
       } finally {
         close();
       }
     }
 
-    private void fail(Fault now, OutputStream out, byte[] unit)
+    private void inject(Fault injected, OutputStream out, byte[] request)
         throws IOException, InterruptedException {
-      if (now.delivers) {
+      if (injected.delivers) {
         withheld = true;
-        out.write(unit);
-        if (!answered.await(SECONDS, TimeUnit.SECONDS)) {
-          throw new IOException("the server did not answer");
+        out.write(request);
+        if (!responded.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+          throw new IOException("PostgreSQL did not respond");
         }
-      } else if ((now == Fault.STALL || now == Fault.HOLD)
-          && !stalled.await(SECONDS, TimeUnit.SECONDS)) {
-        throw new IOException("nobody ended the stall");
+      } else if ((injected == Fault.STALL || injected == Fault.HOLD)
+          && !stalled.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        throw new IOException("the test did not call disarm()");
       }
-      if (now.kills) {
+      if (injected.kills) {
         killAll();
       }
     }
 
-    void answer() {
+    void forwardResponses() {
       byte[] buffer = new byte[8192];
       try {
         InputStream in = server.getInputStream();
         OutputStream out = client.getOutputStream();
         for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
           if (withheld) {
-            answered.countDown();
+            responded.countDown();
           } else {
             out.write(buffer, 0, n);
           }
         }
       } catch (IOException e) {
-        // As above.
+        // One peer has disconnected.
       } finally {
         close();
       }

@@ -37,56 +37,56 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A snapshot's transaction: what it holds, what it keeps out, and how it ends. */
-class OneTransactionTest {
-  /** Runs another statement before a fetch where it is told to. */
-  private static final class Disturbed implements StepListener {
+/** Tests the locks, limits and failure handling of a snapshot's transaction. */
+class SnapshotTransactionTest {
+  /** Optionally runs an extra statement before each fetch. */
+  private static final class FetchInterceptor implements StepListener {
     private final CountDownLatch fetching = new CountDownLatch(1);
-    private volatile String first;
-    private volatile int most = 10;
-    private Duration patience = NONE.pageTimeout();
+    private volatile String injectedSql;
+    private volatile int maxEntries = 10;
+    private Duration timeout = NONE.pageTimeout();
 
     @Override
     public int pageEntries() {
-      return most;
+      return maxEntries;
     }
 
     @Override
     public Duration pageTimeout() {
-      return patience;
+      return timeout;
     }
 
     @Override
     public void beforeFetch(Session session) throws SQLException {
-      if (first != null) {
+      if (injectedSql != null) {
         fetching.countDown();
-        session.execute(first);
+        session.execute(injectedSql);
       }
     }
   }
 
-  private final Disturbed steps = new Disturbed();
-  private final Cities cities = new Cities(steps, layout());
+  private final FetchInterceptor steps = new FetchInterceptor();
+  private final TableFixture fixture = new TableFixture(steps, layout());
 
-  /** Where the instance keeps its catalog. */
+  /** Returns the layout to test. A subclass overrides it. */
   TestLayout layout() {
     return TestLayout.SHARED;
   }
 
-  private final StoredTable table = cities.create("Cities");
+  private final StoredTable table = fixture.create("Cities");
 
   @AfterEach
   void close() {
-    cities.close();
+    fixture.close();
   }
 
   /**
-   * What open transactions hold, as 'relation mode' or 'type mode'. A session that the pool begins
-   * meanwhile, or autovacuum, holds locks too; neither is one that waits for its next command.
+   * Returns the locks of idle transactions as "relation mode" or "type mode". This excludes
+   * autovacuum and connections that the pool is opening.
    */
   private Set<String> locks() throws SQLException {
     Set<String> locks = new HashSet<>();
-    try (Connection connection = TestServer.connect(cities.database);
+    try (Connection connection = TestServer.connect(fixture.database);
         PreparedStatement select =
             connection.prepareStatement(
                 "SELECT coalesce(c.relname, l.locktype) || ' ' || l.mode FROM pg_locks l"
@@ -104,121 +104,124 @@ class OneTransactionTest {
   @Test
   @Tag("PG-1")
   @Tag("PG-3")
-  void itHoldsTheRelationsAgainstDropsAndNothingElse() throws Exception {
-    cities.load(table, 0, 100, 10);
-    TableSnapshot snapshot = cities.open("Cities");
+  void takesOnlyAccessShareLocks() throws Exception {
+    fixture.load(table, 0, 100, 10);
+    TableSnapshot snapshot = fixture.open("Cities");
     EntryCursor items = snapshot.items();
     assertTrue(snapshot.keyOrdered());
     assertEquals("pg_current_snapshot", snapshot.marker().kind());
     assertTrue(snapshot.marker().text().matches("\\d+:\\d+:[\\d,]*"), snapshot.marker()::text);
     items.next();
-    String relation = Cities.relation(table, Spaces.ITEMS).replace("stillpoint.", "");
+    String relation = TableFixture.relation(table, Spaces.ITEMS).replace("stillpoint.", "");
     Set<String> held = locks();
     assertTrue(held.contains(relation + " AccessShareLock"), held::toString);
     for (String lock : held) {
       assertTrue(
           lock.endsWith(" AccessShareLock") || lock.equals("virtualxid ExclusiveLock"),
-          () -> "[PG-3/locks] it holds no lock that a writer waits for; seen: " + lock);
+          () -> "[PG-3/locks] a snapshot holds no lock that blocks writers; seen: " + lock);
     }
-    assertEquals(99, Cities.drain(items).size());
-    assertEquals(Set.of(), locks(), "the fetch that shows the end has ended the transaction");
+    assertEquals(99, TableFixture.drain(items).size());
+    assertEquals(Set.of(), locks(), "fetching the last page ends the transaction");
   }
 
   @Test
   @Tag("PG-4")
-  void halfOfTheConnectionsAreForSnapshots() {
-    cities.load(table, 0, 100, 10);
+  void limitsSnapshotsToHalfThePool() {
+    fixture.load(table, 0, 100, 10);
     List<TableSnapshot> open = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
-      open.add(cities.open("Cities"));
+      open.add(fixture.open("Cities"));
     }
-    LimitExceededException refusal =
-        assertThrows(LimitExceededException.class, () -> cities.open("Cities"));
-    assertTrue(refusal.getMessage().contains("5 snapshots"), refusal.getMessage());
+    LimitExceededException failure =
+        assertThrows(LimitExceededException.class, () -> fixture.open("Cities"));
+    assertTrue(failure.getMessage().contains("5 snapshots"), failure.getMessage());
     for (int i = 0; i < 50; i++) {
-      cities.load(table, i, i + 1, 10);
+      fixture.load(table, i, i + 1, 10);
     }
     open.remove(0).close();
-    open.add(cities.open("Cities"));
+    open.add(fixture.open("Cities"));
     open.forEach(TableSnapshot::close);
-    assertEquals(5, cities.freePermits());
+    assertEquals(5, fixture.freePermits());
   }
 
   @Test
   @Tag("PG-4")
-  void ofTenOpensAtOnceHalfAreRefusedAtOnce() throws Exception {
+  void rejectsConcurrentOpensOverLimit() throws Exception {
     List<CompletableFuture<TableSnapshot>> opens = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
-      opens.add(CompletableFuture.supplyAsync(() -> cities.open("Cities")));
+      opens.add(CompletableFuture.supplyAsync(() -> fixture.open("Cities")));
     }
-    int refused = 0;
+    int rejected = 0;
     for (CompletableFuture<TableSnapshot> open : opens) {
       try {
         open.get(20, TimeUnit.SECONDS);
       } catch (ExecutionException e) {
         assertEquals(LimitExceededException.class, e.getCause().getClass());
-        refused++;
+        rejected++;
       }
     }
-    assertEquals(5, refused, "[PG-4/at-once] five of ten opens at once succeed, and none waits");
+    assertEquals(
+        5, rejected, "[PG-4/at-once] five of ten concurrent opens succeed, and none waits");
     opens.stream().filter(o -> !o.isCompletedExceptionally()).forEach(o -> o.join().close());
-    assertEquals(5, cities.freePermits());
+    assertEquals(5, fixture.freePermits());
   }
 
-  /** A standby's conflict, and what PostgreSQL 16 and older call a snapshot that is too old. */
+  /**
+   * Simulates a recovery conflict, and the "snapshot too old" error of PostgreSQL 16 and earlier.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"40001", "72000"})
   @Tag("PG-7")
-  void whatTheServerTakesBackIsExpired(String state) {
-    cities.load(table, 0, 100, 10);
-    EntryCursor items = cities.open("Cities").items();
+  void expiresWhenDatabaseInvalidatesSnapshot(String state) {
+    fixture.load(table, 0, 100, 10);
+    EntryCursor items = fixture.open("Cities").items();
     items.next();
-    int free = cities.freePermits();
-    steps.first =
+    int free = fixture.freePermits();
+    steps.injectedSql =
         "DO $$ BEGIN RAISE EXCEPTION 'taken back' USING ERRCODE = '" + state + "'; END $$";
     assertThrows(
         SnapshotExpiredException.class,
-        () -> Cities.drain(items),
-        "[PG-7/taken-back] a snapshot that the server discards is expired");
-    assertEquals(free + 1, cities.freePermits());
+        () -> TableFixture.drain(items),
+        "[PG-7/taken-back] a snapshot that PostgreSQL invalidates expires");
+    assertEquals(free + 1, fixture.freePermits());
     assertNull(items.next());
   }
 
   @Test
   @Tag("PG-7")
-  void aSessionThatIsEndedExpiresTheSnapshotOnce() {
-    cities.load(table, 0, 100, 10);
-    int free = cities.freePermits();
-    TableSnapshot snapshot = cities.open("Cities");
+  void expiresOnceWhenSessionIsTerminated() {
+    fixture.load(table, 0, 100, 10);
+    int free = fixture.freePermits();
+    TableSnapshot snapshot = fixture.open("Cities");
     EntryCursor items = snapshot.items();
     items.next();
     TestServer.execute(
         "postgres",
         "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '"
-            + cities.database
+            + fixture.database
             + "'");
     assertThrows(
         SnapshotExpiredException.class,
-        () -> Cities.drain(items),
-        "[PG-7/expired] a snapshot whose session was ended is expired");
-    assertEquals(free, cities.freePermits());
+        () -> TableFixture.drain(items),
+        "[PG-7/expired] a snapshot expires if its session is terminated");
+    assertEquals(free, fixture.freePermits());
     assertNull(items.next());
     snapshot.close();
-    assertEquals(100, Cities.drain(cities.open("Cities").items()).size());
+    assertEquals(100, TableFixture.drain(fixture.open("Cities").items()).size());
   }
 
   @Test
   @Tag("PG-7")
-  void anEntryThatCannotBeReadEndsTheStreamWithThatError() {
-    cities.load(table, 0, 100, 10);
-    cities.execute(
+  void failsStreamOnUndecodableEntry() {
+    fixture.load(table, 0, 100, 10);
+    fixture.execute(
         "INSERT INTO "
-            + Cities.relation(table, Spaces.ITEMS)
+            + TableFixture.relation(table, Spaces.ITEMS)
             + " VALUES ('\\x3030303030303530', '', '', '\\x"
             + "00".repeat(16)
             + "', '')");
-    int free = cities.freePermits();
-    EntryCursor items = cities.open("Cities").items();
+    int free = fixture.freePermits();
+    EntryCursor items = fixture.open("Cities").items();
     List<Entry> read = new ArrayList<>();
     InternalException error =
         assertThrows(
@@ -229,16 +232,16 @@ class OneTransactionTest {
               }
             });
     assertTrue(error.getMessage().contains("cannot be read"), error.getMessage());
-    assertEquals(free, cities.freePermits(), "[PG-7/freed] the error has freed the permit");
-    assertEquals(50, read.size(), "whole pages came before");
+    assertEquals(free, fixture.freePermits(), "[PG-7/freed] the error has freed the permit");
+    assertEquals(50, read.size(), "the pages before the invalid entry were delivered");
     assertNull(items.next());
   }
 
   @Test
   @Tag("PG-8")
-  void anIndexWithoutItsRelationIsLeftOut() {
-    cities.execute("DROP TABLE " + Cities.relation(table, Spaces.FIRST_INDEX));
-    try (TableSnapshot snapshot = cities.open("Cities")) {
+  void omitsIndexWithMissingRelation() {
+    fixture.execute("DROP TABLE " + TableFixture.relation(table, Spaces.FIRST_INDEX));
+    try (TableSnapshot snapshot = fixture.open("Cities")) {
       assertEquals(
           List.of(),
           TableSnapshots.definition(snapshot.table()).indexes(),
@@ -249,19 +252,19 @@ class OneTransactionTest {
   @Test
   @Tag("PG-9")
   @Tag("SNAP-5")
-  void withoutTheIndexItStreamsUnorderedAndComplete() {
-    cities.load(table, 50, 100, 10);
-    cities.load(table, 0, 50, 10);
-    String relation = Cities.relation(table, Spaces.ITEMS);
-    cities.execute(
+  void streamsUnorderedWithoutKeyIndex() {
+    fixture.load(table, 50, 100, 10);
+    fixture.load(table, 0, 50, 10);
+    String relation = TableFixture.relation(table, Spaces.ITEMS);
+    fixture.execute(
         "ALTER TABLE "
             + relation
             + " DROP CONSTRAINT "
             + relation.replace("stillpoint.", "")
             + "_p_d_key");
-    try (TableSnapshot snapshot = cities.open("Cities")) {
+    try (TableSnapshot snapshot = fixture.open("Cities")) {
       assertFalse(snapshot.keyOrdered(), "[PG-9/unordered] no order is claimed without its index");
-      List<Entry> entries = Cities.drain(snapshot.items());
+      List<Entry> entries = TableFixture.drain(snapshot.items());
       assertEquals(100, entries.size());
       assertEquals(100, entries.stream().map(Entry::key).distinct().count());
     }
@@ -269,50 +272,51 @@ class OneTransactionTest {
 
   @Test
   @Tag("SNAP-2")
-  void closeEndsAFetchThatTheDatabaseDoesNotAnswer() throws Exception {
-    cities.load(table, 0, 100, 10);
-    int free = cities.freePermits();
-    TableSnapshot snapshot = cities.open("Cities");
+  void closeAbortsBlockedFetch() throws Exception {
+    fixture.load(table, 0, 100, 10);
+    int free = fixture.freePermits();
+    TableSnapshot snapshot = fixture.open("Cities");
     EntryCursor items = snapshot.items();
     items.next();
-    steps.first = "SELECT pg_sleep(60)";
-    CompletableFuture<List<Entry>> fetch = CompletableFuture.supplyAsync(() -> Cities.drain(items));
-    assertTrue(steps.fetching.await(20, TimeUnit.SECONDS), "the fetch is under way within 20 s");
+    steps.injectedSql = "SELECT pg_sleep(60)";
+    CompletableFuture<List<Entry>> fetch =
+        CompletableFuture.supplyAsync(() -> TableFixture.drain(items));
+    assertTrue(steps.fetching.await(20, TimeUnit.SECONDS), "the fetch starts within 20 s");
     CompletableFuture<Void> closed = CompletableFuture.runAsync(snapshot::close);
     assertDoesNotThrow(
         () -> closed.get(5, TimeUnit.SECONDS),
         "[SNAP-2/close-during-fetch] close does not wait for a fetch");
-    assertEquals(free, cities.freePermits());
+    assertEquals(free, fixture.freePermits());
     Exception ended = assertThrows(Exception.class, () -> fetch.get(5, TimeUnit.SECONDS));
     assertEquals(SnapshotExpiredException.class, ended.getCause().getClass());
   }
 
-  /** As of a server that has vanished without a word. */
+  /** Simulates a database that stops responding without closing the connection. */
   @Test
   @Tag("SNAP-2")
-  void aPageThatIsNeverAnsweredEndsTheSnapshot() {
-    cities.load(table, 0, 20, 10);
-    int free = cities.freePermits();
-    steps.patience = Duration.ofSeconds(1);
-    EntryCursor items = cities.open("Cities").items();
+  void expiresWhenPageTimesOut() {
+    fixture.load(table, 0, 20, 10);
+    int free = fixture.freePermits();
+    steps.timeout = Duration.ofSeconds(1);
+    EntryCursor items = fixture.open("Cities").items();
     items.next();
-    steps.first = "SELECT pg_sleep(20)";
+    steps.injectedSql = "SELECT pg_sleep(20)";
     SnapshotExpiredException ended =
         assertThrows(
             SnapshotExpiredException.class,
-            () -> Cities.drain(items),
-            "[SNAP-2/silent] a fetch does not wait for as long as the database likes");
-    assertTrue(ended.getMessage().contains("not answered with a page"), ended.getMessage());
-    assertEquals(free, cities.freePermits());
+            () -> TableFixture.drain(items),
+            "[SNAP-2/silent] a fetch times out");
+    assertTrue(ended.getMessage().contains("did not return a page"), ended.getMessage());
+    assertEquals(free, fixture.freePermits());
   }
 
-  /** A page is bounded by its bytes too, however many rows it may have. */
+  /** These pages reach the byte limit before the row limit. */
   @Test
   @Tag("SNAP-7")
-  void largeItemsComeInSmallPages() {
-    cities.load(table, 0, 40, 10);
-    cities.load(table, 40, 70, 400 << 10);
-    List<Entry> entries = Cities.drain(cities.open("Cities").items());
+  void readsLargeItemsCompletely() {
+    fixture.load(table, 0, 40, 10);
+    fixture.load(table, 40, 70, 400 << 10);
+    List<Entry> entries = TableFixture.drain(fixture.open("Cities").items());
     assertEquals(70, entries.size());
     for (int i = 0; i < 70; i++) {
       assertEquals(String.format("%08d", i), entries.get(i).key().partition().utf8());
@@ -320,21 +324,24 @@ class OneTransactionTest {
     }
   }
 
-  /** A fetch of a hundred rows would be 40 MB if it had their values. */
+  /** Fetching all 100 rows with their values would take 40 MB. */
   @Test
   @Tag("SNAP-7")
-  void theCursorIsNotAheadByItsLargeItems() {
-    steps.most = 1000;
+  void doesNotPrefetchLargeValues() {
+    steps.maxEntries = 1000;
     for (int i = 0; i < 100; i += 10) {
-      cities.load(table, i, i + 10, 400 << 10);
+      fixture.load(table, i, i + 10, 400 << 10);
     }
     long before = usedMemory();
-    try (EntryCursor items = cities.open("Cities").items()) {
+    try (EntryCursor items = fixture.open("Cities").items()) {
       items.next();
       long megabytes = (usedMemory() - before) >> 20;
       assertTrue(
           megabytes < 20,
-          () -> "[SNAP-7/flat] a page has 2 MB and an item; seen: " + megabytes + " MB in use");
+          () ->
+              "[SNAP-7/flat] a page holds at most 2 MB plus one item; seen: "
+                  + megabytes
+                  + " MB in use");
     }
   }
 

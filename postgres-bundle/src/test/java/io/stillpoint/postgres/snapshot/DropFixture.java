@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.postgres.Patience;
 import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestTimeouts;
 import io.stillpoint.support.drop.PollerState;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -19,49 +19,54 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Deletes of tables of an instance, and what is left of them. */
-final class Deletes {
-  private final Cities cities;
+/** Deletes tables of a {@link TableFixture}, blocks their drops and checks what remains. */
+final class DropFixture {
+  private final TableFixture fixture;
 
-  Deletes(Cities cities) {
-    this.cities = cities;
+  DropFixture(TableFixture fixture) {
+    this.fixture = fixture;
   }
 
   Optional<StoredTable> delete(StoredTable table) {
-    return cities.storage().delete(table.id(), Cities.soon());
+    return fixture.storage().delete(table.id(), TableFixture.defaultDeadline());
   }
 
-  /** Waits until a table is gone; says how long that took. */
-  Duration awaitGone(TableId table, Duration most, String promise) {
-    long began = System.nanoTime();
-    Deadline deadline = Deadline.after(most);
-    while (cities.storage().describe(table, Cities.soon()).isPresent()) {
+  /** Waits until a table no longer exists and returns the time taken. */
+  Duration awaitDeleted(TableId table, Duration timeout, String message) {
+    long startNanos = System.nanoTime();
+    Deadline deadline = Deadline.after(timeout);
+    while (fixture.storage().describe(table, TableFixture.defaultDeadline()).isPresent()) {
       if (deadline.hasPassed()) {
         throw new AssertionError(
-            promise + "; seen: it is there after " + most + "; the poller: " + cities.poller());
+            message
+                + "; seen: the table still exists after "
+                + timeout
+                + "; poller state: "
+                + fixture.pollerState());
       }
       Thread.onSpinWait();
     }
-    return Duration.ofNanos(System.nanoTime() - began);
+    return Duration.ofNanos(System.nanoTime() - startNanos);
   }
 
-  /** Waits until the poller says something of itself. */
-  PollerState awaitPoller(Predicate<PollerState> wanted, String promise) {
-    Deadline deadline = Cities.soon();
-    PollerState state = cities.poller();
-    while (!wanted.test(state)) {
+  /** Waits until the poller's state satisfies the condition. */
+  PollerState awaitPoller(Predicate<PollerState> condition, String message) {
+    Deadline deadline = TableFixture.defaultDeadline();
+    PollerState state = fixture.pollerState();
+    while (!condition.test(state)) {
       if (deadline.hasPassed()) {
-        throw new AssertionError(promise + "; seen after " + Patience.usual() + ": " + state);
+        throw new AssertionError(
+            message + "; seen after " + TestTimeouts.standard() + ": " + state);
       }
       Thread.onSpinWait();
-      state = cities.poller();
+      state = fixture.pollerState();
     }
     return state;
   }
 
-  /** A session that has locked a relation in its transaction; the caller closes it. */
-  Connection holding(String relation, String mode) throws SQLException {
-    Connection connection = TestServer.connect(cities.database);
+  /** Opens a transaction that locks a relation. The caller must close the connection. */
+  Connection lockRelation(String relation, String mode) throws SQLException {
+    Connection connection = TestServer.connect(fixture.database);
     try (Statement statement = connection.createStatement()) {
       connection.setAutoCommit(false);
       statement.execute("LOCK TABLE " + relation + " IN " + mode + " MODE");
@@ -72,14 +77,14 @@ final class Deletes {
     }
   }
 
-  /** A number that a statement of the superuser's answers, where the data is. */
+  /** Runs a query for one number on the data database, as the superuser. */
   long count(String sql) throws SQLException {
-    return count(cities.database, sql);
+    return count(fixture.database, sql);
   }
 
-  /** The same where definitions are. */
+  /** Runs a query for one number on the catalog database, as the superuser. */
   long countInCatalog(String sql) throws SQLException {
-    return count(cities.catalog, sql);
+    return count(fixture.catalog, sql);
   }
 
   private static long count(String database, String sql) throws SQLException {
@@ -91,9 +96,9 @@ final class Deletes {
     }
   }
 
-  /** What a statement of the superuser's answers, as texts. */
+  /** Runs a query on the data database and returns all values as strings. */
   List<List<String>> rows(String sql) throws SQLException {
-    try (Connection connection = TestServer.connect(cities.database);
+    try (Connection connection = TestServer.connect(fixture.database);
         Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(sql)) {
       List<List<String>> all = new ArrayList<>();
@@ -108,24 +113,24 @@ final class Deletes {
     }
   }
 
-  /** The process that serves a session. */
+  /** Returns the ID of the PostgreSQL process behind a connection. */
   long pid(Connection connection) throws SQLException {
     return connection.unwrap(org.postgresql.PGConnection.class).getBackendPID();
   }
 
-  /** Relations of tables, tables, and relations to drop: nothing may be left. */
-  void requireNothingLeft() throws SQLException {
+  /** Asserts that no relation, catalog row, pending drop or pending definition remains. */
+  void assertNothingLeft() throws SQLException {
     assertEquals(
         0,
         count(
             "SELECT count(*) FROM pg_tables WHERE schemaname = 'stillpoint'"
                 + " AND tablename LIKE 't\\_%'"),
-        "[DROP-3/no-orphan] no relation is without its table");
+        "[DROP-3/no-orphan] no relation outlives its table");
     assertEquals(
-        0, countInCatalog("SELECT count(*) FROM stillpoint.tables"), "tables that stay DELETING");
+        0, countInCatalog("SELECT count(*) FROM stillpoint.tables"), "remaining catalog rows");
     String reclaim = "SELECT count(*) FROM stillpoint.reclaim";
-    assertEquals(0, count(reclaim), "still to be dropped");
-    assertEquals(0, countInCatalog(reclaim), "deletions that do not end");
+    assertEquals(0, count(reclaim), "pending drops in the data database");
+    assertEquals(0, countInCatalog(reclaim), "pending drops in the catalog database");
     assertEquals(0, countInCatalog("SELECT count(*) FROM stillpoint.pending"), "pending changes");
   }
 

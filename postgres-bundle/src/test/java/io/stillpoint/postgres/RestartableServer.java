@@ -14,35 +14,35 @@ import java.sql.SQLException;
 import java.util.stream.Stream;
 
 /**
- * A PostgreSQL of a test's own, which it can stop and start again on the same port and folder.
- * Where {@link TestServer} will do, that is faster.
+ * A dedicated PostgreSQL server that a test can stop and restart with the same port and data.
+ * Prefer the faster, shared {@link TestServer} where possible.
  */
-public final class OwnServer implements AutoCloseable {
+public final class RestartableServer implements AutoCloseable {
   private final Path folder;
   private int port;
   private EmbeddedPostgres server;
 
-  private OwnServer(Path folder, int port) {
+  private RestartableServer(Path folder, int port) {
     this.folder = folder;
     this.port = port;
   }
 
-  /** Starts a new server, or one on what lies in a folder of {@link TestServer#folder}. */
-  public static OwnServer start(Path folder) throws IOException {
+  /** Starts a server in a folder from {@link TestServer#folder}, keeping any data already there. */
+  public static RestartableServer start(Path folder) throws IOException {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
-    OwnServer server = new OwnServer(folder, port);
+    RestartableServer server = new RestartableServer(folder, port);
     server.start();
     return server;
   }
 
   /**
-   * Starts a standby that follows this server, from a copy of its folder: it must be stopped, and
-   * be started after.
+   * Starts a standby from a copy of this server's folder. Stop this server first and restart it
+   * afterward.
    */
-  public OwnServer standby(Path copy) throws IOException {
+  public RestartableServer standby(Path copy) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.toList()) {
         Files.copy(file, copy.resolve(folder.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
@@ -56,19 +56,19 @@ public final class OwnServer implements AutoCloseable {
     return start(copy);
   }
 
-  /** Stops it, and starts it at the address of another, which must be stopped. */
-  public void replace(OwnServer other) throws IOException {
+  /** Restarts this server on the port of another, which must be stopped. */
+  public void replace(RestartableServer other) throws IOException {
     stop();
     port = other.port;
     start();
   }
 
-  /** A connection of the superuser's. */
+  /** Opens a superuser connection. */
   public Connection connect(String database) throws SQLException {
     return TestServer.connect(port, database, "postgres");
   }
 
-  /** Starts it again. */
+  /** Starts the stopped server. */
   public void start() throws IOException {
     server =
         TestServer.start(
@@ -79,7 +79,7 @@ public final class OwnServer implements AutoCloseable {
                 .setServerConfig("fsync", "off"));
   }
 
-  /** Ends every session and the server; returns when it has ended. */
+  /** Stops the server and waits for it to exit. */
   public void stop() throws IOException {
     if (server != null) {
       server.close();
@@ -91,7 +91,7 @@ public final class OwnServer implements AutoCloseable {
     return port;
   }
 
-  /** How an instance reaches a database of it. */
+  /** Returns the address of a database on this server. */
   public Address address(String database) {
     return TestServer.address(port, database);
   }

@@ -2,9 +2,9 @@ package io.stillpoint.postgres.snapshot;
 
 import org.junit.jupiter.api.Tag;
 
-/** The same with the catalog in a database of its own. */
+/** Runs the inherited tests with a separate catalog database. */
 @Tag("layouts")
-class SeparateBoundariesTest extends BoundariesTest {
+class SeparateStatementFaultsTest extends StatementFaultsTest {
   @Override
   TestLayout layout() {
     return TestLayout.SEPARATE;

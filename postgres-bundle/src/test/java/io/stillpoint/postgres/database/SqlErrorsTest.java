@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 
-class FailuresTest {
-  /** PostgreSQL has one state for both, and names the setting in a hint alone. */
+class SqlErrorsTest {
+  /** PostgreSQL uses one SQLSTATE for both causes and names the setting only in a hint. */
   @Test
-  void aFullLockTableIsNotOnlyCalledAWantOfMemory() {
+  void outOfMemoryRemedyMentionsLockTable() {
     String remedy = SqlErrors.remedy(new SQLException("out of shared memory", "53200"));
     assertTrue(remedy.contains("max_locks_per_transaction"), remedy);
   }
