@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.tck.snapshot.SnapshotHooks;
-import io.stillpoint.tck.snapshot.StandardHooks;
+import io.stillpoint.tck.harness.SnapshotHooks;
+import io.stillpoint.tck.harness.StandardHooks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;

@@ -13,22 +13,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which backend keeps which contract, as a table in Markdown: a row for each contract, a column for
- * each backend (VEND-4).
+ * Reads and updates the Markdown compatibility table, which has one row per contract and one column
+ * per backend (VEND-4).
  */
 public final class CompatibilityTable {
-  private static final String CORNER = "| Contract |";
+  private static final String HEADER_PREFIX = "| Contract |";
 
-  /** By contract, then by backend. */
+  /** Keyed by contract, then by backend. */
   private final Map<String, Map<String, Outcome>> outcomes = new TreeMap<>();
 
   private final Set<String> backends = new TreeSet<>();
 
   /**
-   * Writes results into a page's table. What the table says of versions and contracts that have no
-   * result stays.
+   * Merges test results into the table of a Markdown page. Cells without a new result keep their
+   * value.
    *
-   * @param arguments the page, then the folders of results
+   * @param arguments the page, followed by the result folders
    */
   public static void main(String... arguments) throws IOException {
     Path page = Path.of(arguments[0]);
@@ -37,18 +37,20 @@ public final class CompatibilityTable {
     for (String folder : Arrays.asList(arguments).subList(1, arguments.length)) {
       ContractResult.readAll(Path.of(folder)).forEach(table::put);
     }
-    List<String> written = new ArrayList<>(lines.subList(0, begin(lines)));
+    List<String> written = new ArrayList<>(lines.subList(0, tableStart(lines)));
     written.addAll(table.lines());
-    written.addAll(lines.subList(end(lines), lines.size()));
+    written.addAll(lines.subList(tableEnd(lines), lines.size()));
     Files.write(page, written);
   }
 
-  /** The table of a page; empty if the page has none. */
+  /** Parses the table from the lines of a page. Returns an empty table if the page has none. */
   public static CompatibilityTable read(List<String> page) {
     CompatibilityTable table = new CompatibilityTable();
     List<List<String>> rows =
-        page.subList(begin(page), end(page)).stream().map(CompatibilityTable::cells).toList();
-    // Below the names is a line of dashes.
+        page.subList(tableStart(page), tableEnd(page)).stream()
+            .map(CompatibilityTable::cells)
+            .toList();
+    // Skip the header and separator rows.
     for (List<String> row : rows.subList(Math.min(2, rows.size()), rows.size())) {
       for (int i = 1; i < row.size(); i++) {
         table.put(new ContractResult(rows.get(0).get(i), row.get(0), Outcome.of(row.get(i))));
@@ -57,16 +59,16 @@ public final class CompatibilityTable {
     return table;
   }
 
-  private static int begin(List<String> page) {
+  private static int tableStart(List<String> page) {
     int line = 0;
-    while (line < page.size() && !page.get(line).startsWith(CORNER)) {
+    while (line < page.size() && !page.get(line).startsWith(HEADER_PREFIX)) {
       line++;
     }
     return line;
   }
 
-  private static int end(List<String> page) {
-    int line = begin(page);
+  private static int tableEnd(List<String> page) {
+    int line = tableStart(page);
     while (line < page.size() && page.get(line).startsWith("|")) {
       line++;
     }
@@ -84,14 +86,14 @@ public final class CompatibilityTable {
         .put(result.backend(), result.outcome());
   }
 
-  /** What a backend made of a contract. */
+  /** Returns the recorded outcome, or {@code NOT_RUN} if there is none. */
   public Outcome outcome(String backend, String contract) {
     return outcomes.getOrDefault(contract, Map.of()).getOrDefault(backend, Outcome.NOT_RUN);
   }
 
   private List<String> lines() {
     List<String> lines = new ArrayList<>();
-    lines.add(CORNER + row(backends));
+    lines.add(HEADER_PREFIX + row(backends));
     lines.add("| --- |" + " --- |".repeat(backends.size()));
     for (String contract : outcomes.keySet()) {
       lines.add(

@@ -8,17 +8,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a backend made of a contract.
+ * The result of running one contract against one backend.
  *
- * @param backend as it names itself, with its version
- * @param contract the contract's class, without its package
+ * @param backend the backend's display name, including its version
+ * @param contract the simple name of the contract class
  */
 public record ContractResult(String backend, String contract, Outcome outcome) {
-  private static final String FILE = ".result";
+  private static final String FILE_SUFFIX = ".result";
 
-  /** What all tests of a contract come to; the later ones outweigh the earlier. */
+  /**
+   * The combined outcome of a contract's tests. Later constants take precedence over earlier ones.
+   */
   public enum Outcome {
-    /** Nothing was tried, or the backend declares that it has no such thing. */
+    /** No test ran, or all were skipped. */
     NOT_RUN("not run"),
     PASSED("passed"),
     FAILED("FAILED");
@@ -38,26 +40,27 @@ public record ContractResult(String backend, String contract, Outcome outcome) {
       return Stream.of(values())
           .filter(outcome -> outcome.text.equals(text))
           .findFirst()
-          .orElseThrow(() -> new IllegalArgumentException("no outcome: " + text));
+          .orElseThrow(() -> new IllegalArgumentException("unknown outcome: " + text));
     }
   }
 
   /**
-   * Keeps it in a folder, which is made if it is not there.
+   * Writes this result to a folder, creating the folder if necessary.
    *
-   * @param test the class that ran; what it left there before is replaced
+   * @param test the test class; its previous result is replaced
    */
   public void write(Path folder, Class<?> test) throws IOException {
     Files.createDirectories(folder);
     Files.write(
-        folder.resolve(test.getName() + FILE), List.of(backend, contract, outcome.toString()));
+        folder.resolve(test.getName() + FILE_SUFFIX),
+        List.of(backend, contract, outcome.toString()));
   }
 
-  /** What was kept in a folder. */
+  /** Reads all results in a folder. */
   public static List<ContractResult> readAll(Path folder) throws IOException {
     List<ContractResult> results = new ArrayList<>();
     try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.filter(each -> each.toString().endsWith(FILE)).toList()) {
+      for (Path file : files.filter(each -> each.toString().endsWith(FILE_SUFFIX)).toList()) {
         List<String> lines = Files.readAllLines(file);
         results.add(new ContractResult(lines.get(0), lines.get(1), Outcome.of(lines.get(2))));
       }

@@ -1,2 +1,2 @@
-/** Which backend keeps which contract, as far as it was seen. */
+/** Records TCK results and generates the backend compatibility table from them. */
 package io.stillpoint.tck.compatibility;

@@ -5,14 +5,14 @@ import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.coordination.Ownership;
 import io.stillpoint.api.coordination.Publications;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
-import io.stillpoint.tck.storage.ContractTest;
+import io.stillpoint.tck.harness.ContractTest;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The stores of the open instance, and the few words that their tests are written in. */
+/** Base class of the coordination contracts, with shortcuts to the stores of the open instance. */
 public abstract class CoordinationContractTest extends ContractTest {
-  /** Longer than any test. */
-  static final Duration LONG = Duration.ofHours(1);
+  /** A lease or delay that outlasts any test. */
+  static final Duration ONE_HOUR = Duration.ofHours(1);
 
   final JobQueue jobs() {
     return instance().coordination().jobs();
@@ -26,11 +26,11 @@ public abstract class CoordinationContractTest extends ContractTest {
     return instance().coordination().publications();
   }
 
-  final VersionedKeyValueStore revisions() {
+  final VersionedKeyValueStore keyValues() {
     return instance().coordination().keyValues();
   }
 
-  final boolean add(String id) {
+  final boolean addJob(String id) {
     return jobs().add(id, "q", text("payload of " + id), Duration.ZERO, defaultDeadline());
   }
 
@@ -38,24 +38,24 @@ public abstract class CoordinationContractTest extends ContractTest {
     return jobs().claim("q", owner, lease, defaultDeadline());
   }
 
-  /** Claims what must be there. */
-  final JobQueue.Claim claimed(String owner, Duration lease) {
+  /** Claims a job, failing the test if none is available. */
+  final JobQueue.Claim requireClaim(String owner, Duration lease) {
     return claim(owner, lease).orElseThrow(() -> new AssertionError("no job can be claimed"));
   }
 
-  /** Becomes the first owner, which nobody else may be. */
-  final FencingToken begun(String resource, String owner) {
-    return won(ownership().acquire(resource, owner, defaultDeadline()));
+  /** Acquires an unowned resource, failing the test if it has an owner. */
+  final FencingToken acquire(String resource, String owner) {
+    return requireWon(ownership().acquire(resource, owner, defaultDeadline()));
   }
 
-  final FencingToken takenOver(FencingToken replaced, String owner) {
-    return won(ownership().takeOver(replaced, owner, defaultDeadline()));
+  final FencingToken takeOver(FencingToken replaced, String owner) {
+    return requireWon(ownership().takeOver(replaced, owner, defaultDeadline()));
   }
 
-  private static FencingToken won(Ownership.AcquireResult taking) {
-    if (taking instanceof Ownership.AcquireResult.Won won) {
+  private static FencingToken requireWon(Ownership.AcquireResult result) {
+    if (result instanceof Ownership.AcquireResult.Won won) {
       return won.token();
     }
-    throw new AssertionError("not won: " + taking);
+    throw new AssertionError("ownership was not acquired: " + result);
   }
 }

@@ -1,7 +1,7 @@
 package io.stillpoint.tck.coordination;
 
-import static io.stillpoint.tck.snapshot.ContractAssertions.require;
-import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
+import static io.stillpoint.tck.harness.ContractAssertions.require;
+import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,78 +22,78 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Work that one worker at a time does, under a lease. */
+/** Verifies job claims, leases, checkpoints, completion and fencing. */
 @Tag("COORD-5")
 public abstract class JobQueueContract extends CoordinationContractTest {
   private static final int WORKERS = 8;
   private static final int JOBS = 400;
   private static final Duration LEASE = Duration.ofSeconds(1);
 
-  /** The database's clock and this process's may be read so far apart, and rounded. */
-  private static final Duration CLOCKS = Duration.ofMillis(50);
+  /** Allowance for rounding and for skew between the database's clock and this process's clock. */
+  private static final Duration CLOCK_TOLERANCE = Duration.ofMillis(50);
 
   @Test
-  void anIdNamesOneJobForEver() {
-    assertTrue(add("a"));
-    require("COORD-5/one-job", "an id names one job", !add("a"), () -> "added twice");
-    FencingToken token = claimed("w", LONG).token();
+  void rejectsDuplicateJobId() {
+    assertTrue(addJob("a"));
+    require("COORD-5/one-job", "a job ID is unique", !addJob("a"), () -> "added twice");
+    FencingToken token = requireClaim("w", ONE_HOUR).token();
     assertTrue(jobs().complete(token, text("done"), defaultDeadline()));
     require(
         "COORD-5/one-job-for-ever",
-        "an id names one job, also when it is done",
-        !add("a"),
+        "the ID of a completed job cannot be reused",
+        !addJob("a"),
         () -> "added again");
-    assertEquals(Optional.empty(), claim("w", LONG));
+    assertEquals(Optional.empty(), claim("w", ONE_HOUR));
   }
 
   @Test
-  void whatIsDoneLongEnoughIsForgottenWithItsActions() {
+  void purgesOldJobsWithTheirActions() {
     for (String id : List.of("a", "b", "c", "held")) {
-      add(id);
+      addJob(id);
     }
     List<FencingToken> tokens = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      FencingToken token = claimed("w", LONG).token();
+      FencingToken token = requireClaim("w", ONE_HOUR).token();
       tokens.add(token);
       instance().coordination().ownership().record(token, "effect", Bytes.EMPTY, defaultDeadline());
     }
     for (int i = 0; i < 3; i++) {
       assertTrue(jobs().complete(tokens.get(i), Bytes.EMPTY, defaultDeadline()));
     }
-    assertEquals(0, jobs().purge("q", LONG, 10, defaultDeadline()), "none is done for so long");
+    assertEquals(
+        0, jobs().purge("q", ONE_HOUR, 10, defaultDeadline()), "no job is old enough to purge");
     assertEquals(0, jobs().purge("another queue", Duration.ZERO, 10, defaultDeadline()));
     assertEquals(2, jobs().purge("q", Duration.ZERO, 2, defaultDeadline()));
     requireEqual(
         "COORD-5/forgotten",
-        "jobs are forgotten with their actions, as many as the limit says, the oldest first",
+        "purge removes the oldest jobs and their actions, up to the limit",
         List.of(false, false, true, true),
-        List.of(has("a"), has("b"), has("c"), has("held")));
+        List.of(jobExists("a"), jobExists("b"), jobExists("c"), jobExists("held")));
     assertFalse(jobs().complete(tokens.get(0), Bytes.EMPTY, defaultDeadline()));
     assertEquals(1, jobs().purge("q", Duration.ZERO, 10, defaultDeadline()));
-    requireEqual(
-        "COORD-5/unfinished-kept", "a job that is not DONE is never forgotten", true, has("held"));
+    requireEqual("COORD-5/unfinished-kept", "purge keeps unfinished jobs", true, jobExists("held"));
     assertTrue(jobs().complete(tokens.get(3), Bytes.EMPTY, defaultDeadline()));
-    assertTrue(add("a"), "the id is free again");
+    assertTrue(addJob("a"), "a purged ID can be reused");
   }
 
-  /** Whether a job is there; its action is there exactly then. */
-  private boolean has(String id) {
-    boolean there = jobs().find(id, defaultDeadline()).isPresent();
+  /** Returns whether a job exists, and asserts that its action exists exactly when the job does. */
+  private boolean jobExists(String id) {
+    boolean exists = jobs().find(id, defaultDeadline()).isPresent();
     requireEqual(
         "COORD-5/actions-forgotten",
-        "a job's actions are there as long as the job is",
-        there ? 1 : 0,
+        "a job's actions exist as long as the job does",
+        exists ? 1 : 0,
         instance()
             .coordination()
             .ownership()
             .actions(FencingToken.Kind.JOB, id, 0, 10, defaultDeadline())
             .size());
-    return there;
+    return exists;
   }
 
   @Test
-  void aJobGoesFromReadyToDone() {
-    add("a");
+  void movesJobFromReadyToDone() {
+    addJob("a");
     Job ready =
         new Job(
             "a",
@@ -107,8 +107,8 @@ public abstract class JobQueueContract extends CoordinationContractTest {
             Bytes.EMPTY);
     assertEquals(Optional.of(ready), jobs().find("a", defaultDeadline()));
     assertEquals(List.of(ready), jobs().unfinished("q", 10, defaultDeadline()));
-    assertEquals(Optional.empty(), jobs().claim("another queue", "w", LONG, defaultDeadline()));
-    Claim claim = claimed("w", LONG);
+    assertEquals(Optional.empty(), jobs().claim("another queue", "w", ONE_HOUR, defaultDeadline()));
+    Claim claim = requireClaim("w", ONE_HOUR);
     Job held =
         new Job(
             "a",
@@ -126,7 +126,8 @@ public abstract class JobQueueContract extends CoordinationContractTest {
     assertEquals("w", claim.token().owner());
     assertEquals(1, claim.token().generation());
     assertEquals(
-        ClaimStatus.HELD, jobs().checkpoint(claim.token(), text("half"), LONG, defaultDeadline()));
+        ClaimStatus.HELD,
+        jobs().checkpoint(claim.token(), text("half"), ONE_HOUR, defaultDeadline()));
     assertTrue(jobs().complete(claim.token(), text("all"), defaultDeadline()));
     Job done =
         new Job(
@@ -145,37 +146,39 @@ public abstract class JobQueueContract extends CoordinationContractTest {
   }
 
   @Test
-  void jobsAreClaimedAsTheyWereAdded() {
+  void claimsJobsInInsertionOrder() {
     for (String id : List.of("z", "a", "m")) {
-      add(id);
+      addJob(id);
     }
     List<String> claimed = new ArrayList<>();
-    for (Optional<Claim> claim = claim("w", LONG); claim.isPresent(); claim = claim("w", LONG)) {
+    for (Optional<Claim> claim = claim("w", ONE_HOUR);
+        claim.isPresent();
+        claim = claim("w", ONE_HOUR)) {
       claimed.add(claim.get().job().id());
     }
     assertEquals(List.of("z", "a", "m"), claimed);
   }
 
   @Test
-  void aPauseIsKept() {
-    jobs().add("late", "q", Bytes.EMPTY, LONG, defaultDeadline());
-    assertEquals(Optional.empty(), claim("w", LONG));
-    add("now");
-    Claim claim = claimed("w", LONG);
+  void withholdsJobDuringDelay() {
+    jobs().add("late", "q", Bytes.EMPTY, ONE_HOUR, defaultDeadline());
+    assertEquals(Optional.empty(), claim("w", ONE_HOUR));
+    addJob("now");
+    Claim claim = requireClaim("w", ONE_HOUR);
     assertEquals("now", claim.job().id());
-    assertTrue(jobs().release(claim.token(), LONG, defaultDeadline()));
+    assertTrue(jobs().release(claim.token(), ONE_HOUR, defaultDeadline()));
     require(
         "COORD-5/pause",
-        "a job that was given back for a while is not claimed before",
-        claim("w", LONG).isEmpty(),
-        () -> "claimed at once");
+        "a released job cannot be claimed during its delay",
+        claim("w", ONE_HOUR).isEmpty(),
+        () -> "claimed immediately");
   }
 
-  /** The source's race; the completions are counted outside the jobs' own rows. */
+  /** Counts claims and completions in the test, independently of the job rows. */
   @Test
   void workersCompleteEachJobOnce() throws Exception {
     for (int i = 0; i < JOBS; i++) {
-      add("job " + i);
+      addJob("job " + i);
     }
     Map<String, Integer> claims = new ConcurrentHashMap<>();
     Map<String, Integer> completions = new ConcurrentHashMap<>();
@@ -184,9 +187,9 @@ public abstract class JobQueueContract extends CoordinationContractTest {
         worker ->
             () -> {
               String name = "w" + worker;
-              for (Optional<Claim> claim = claim(name, LONG);
+              for (Optional<Claim> claim = claim(name, ONE_HOUR);
                   claim.isPresent();
-                  claim = claim(name, LONG)) {
+                  claim = claim(name, ONE_HOUR)) {
                 claims.merge(claim.get().job().id(), 1, Integer::sum);
                 if (jobs().complete(claim.get().token(), text(name), defaultDeadline())) {
                   completions.merge(claim.get().job().id(), 1, Integer::sum);
@@ -208,37 +211,37 @@ public abstract class JobQueueContract extends CoordinationContractTest {
   }
 
   @Test
-  void aLeaseIsKeptAndThenTheNextWorkerGoesOn() {
-    add("a");
-    long began = System.nanoTime();
-    FencingToken first = claimed("a", LEASE).token();
+  void reassignsJobOnlyAfterLeaseExpires() {
+    addJob("a");
+    long start = System.nanoTime();
+    FencingToken first = requireClaim("a", LEASE).token();
     require(
         "COORD-5/lease",
         "a job is not claimed before its lease has ended",
-        claim("b", LONG).isEmpty() || passed(began).compareTo(LEASE) >= 0,
-        () -> "claimed after " + passed(began).toMillis() + " ms");
+        claim("b", ONE_HOUR).isEmpty() || elapsedSince(start).compareTo(LEASE) >= 0,
+        () -> "claimed after " + elapsedSince(start).toMillis() + " ms");
     Claim second = claimWithin("b", LEASE.multipliedBy(10));
-    Duration waited = passed(began);
+    Duration waited = elapsedSince(start);
     require(
         "COORD-5/lease",
         "a job is not claimed before its lease of " + LEASE.toMillis() + " ms has ended",
-        waited.plus(CLOCKS).compareTo(LEASE) >= 0,
+        waited.plus(CLOCK_TOLERANCE).compareTo(LEASE) >= 0,
         () -> "claimed after " + waited.toMillis() + " ms");
     requireEqual(
-        "COORD-5/generation", "a claim raises the generation", 2L, second.token().generation());
+        "COORD-5/generation", "a claim increments the generation", 2L, second.token().generation());
     requireEqual(
         "COORD-5/late-progress",
-        "who was taken over records no progress",
+        "a former owner cannot record progress",
         ClaimStatus.FENCED,
-        jobs().checkpoint(first, text("late"), LONG, defaultDeadline()));
+        jobs().checkpoint(first, text("late"), ONE_HOUR, defaultDeadline()));
     requireEqual(
         "COORD-5/late-completion",
-        "who was taken over completes nothing",
+        "a former owner cannot complete the job",
         false,
         jobs().complete(first, text("late"), defaultDeadline()));
     requireEqual(
         "COORD-5/late-release",
-        "who was taken over gives nothing back",
+        "a former owner cannot release the job",
         false,
         jobs().release(first, Duration.ZERO, defaultDeadline()));
     assertTrue(jobs().complete(second.token(), text("by b"), defaultDeadline()));
@@ -249,27 +252,28 @@ public abstract class JobQueueContract extends CoordinationContractTest {
   }
 
   @Test
-  void progressBeginsTheLeaseAnew() {
-    add("a");
-    FencingToken token = claimed("a", LEASE).token();
-    assertEquals(ClaimStatus.HELD, jobs().checkpoint(token, text("half"), LONG, defaultDeadline()));
-    Deadline firstLeaseEnded = Deadline.after(LEASE.plus(CLOCKS));
+  void renewsLeaseOnCheckpoint() {
+    addJob("a");
+    FencingToken token = requireClaim("a", LEASE).token();
+    assertEquals(
+        ClaimStatus.HELD, jobs().checkpoint(token, text("half"), ONE_HOUR, defaultDeadline()));
+    Deadline firstLeaseEnded = Deadline.after(LEASE.plus(CLOCK_TOLERANCE));
     while (!firstLeaseEnded.hasPassed()) {
       require(
           "COORD-5/lease-anew",
-          "progress begins the lease anew",
-          claim("b", LONG).isEmpty(),
-          () -> "claimed by another");
+          "a checkpoint renews the lease",
+          claim("b", ONE_HOUR).isEmpty(),
+          () -> "claimed by another worker");
       pause();
     }
     assertTrue(jobs().complete(token, Bytes.EMPTY, defaultDeadline()));
   }
 
   @Test
-  void anOwnerWhoseLeaseEndedGoesOnUntilItIsTakenOver() {
-    add("a");
-    FencingToken token = claimed("a", Duration.ofMillis(1)).token();
-    Deadline over = Deadline.after(CLOCKS);
+  void acceptsExpiredLeaseUntilNextClaim() {
+    addJob("a");
+    FencingToken token = requireClaim("a", Duration.ofMillis(1)).token();
+    Deadline over = Deadline.after(CLOCK_TOLERANCE);
     while (!over.hasPassed()) {
       pause();
     }
@@ -280,18 +284,18 @@ public abstract class JobQueueContract extends CoordinationContractTest {
   }
 
   @Test
-  void aReleasedJobIsClaimedAgainWithItsProgress() {
-    add("a");
-    FencingToken first = claimed("a", LONG).token();
-    jobs().checkpoint(first, text("half"), LONG, defaultDeadline());
+  void keepsProgressOfReleasedJob() {
+    addJob("a");
+    FencingToken first = requireClaim("a", ONE_HOUR).token();
+    jobs().checkpoint(first, text("half"), ONE_HOUR, defaultDeadline());
     assertTrue(jobs().release(first, Duration.ZERO, defaultDeadline()));
     assertFalse(jobs().release(first, Duration.ZERO, defaultDeadline()));
     requireEqual(
         "COORD-5/released",
-        "who gave a job back does not complete it",
+        "a worker cannot complete a job that it released",
         false,
         jobs().complete(first, text("late"), defaultDeadline()));
-    Claim second = claimed("b", LONG);
+    Claim second = requireClaim("b", ONE_HOUR);
     requireEqual(
         "COORD-5/progress-kept",
         "the next owner sees the progress",
@@ -301,59 +305,60 @@ public abstract class JobQueueContract extends CoordinationContractTest {
   }
 
   @Test
-  void completingAgainChangesNothing() {
-    add("a");
-    FencingToken token = claimed("a", LONG).token();
+  void treatsRepeatedCompletionAsSuccess() {
+    addJob("a");
+    FencingToken token = requireClaim("a", ONE_HOUR).token();
     assertTrue(jobs().complete(token, text("first"), defaultDeadline()));
     requireEqual(
         "COORD-5/complete-again",
-        "the token that completed a job completes it again without effect",
+        "repeating a completion with the same token succeeds and has no effect",
         true,
         jobs().complete(token, text("second"), defaultDeadline()));
     assertEquals(text("first"), jobs().find("a", defaultDeadline()).orElseThrow().result());
-    FencingToken madeUp =
+    FencingToken forged =
         new FencingToken(FencingToken.Kind.JOB, "a", "a", token.epoch(), 1, "another id");
     requireEqual(
         "COORD-5/other-token",
-        "another token completes nothing",
+        "a different token cannot complete the job",
         false,
-        jobs().complete(madeUp, text("third"), defaultDeadline()));
-    assertEquals(ClaimStatus.FENCED, jobs().checkpoint(token, text("x"), LONG, defaultDeadline()));
+        jobs().complete(forged, text("third"), defaultDeadline()));
+    assertEquals(
+        ClaimStatus.FENCED, jobs().checkpoint(token, text("x"), ONE_HOUR, defaultDeadline()));
   }
 
   @Test
-  void aCancellationReachesTheOwnerAndTheNext() {
-    add("a");
-    FencingToken first = claimed("a", LONG).token();
+  void reportsCancellationToCurrentAndNextOwner() {
+    addJob("a");
+    FencingToken first = requireClaim("a", ONE_HOUR).token();
     assertTrue(jobs().cancel("a", defaultDeadline()));
     assertEquals(
-        ClaimStatus.CANCELLED, jobs().checkpoint(first, text("half"), LONG, defaultDeadline()));
+        ClaimStatus.CANCELLED, jobs().checkpoint(first, text("half"), ONE_HOUR, defaultDeadline()));
     jobs().release(first, Duration.ZERO, defaultDeadline());
-    Claim second = claimed("b", LONG);
+    Claim second = requireClaim("b", ONE_HOUR);
     assertTrue(second.job().cancelled());
     assertTrue(jobs().complete(second.token(), text("ended"), defaultDeadline()));
     assertFalse(jobs().cancel("a", defaultDeadline()));
     assertFalse(jobs().cancel("none", defaultDeadline()));
   }
 
-  private Claim claimWithin(String owner, Duration bound) {
-    Deadline deadline = Deadline.after(bound);
+  private Claim claimWithin(String owner, Duration timeout) {
+    Deadline deadline = Deadline.after(timeout);
     while (!deadline.hasPassed()) {
-      Optional<Claim> claim = claim(owner, LONG);
+      Optional<Claim> claim = claim(owner, ONE_HOUR);
       if (claim.isPresent()) {
         return claim.get();
       }
       pause();
     }
-    throw new AssertionError("no job could be claimed within " + bound);
+    throw new AssertionError("no job could be claimed within " + timeout);
   }
 
-  /** Leaves the database alone for a moment between two looks. */
+  /** Waits briefly between polls. */
   private static void pause() {
     java.util.concurrent.locks.LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
   }
 
-  private static Duration passed(long began) {
-    return Duration.ofNanos(System.nanoTime() - began);
+  private static Duration elapsedSince(long start) {
+    return Duration.ofNanos(System.nanoTime() - start);
   }
 }

@@ -1,7 +1,7 @@
 package io.stillpoint.tck.coordination;
 
-import static io.stillpoint.tck.snapshot.ContractAssertions.require;
-import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
+import static io.stillpoint.tck.harness.ContractAssertions.require;
+import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.api.coordination.FencingToken;
@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One owner at a time; what the former one still does is refused. */
+/** Verifies that a resource has one owner at a time and that former owners are fenced. */
 @Tag("COORD-4")
 public abstract class OwnershipContract extends CoordinationContractTest {
-  private static final int TAKERS = 8;
+  private static final int CONTENDERS = 8;
 
   private RecordResult record(FencingToken token, String action) {
     return ownership().record(token, action, text("value of " + action), defaultDeadline());
@@ -35,9 +35,9 @@ public abstract class OwnershipContract extends CoordinationContractTest {
   }
 
   @Test
-  void aResourceHasOneOwnerAtATime() {
+  void allowsOneOwnerPerResource() {
     assertEquals(Optional.empty(), ownership().current("r", defaultDeadline()));
-    FencingToken first = begun("r", "x");
+    FencingToken first = acquire("r", "x");
     assertEquals(FencingToken.Kind.RESOURCE, first.kind());
     assertEquals("r", first.subject());
     assertEquals("x", first.owner());
@@ -46,40 +46,41 @@ public abstract class OwnershipContract extends CoordinationContractTest {
     assertEquals(Optional.of(first), ownership().current("r", defaultDeadline()));
     requireEqual(
         "COORD-4/begun-once",
-        "a resource that has an owner is taken over, not begun",
+        "acquiring a resource that already has an owner fails",
         new Ownership.AcquireResult.Lost(Optional.of(first)),
         ownership().acquire("r", "y", defaultDeadline()));
-    FencingToken second = takenOver(first, "y");
-    requireEqual("COORD-4/generation", "a takeover raises it", 2L, second.generation());
+    FencingToken second = takeOver(first, "y");
+    requireEqual(
+        "COORD-4/generation", "a takeover increments the generation", 2L, second.generation());
     requireEqual(
         "COORD-4/replaced",
-        "a takeover names the owner that it replaces",
+        "a takeover with an outdated token fails",
         new Ownership.AcquireResult.Lost(Optional.of(second)),
         ownership().takeOver(first, "z", defaultDeadline()));
-    assertEquals(1, begun("another", "x").generation());
+    assertEquals(1, acquire("another", "x").generation());
   }
 
   @Test
-  void ofManyTakersOneWins() throws Exception {
-    FencingToken first = begun("r", "x");
-    List<Ownership.AcquireResult> takings =
-        Race.run(TAKERS, i -> () -> ownership().takeOver(first, "y" + i, defaultDeadline()));
-    long won = takings.stream().filter(Ownership.AcquireResult.Won.class::isInstance).count();
-    requireEqual("COORD-4/one-wins", "of those who take over at once one wins", 1L, won);
+  void letsOneConcurrentTakeoverWin() throws Exception {
+    FencingToken first = acquire("r", "x");
+    List<Ownership.AcquireResult> results =
+        Race.run(CONTENDERS, i -> () -> ownership().takeOver(first, "y" + i, defaultDeadline()));
+    long won = results.stream().filter(Ownership.AcquireResult.Won.class::isInstance).count();
+    requireEqual("COORD-4/one-wins", "exactly one concurrent takeover wins", 1L, won);
     FencingToken current = ownership().current("r", defaultDeadline()).orElseThrow();
     assertEquals(2, current.generation());
     require(
         "COORD-4/one-wins",
-        "the one who won is the owner",
-        takings.contains(new Ownership.AcquireResult.Won(current)),
+        "the winner is the current owner",
+        results.contains(new Ownership.AcquireResult.Won(current)),
         () -> current);
   }
 
   @Test
-  void aFormerOwnersActionsAreNotRecorded() {
-    FencingToken first = begun("r", "x");
+  void rejectsActionsOfFormerOwner() {
+    FencingToken first = acquire("r", "x");
     assertEquals(RecordResult.RECORDED, record(first, "a"));
-    FencingToken second = takenOver(first, "y");
+    FencingToken second = takeOver(first, "y");
     requireEqual(
         "COORD-4/fenced",
         "an action by a former owner is not recorded",
@@ -101,15 +102,15 @@ public abstract class OwnershipContract extends CoordinationContractTest {
   }
 
   @Test
-  void anActionIsRecordedOnce() {
-    FencingToken first = begun("r", "x");
+  void recordsEachActionOnce() {
+    FencingToken first = acquire("r", "x");
     assertEquals(RecordResult.RECORDED, record(first, "a"));
     requireEqual(
         "COORD-4/recorded-once",
-        "a repetition adds nothing and says so",
+        "repeating an action returns EXISTING",
         RecordResult.EXISTING,
         record(first, "a"));
-    FencingToken second = takenOver(first, "y");
+    FencingToken second = takeOver(first, "y");
     assertEquals(RecordResult.EXISTING, record(second, "a"));
     requireEqual(
         "COORD-4/recorded-once",
@@ -117,47 +118,50 @@ public abstract class OwnershipContract extends CoordinationContractTest {
         RecordResult.EXISTING,
         record(first, "a"));
     assertEquals(1, actions(first).size());
-    assertEquals(RecordResult.RECORDED, record(begun("another", "x"), "a"));
+    assertEquals(RecordResult.RECORDED, record(acquire("another", "x"), "a"));
   }
 
   @Test
-  void whatTheOwnerNeedsNoMoreIsForgotten() {
-    FencingToken first = begun("r", "x");
-    FencingToken another = begun("another", "x");
+  void purgesActionsForCurrentOwnerOnly() {
+    FencingToken first = acquire("r", "x");
+    FencingToken another = acquire("another", "x");
     record(another, "a");
     for (int i = 0; i < 5; i++) {
       record(first, "a" + i);
     }
     long upTo = actions(first).get(3).sequence();
-    FencingToken second = takenOver(first, "y");
+    FencingToken second = takeOver(first, "y");
     requireEqual(
         "COORD-4/forget-fenced",
-        "a former owner forgets nothing",
+        "a former owner cannot purge actions",
         List.of(0, 5),
         List.of(ownership().purge(first, upTo, 10, defaultDeadline()), actions(first).size()));
     requireEqual(
         "COORD-4/forget-bounded",
-        "one transaction forgets as many as it may, the oldest first",
+        "purge removes the oldest actions, up to the limit",
         List.of(3, "a3"),
         List.of(
             ownership().purge(second, upTo, 3, defaultDeadline()), actions(first).get(0).action()));
     requireEqual(
         "COORD-4/forget-up-to",
-        "what is later stays",
+        "purge keeps actions after the given sequence number",
         List.of(1, 0, "a4"),
         List.of(
             ownership().purge(second, upTo, 3, defaultDeadline()),
             ownership().purge(second, upTo, 3, defaultDeadline()),
             actions(first).get(0).action()));
     assertEquals(1, actions(another).size());
-    assertEquals(RecordResult.RECORDED, record(second, "a0"), "its name is free again");
+    assertEquals(RecordResult.RECORDED, record(second, "a0"), "a purged action name can be reused");
   }
 
-  /** The takeover waits for an action in progress: what is not there when it ends never is. */
+  /**
+   * A takeover waits for an in-flight action, so the former owner's actions are final when it
+   * returns.
+   */
   @Test
-  void afterATakeoverNothingOfTheFormerOwnerIsRecorded() throws Exception {
+  void recordsNoStaleActionAfterTakeover() throws Exception {
     for (int round = 0; round < 20; round++) {
-      FencingToken first = begun("r" + round, "x");
+      FencingToken first = acquire("r" + round, "x");
       List<Callable<List<Ownership.Action>>> callers = new ArrayList<>();
       callers.add(
           () -> {
@@ -168,7 +172,7 @@ public abstract class OwnershipContract extends CoordinationContractTest {
             }
             return null;
           });
-      callers.add(() -> actions(takenOver(first, "y")));
+      callers.add(() -> actions(takeOver(first, "y")));
       List<Ownership.Action> atTakeover = Race.run(callers).get(1);
       requireEqual(
           "COORD-4/no-stale-action",
@@ -179,20 +183,20 @@ public abstract class OwnershipContract extends CoordinationContractTest {
   }
 
   @Test
-  void theTokenOfAJobIsFencedByTheNextClaim() {
-    add("a");
-    FencingToken first = claimed("x", LONG).token();
+  void fencesJobTokenOnNextClaim() {
+    addJob("a");
+    FencingToken first = requireClaim("x", ONE_HOUR).token();
     assertEquals(RecordResult.RECORDED, record(first, "one"));
     jobs().release(first, Duration.ZERO, defaultDeadline());
     requireEqual(
         "COORD-4/job-released",
-        "who gave its job back records nothing",
+        "a worker that released its job cannot record actions",
         RecordResult.FENCED,
         record(first, "two"));
-    FencingToken second = claimed("y", LONG).token();
+    FencingToken second = requireClaim("y", ONE_HOUR).token();
     requireEqual(
         "COORD-4/job-fenced",
-        "who was taken over records nothing",
+        "a job's former owner cannot record actions",
         RecordResult.FENCED,
         record(first, "two"));
     assertEquals(RecordResult.RECORDED, record(second, "two"));
@@ -201,11 +205,11 @@ public abstract class OwnershipContract extends CoordinationContractTest {
     assertEquals(RecordResult.FENCED, record(second, "three"));
   }
 
-  /** The old owner is frozen before its upload and goes on after the takeover. */
+  /** Simulates an owner that pauses before its upload and resumes after a takeover. */
   @Test
-  void whatAFormerOwnerStoresOutsideIsNeverPublished(@TempDir Path store) throws Exception {
-    FencingToken first = begun("backup", "x");
-    FencingToken second = takenOver(first, "y");
+  void rejectsPublicationByFormerOwner(@TempDir Path store) throws Exception {
+    FencingToken first = acquire("backup", "x");
+    FencingToken second = takeOver(first, "y");
     upload(store, second, "good");
     assertEquals(
         PublishResult.Created.class, publish(second, "manifest").getClass(), "the owner publishes");

@@ -1,8 +1,8 @@
 package io.stillpoint.tck.coordination;
 
-import static io.stillpoint.tck.snapshot.ContractAssertions.require;
-import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
-import static io.stillpoint.tck.snapshot.ContractAssertions.requireRefused;
+import static io.stillpoint.tck.harness.ContractAssertions.require;
+import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
+import static io.stillpoint.tck.harness.ContractAssertions.requireThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -24,14 +24,14 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Parts that appear whole, on sources that are current, or not at all. */
+/** Verifies that a publication appears atomically, and only while its source rows are unchanged. */
 @Tag("COORD-2")
 public abstract class PublicationsContract extends CoordinationContractTest {
   private static final int PUBLISHERS = 8;
-  private static final Duration UNRELATED = Duration.ofMillis(100);
+  private static final Duration MAX_MEDIAN_LATENCY = Duration.ofMillis(100);
 
   private VersionedRow source(String key) {
-    return revisions().create("source", key, text("1"), defaultDeadline());
+    return keyValues().create("source", key, text("1"), defaultDeadline());
   }
 
   private static PinnedRevision pin(VersionedRow row) {
@@ -54,16 +54,16 @@ public abstract class PublicationsContract extends CoordinationContractTest {
     return assertInstanceOf(PublishResult.Created.class, published).publication();
   }
 
-  private void requireNothing(String id, String name) {
+  private void requireAbsent(String id, String name) {
     requireEqual(
         id,
-        "a publication that is refused leaves nothing",
+        "a rejected or deleted publication cannot be found",
         Optional.empty(),
         publications().find(name, defaultDeadline()));
   }
 
   @Test
-  void aPublicationAppearsWhole() {
+  void publishesAllPartsAtomically() {
     List<PinnedRevision> sources = List.of(pin(source("b")), pin(source("a")));
     Publication publication = created(publish("p", "d", sources, 8));
     assertEquals("p", publication.name());
@@ -85,80 +85,81 @@ public abstract class PublicationsContract extends CoordinationContractTest {
   }
 
   @Test
-  void aSourceThatMovedOnRefusesIt() {
+  void rejectsPublicationWithStaleSource() {
     VersionedRow a = source("a");
     VersionedRow b = source("b");
     VersionedRow later =
-        revisions().update("source", "b", b.revision(), text("2"), defaultDeadline());
+        keyValues().update("source", "b", b.revision(), text("2"), defaultDeadline());
     requireEqual(
         "COORD-2/stale",
-        "a source of another revision refuses the publication and is named",
+        "a changed source makes the publication stale and is reported",
         new PublishResult.Stale(pin(b), later.revision()),
         publish("p", "d", List.of(pin(a), pin(b)), 3));
-    requireNothing("COORD-2/stale-nothing", "p");
-    revisions().delete("source", "a", a.revision(), defaultDeadline());
+    requireAbsent("COORD-2/stale-nothing", "p");
+    keyValues().delete("source", "a", a.revision(), defaultDeadline());
     requireEqual(
         "COORD-2/gone",
-        "a source that is gone refuses the publication",
+        "a deleted source makes the publication stale",
         new PublishResult.Stale(pin(a), 0),
         publish("p", "d", List.of(pin(a)), 3));
     PinnedRevision none = new PinnedRevision("source", "b", 0);
     requireEqual(
         "COORD-2/there",
-        "a source that must not be there refuses the publication",
+        "an existing source that was pinned as absent makes the publication stale",
         new PublishResult.Stale(none, later.revision()),
         publish("p", "d", List.of(none), 3));
     created(publish("p", "d", List.of(pin(later), new PinnedRevision("source", "c", 0)), 3));
   }
 
   @Test
-  void aRepetitionFindsIt() {
+  void findsExistingPublicationOnRetry() {
     VersionedRow row = source("a");
     Publication first = created(publish("p", "d", List.of(pin(row)), 3));
-    revisions().update("source", "a", row.revision(), text("2"), defaultDeadline());
+    keyValues().update("source", "a", row.revision(), text("2"), defaultDeadline());
     requireEqual(
         "COORD-2/existing",
-        "the same name and digest is the same publication, whatever its sources are now",
+        "a retry with the same name and digest finds the publication even if its "
+            + "sources changed",
         new PublishResult.Existing(first),
         publish("p", "d", List.of(pin(row)), 3));
     requireEqual(
         "COORD-2/conflict",
-        "the same name with other content is refused",
+        "the same name with a different digest is a conflict",
         new PublishResult.Conflict(first),
         publish("p", "other", List.of(), 3));
     assertEquals(3, publications().parts(first.id(), defaultDeadline()).size());
   }
 
   @Test
-  void aForgottenPublicationLeavesNothing() {
+  void deletesPublicationWithPartsAndSources() {
     List<PinnedRevision> sources = List.of(pin(source("a")));
-    Publication forgotten = created(publish("p", "d", sources, Publications.MAX_PARTS));
+    Publication deleted = created(publish("p", "d", sources, Publications.MAX_PARTS));
     Publication kept = created(publish("q", "d", sources, 3));
-    assertEquals(true, publications().delete(forgotten.id(), defaultDeadline()));
-    requireNothing("COORD-2/forgotten", "p");
+    assertEquals(true, publications().delete(deleted.id(), defaultDeadline()));
+    requireAbsent("COORD-2/forgotten", "p");
     requireEqual(
         "COORD-2/forgotten-whole",
-        "a forgotten publication has no sources and parts, and the others have theirs",
+        "delete removes the sources and parts of that publication only",
         List.of(0, 0, 1, 3),
         List.of(
-            publications().sources(forgotten.id(), defaultDeadline()).size(),
-            publications().parts(forgotten.id(), defaultDeadline()).size(),
+            publications().sources(deleted.id(), defaultDeadline()).size(),
+            publications().parts(deleted.id(), defaultDeadline()).size(),
             publications().sources(kept.id(), defaultDeadline()).size(),
             publications().parts(kept.id(), defaultDeadline()).size()));
-    assertEquals(false, publications().delete(forgotten.id(), defaultDeadline()));
+    assertEquals(false, publications().delete(deleted.id(), defaultDeadline()));
     created(publish("p", "other", sources, 2));
   }
 
   @Test
-  void whatIsTooLargeIsRefusedBeforeAnyLook() {
-    requireRefused(
+  void rejectsPublicationOverLimits() {
+    requireThrows(
         "COORD-8/parts",
-        "more parts than one short transaction takes are refused",
+        "a publication with more than MAX_PARTS parts is rejected",
         LimitExceededException.class,
         () -> publish("p", "d", List.of(), Publications.MAX_PARTS + 1));
-    requireRefused(
+    requireThrows(
         "COORD-8/bytes",
-        "more bytes than one short transaction takes are refused",
+        "a publication larger than MAX_BYTES is rejected",
         LimitExceededException.class,
         () ->
             publications()
@@ -170,30 +171,30 @@ public abstract class PublicationsContract extends CoordinationContractTest {
                         List.of(Bytes.wrap(new byte[(int) Publications.MAX_BYTES + 1])),
                         Optional.empty()),
                     defaultDeadline()));
-    requireNothing("COORD-8/nothing", "p");
+    requireAbsent("COORD-8/nothing", "p");
   }
 
   @Test
-  void ofManyPublishersOneCreates() throws Exception {
+  void letsOneConcurrentPublisherWin() throws Exception {
     List<PublishResult> same = Race.run(PUBLISHERS, i -> () -> publish("p", "d", List.of(), 20));
     Publication publication = publications().find("p", defaultDeadline()).orElseThrow();
     requireEqual(
         "COORD-2/one-creates",
-        "of publishers of the same content one creates and the others find it",
+        "one concurrent publisher of the same content creates it and the others find it",
         List.of(1, PUBLISHERS - 1),
         List.of(
             Collections.frequency(same, new PublishResult.Created(publication)),
             Collections.frequency(same, new PublishResult.Existing(publication))));
     requireEqual(
         "COORD-2/whole-once",
-        "its parts are there once",
+        "each part is stored once",
         20,
         publications().parts(publication.id(), defaultDeadline()).size());
     List<PublishResult> different =
         Race.run(PUBLISHERS, i -> () -> publish("r", "d" + i, List.of(), 20));
     requireEqual(
         "COORD-2/one-wins",
-        "of publishers of different content one creates and the others are refused",
+        "one concurrent publisher of different content wins and the others conflict",
         List.of(1L, PUBLISHERS - 1L),
         List.of(
             different.stream().filter(PublishResult.Created.class::isInstance).count(),
@@ -201,11 +202,11 @@ public abstract class PublicationsContract extends CoordinationContractTest {
   }
 
   /**
-   * A publication that was not there after its source's change had been acknowledged must not
-   * appear later: it would stand on a superseded source.
+   * A publication that is absent once a change to its source is acknowledged must never appear,
+   * because it was derived from the old revision.
    */
   @Test
-  void noneAppearsAfterItsSourceMovedOn() throws Exception {
+  void neverPublishesAfterSourceChanged() throws Exception {
     VersionedRow row = source("a");
     for (int round = 0; round < 40; round++) {
       String name = "p" + round;
@@ -217,26 +218,29 @@ public abstract class PublicationsContract extends CoordinationContractTest {
                   instanceof PublishResult.Created);
       callers.add(
           () -> {
-            revisions().update("source", "a", read.revision(), text("x"), defaultDeadline());
+            keyValues().update("source", "a", read.revision(), text("x"), defaultDeadline());
             return publications().find(name, defaultDeadline()).isPresent();
           });
-      List<Boolean> ended = Race.run(callers);
-      boolean created = ended.get(0);
-      boolean seenAfterTheChange = ended.get(1);
+      List<Boolean> results = Race.run(callers);
+      boolean created = results.get(0);
+      boolean seenAfterTheChange = results.get(1);
       require(
           "COORD-2/superseded",
-          "no publication appears on a source that has moved on",
+          "no publication appears after its source has changed",
           !created || seenAfterTheChange,
           () -> name + " appeared after the change of its source was acknowledged");
-      row = revisions().get("source", "a", defaultDeadline()).orElseThrow();
+      row = keyValues().get("source", "a", defaultDeadline()).orElseThrow();
     }
   }
 
-  /** Most of the writes beside the largest publications are done in the bound. */
+  /**
+   * Checks the median latency of unrelated writes during publications with the maximum number of
+   * parts.
+   */
   @Test
   @Tag("COORD-8")
-  void unrelatedWritesGoOnMeanwhile() throws Exception {
-    VersionedRow unrelated = revisions().create("unrelated", "k", text("0"), defaultDeadline());
+  void doesNotBlockUnrelatedWrites() throws Exception {
+    VersionedRow unrelated = keyValues().create("unrelated", "k", text("0"), defaultDeadline());
     CountDownLatch published = new CountDownLatch(1);
     List<Callable<List<Long>>> callers = new ArrayList<>();
     callers.add(
@@ -255,10 +259,10 @@ public abstract class PublicationsContract extends CoordinationContractTest {
           List<Long> nanos = new ArrayList<>();
           VersionedRow row = unrelated;
           do {
-            long began = System.nanoTime();
+            long start = System.nanoTime();
             row =
-                revisions().update("unrelated", "k", row.revision(), text("x"), defaultDeadline());
-            nanos.add(System.nanoTime() - began);
+                keyValues().update("unrelated", "k", row.revision(), text("x"), defaultDeadline());
+            nanos.add(System.nanoTime() - start);
           } while (published.getCount() > 0);
           return nanos;
         });
@@ -267,8 +271,10 @@ public abstract class PublicationsContract extends CoordinationContractTest {
     Duration median = Duration.ofNanos(nanos.get(nanos.size() / 2));
     require(
         "COORD-8/unrelated",
-        "half of the unrelated writes are done within " + UNRELATED.toMillis() + " ms each",
-        median.compareTo(UNRELATED) <= 0,
+        "half of the unrelated writes are done within "
+            + MAX_MEDIAN_LATENCY.toMillis()
+            + " ms each",
+        median.compareTo(MAX_MEDIAN_LATENCY) <= 0,
         () -> "half of " + nanos.size() + " took more than " + median.toMillis() + " ms");
   }
 }

@@ -10,16 +10,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Callers that begin at once. */
+/** Runs tasks concurrently, starting them together from a barrier. */
 final class Race {
-  private static final Duration BOUND = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private Race() {}
 
   /**
-   * Runs the callers, released together, and returns their results in the same order.
+   * Runs each task on its own thread and returns the results in task order.
    *
-   * @throws Exception the first caller's failure, or that one did not end within a minute
+   * @throws Exception if a task fails or does not finish within a minute
    */
   static <T> List<T> run(List<Callable<T>> callers) throws Exception {
     CyclicBarrier barrier = new CyclicBarrier(callers.size());
@@ -30,13 +30,13 @@ final class Race {
         futures.add(
             pool.submit(
                 () -> {
-                  barrier.await(BOUND.toSeconds(), TimeUnit.SECONDS);
+                  barrier.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                   return caller.call();
                 }));
       }
       List<T> results = new ArrayList<>();
       for (Future<T> future : futures) {
-        results.add(future.get(BOUND.toSeconds(), TimeUnit.SECONDS));
+        results.add(future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
       }
       return results;
     } finally {
@@ -44,7 +44,7 @@ final class Race {
     }
   }
 
-  /** The same with one caller many times over. */
+  /** Runs the given number of tasks, creating each from its index. */
   static <T> List<T> run(int callers, java.util.function.IntFunction<Callable<T>> caller)
       throws Exception {
     List<Callable<T>> all = new ArrayList<>();

@@ -1,7 +1,7 @@
 package io.stillpoint.tck.coordination;
 
-import static io.stillpoint.tck.snapshot.ContractAssertions.require;
-import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
+import static io.stillpoint.tck.harness.ContractAssertions.require;
+import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -13,24 +13,28 @@ import io.stillpoint.api.coordination.NewPublication;
 import io.stillpoint.api.coordination.Ownership.RecordResult;
 import io.stillpoint.api.coordination.Publication;
 import io.stillpoint.api.coordination.Publications.PublishResult;
-import io.stillpoint.tck.storage.BackendUnderTest;
+import io.stillpoint.tck.harness.BackendUnderTest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Openings and restores: what was issued before is worth nothing after. For durable backends. */
+/**
+ * Verifies that a restart or restore invalidates all earlier fencing tokens. Applies to durable
+ * backends.
+ */
 @Tag("COORD-7")
 public abstract class RecoveryContract extends CoordinationContractTest {
   private Epoch epoch() {
     return instance().coordination().epoch(defaultDeadline());
   }
 
-  private BackendUnderTest.Restores restores() {
+  private BackendUnderTest.Backups backups() {
     return backendUnderTest()
-        .restores()
-        .orElseThrow(() -> new AssertionError("the backend says nothing of how it is restored"));
+        .backups()
+        .orElseThrow(
+            () -> new AssertionError("RecoveryContract requires BackendUnderTest.backups()"));
   }
 
   private RecordResult record(FencingToken token, String action) {
@@ -48,17 +52,17 @@ public abstract class RecoveryContract extends CoordinationContractTest {
   }
 
   @Test
-  void anOpeningRaisesTheEpochAndFencesWhatWasIssued() throws Exception {
+  void raisesEpochAndFencesTokensOnReopen() throws Exception {
     Epoch before = epoch();
     assertEquals(before, epoch());
-    FencingToken owner = begun("r", "x");
-    add("a");
-    Claim claim = claimed("x", LONG);
+    FencingToken owner = acquire("r", "x");
+    addJob("a");
+    Claim claim = requireClaim("x", ONE_HOUR);
     reopen();
     Epoch after = epoch();
     require(
         "COORD-7/rises",
-        "an opening raises the epoch",
+        "reopening the store raises the epoch",
         after.number() > before.number() && !after.incarnation().equals(before.incarnation()),
         () -> before + ", then " + after);
     requireEqual(
@@ -70,25 +74,25 @@ public abstract class RecoveryContract extends CoordinationContractTest {
         "COORD-7/job-fenced",
         "a job's owner of an earlier epoch is fenced",
         ClaimStatus.FENCED,
-        jobs().checkpoint(claim.token(), text("late"), LONG, defaultDeadline()));
-    Claim again = claim("x", LONG).orElse(null);
+        jobs().checkpoint(claim.token(), text("late"), ONE_HOUR, defaultDeadline()));
+    Claim again = claim("x", ONE_HOUR).orElse(null);
     require(
         "COORD-7/claimed-at-once",
         "a job that was claimed under an earlier epoch is claimed without waiting for its lease",
         again != null && again.token().generation() == 2,
         () -> again);
-    assertEquals(2, takenOver(owner, "x").generation());
+    assertEquals(2, takeOver(owner, "x").generation());
   }
 
-  /** No restart between the copy and the restore; the mark outside is not restored. */
+  /** Restores only the database. The epoch file outside it keeps its latest value. */
   @Test
-  void aRestoredDatabaseRefusesWhatWasIssuedAfterTheCopy() throws Exception {
-    FencingToken first = begun("r", "x");
-    keep();
-    FencingToken retaken = takenOver(first, "x");
+  void fencesTokensIssuedAfterBackup() throws Exception {
+    FencingToken first = acquire("r", "x");
+    backUp();
+    FencingToken retaken = takeOver(first, "x");
     Epoch lostEpoch = epoch();
-    FencingToken second = takenOver(retaken, "y");
-    FencingToken third = takenOver(second, "x");
+    FencingToken second = takeOver(retaken, "y");
+    FencingToken third = takeOver(second, "x");
     Publication lost = publish("r2");
     restore(false);
     require(
@@ -99,48 +103,49 @@ public abstract class RecoveryContract extends CoordinationContractTest {
     assertEquals(Optional.of(first), ownership().current("r", defaultDeadline()));
     requireEqual(
         "COORD-7/restored-owner-fenced",
-        "the owner that the copy has is fenced too",
+        "the owner recorded in the backup is fenced",
         RecordResult.FENCED,
         record(first, "late"));
-    FencingToken issuedAgain = takenOver(takenOver(first, "y"), "x");
+    FencingToken issuedAgain = takeOver(takeOver(first, "y"), "x");
     assertEquals(third.generation(), issuedAgain.generation() + 1);
     requireEqual(
         "COORD-7/lost-token-fenced",
-        "a token of the time that was lost is refused",
+        "a token issued after the backup is fenced",
         RecordResult.FENCED,
         record(third, "late"));
     assertEquals(RecordResult.RECORDED, record(issuedAgain, "mine"));
     Publication again = publish("r2");
     require(
         "COORD-7/other-id",
-        "a publication after the restore has another id than the lost one of its name",
+        "a publication recreated after a restore gets a new ID",
         !again.id().equals(lost.id()),
         () -> again.id());
   }
 
-  /** The mark is restored as well, so the epoch may be one of the lost time; ids are not. */
+  /** Restores the epoch file too. The epoch number may then repeat, but token IDs must not. */
   @Test
-  void aRestoredFolderRefusesTokensOfTheSameEpochAndGeneration() throws Exception {
-    FencingToken first = begun("r", "x");
-    keep();
-    FencingToken lost = takenOver(first, "x");
+  void fencesLostTokensWhenEpochRepeats() throws Exception {
+    FencingToken first = acquire("r", "x");
+    backUp();
+    FencingToken lost = takeOver(first, "x");
     restore(true);
-    FencingToken issuedAgain = takenOver(first, "x");
+    FencingToken issuedAgain = takeOver(first, "x");
     assertEquals(lost.generation(), issuedAgain.generation());
     requireEqual(
         "COORD-7/same-epoch-fenced",
-        "a token of the time that was lost is refused, whatever its epoch and generation",
+        "a token issued after the backup is fenced even if its epoch and generation are"
+            + " reused",
         RecordResult.FENCED,
         record(lost, "late"));
     assertEquals(RecordResult.RECORDED, record(issuedAgain, "mine"));
   }
 
-  /** Copies the database; the instance is open again afterwards, so under the next epoch. */
-  private void keep() throws IOException {
-    whileClosed(() -> restores().keep());
+  /** Backs up the database. This reopens the instance, which starts a new epoch. */
+  private void backUp() throws IOException {
+    whileClosed(() -> backups().backUp());
   }
 
-  private void restore(boolean withMark) throws IOException {
-    whileClosed(() -> restores().restore(withMark));
+  private void restore(boolean withEpochFile) throws IOException {
+    whileClosed(() -> backups().restore(withEpochFile));
   }
 }

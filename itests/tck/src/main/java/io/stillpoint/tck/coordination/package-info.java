@@ -1,5 +1,5 @@
 /**
- * The coordination contract's tests beyond revisions and intents: jobs, owners, publications,
- * restores. Each assertion has an ID (docs/internals/coordination.md).
+ * Contract tests for {@code io.stillpoint.api.coordination}. They apply only to backends that can
+ * hold the metadata store.
  */
 package io.stillpoint.tck.coordination;

@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The table of refused requests, {@code itests/system/src/test/resources/requests}; its format is
- * told in the README beside it. The engine's tests and the system tests both run it.
+ * Loads the invalid requests and expected errors in {@code
+ * itests/system/src/test/resources/requests}. The README in that folder describes the format. Both
+ * the engine tests and the system tests run these requests.
  */
 public final class RequestTable {
   private static final Pattern GENERATOR =
@@ -23,7 +24,7 @@ public final class RequestTable {
 
   private RequestTable() {}
 
-  /** One row. */
+  /** A request and its expected error. */
   public record Row(
       String file,
       String name,
@@ -52,11 +53,7 @@ public final class RequestTable {
     }
   }
 
-  /**
-   * Every row, file by file.
-   *
-   * @param folder where the files are
-   */
+  /** Reads all rows of the {@code .tsv} files in a folder, in file name order. */
   public static List<Row> rows(Path folder) {
     try (Stream<Path> files = Files.list(folder)) {
       List<Row> rows = new ArrayList<>();
@@ -77,19 +74,22 @@ public final class RequestTable {
     }
   }
 
+  /**
+   * Replaces each {@code rep}, {@code list} or {@code hex} placeholder with the bytes it generates.
+   */
   private static Bytes expand(String text) {
     BytesBuilder out = new BytesBuilder();
     Matcher generator = GENERATOR.matcher(text);
     int from = 0;
     while (generator.find()) {
       out.append(Bytes.utf8(text.substring(from, generator.start())));
-      out.append(generated(generator.group(1), generator.group(2)));
+      out.append(generate(generator.group(1), generator.group(2)));
       from = generator.end();
     }
     return out.append(Bytes.utf8(text.substring(from))).toBytes();
   }
 
-  private static Bytes generated(String kind, String argument) {
+  private static Bytes generate(String kind, String argument) {
     if (kind.equals("hex")) {
       return Bytes.wrap(HexFormat.of().parseHex(argument));
     }

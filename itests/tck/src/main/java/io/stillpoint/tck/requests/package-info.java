@@ -1,2 +1,2 @@
-/** Reads the table of refused requests. */
+/** Loads the shared test cases for request validation. */
 package io.stillpoint.tck.requests;

@@ -10,15 +10,19 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.tck.harness.ContractAssertions;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a snapshot says of its table is what the catalog says, but for indexes that go away. */
+/**
+ * Verifies that a snapshot reports the table's catalog record and gives access to exactly its
+ * spaces.
+ */
 @Tag("CONF-3")
 @Tag("SNAP-4")
 public abstract class DescriptionContract extends SnapshotContractTest {
-  private TableDefinition described() {
+  private TableDefinition catalogDefinition() {
     return TableDocument.decode(
         storage().tables(defaultDeadline()).stream()
             .filter(table -> table.name().equals("Cities"))
@@ -28,26 +32,26 @@ public abstract class DescriptionContract extends SnapshotContractTest {
   }
 
   @Test
-  void itIsWhatTheCatalogHas() {
+  void reportsDefinitionFromCatalog() {
     TableWriter writer = indexedTable("Cities");
     writer.alter(
         d -> d.withSettings(TableDefinition.PROVISIONED, d.throughput(), "STANDARD", true));
     try (TableSnapshot snapshot = open("Cities")) {
       ContractAssertions.requireEqual(
           "CONF-3/description",
-          "the description is what DescribeTable's is made of",
-          described(),
+          "the snapshot's definition equals the catalog's",
+          catalogDefinition(),
           TableSnapshots.definition(snapshot.table()));
       ContractAssertions.require(
           "SNAP-1/marker",
-          "the marker names the instant, in text",
+          "the marker has a non-blank kind and text",
           !snapshot.marker().kind().isBlank() && !snapshot.marker().text().isBlank(),
           snapshot::marker);
     }
   }
 
   @Test
-  void indexesAreInWhateverStateTheyAreAndDeletedOnesAreLeftOut() {
+  void omitsOnlyDeletingIndexes() {
     List<IndexDefinition> indexes =
         List.of(
             index(0, IndexStatus.ACTIVE),
@@ -57,32 +61,32 @@ public abstract class DescriptionContract extends SnapshotContractTest {
     try (TableSnapshot snapshot = open("Cities")) {
       ContractAssertions.requireEqual(
           "SNAP-4/index-states",
-          "an index that is being built is described, one that is being deleted is not",
+          "the definition includes a CREATING index and omits a DELETING index",
           indexes.subList(0, 2),
           TableSnapshots.definition(snapshot.table()).indexes());
     }
   }
 
   @Test
-  void aSpaceThatTheTableDidNotHaveIsRefusedAndOthersCanStillBeRead() {
+  void rejectsUnknownSpaceAndStaysUsable() {
     TableWriter writer = indexedTable("Cities");
     writer.put(items(0, 10, 0));
     try (TableSnapshot snapshot = open("Cities")) {
       TableNotFoundException unused =
-          ContractAssertions.requireRefused(
+          ContractAssertions.requireThrows(
               "SNAP-1/no-such-space",
-              "a space that the table did not have is 'table not found'",
+              "an unknown space throws TableNotFoundException",
               TableNotFoundException.class,
               () -> snapshot.entries(Spaces.FIRST_INDEX + 1));
       EntryCursor index = snapshot.entries(Spaces.FIRST_INDEX);
       IllegalStateException second =
-          ContractAssertions.requireRefused(
+          ContractAssertions.requireThrows(
               "SNAP-1/one-cursor",
               "one cursor is open at a time",
               IllegalStateException.class,
               snapshot::items);
       ContractAssertions.requireEqual(
-          "SNAP-1/entries", "the index's space is read", 10, Drain.all(index, "index").size());
+          "SNAP-1/entries", "the index space can be read", 10, Drain.all(index, "index").size());
       index.close();
       ContractAssertions.requireEqual(
           "SNAP-1/entries",

@@ -2,6 +2,8 @@ package io.stillpoint.tck.snapshot;
 
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.tck.harness.ContractAssertions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -11,35 +13,35 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Reads a stream to its end, under a deadline that is an assertion of its own (CONF-4): a stream
- * that never ends is told apart from a slow machine by its stage and count.
+ * Reads a cursor to its end within a timeout (CONF-4). A timeout failure reports the stage and
+ * entry count, which distinguishes an endless stream from a slow machine.
  */
 final class Drain {
-  /** A stream without an end must not fill the heap before its deadline. */
-  private static final int KEPT = 200_000;
+  /** Keeps an endless stream from filling the heap before the timeout. */
+  private static final int MAX_RETAINED = 200_000;
 
   private Drain() {}
 
-  /** Seconds that one drain may take; asked anew, since the mutants' runner has less patience. */
-  private static int seconds() {
+  /** Returns the timeout. Reads the property on each call because the mutant runner lowers it. */
+  private static int timeoutSeconds() {
     return Integer.getInteger("stillpoint.tck.drainSeconds", 120);
   }
 
   /**
-   * What a stream holds from here on, in its order.
+   * Returns the cursor's remaining entries in order.
    *
-   * @param stage what is being read, for the failure's message
-   * @throws io.stillpoint.api.error.StorageException the stream's own error
+   * @param stage names the data being read in failure messages
+   * @throws io.stillpoint.api.error.StorageException if the cursor fails
    */
   static List<Entry> all(EntryCursor cursor, String stage) {
-    int seconds = seconds();
+    int seconds = timeoutSeconds();
     AtomicInteger count = new AtomicInteger();
     List<Entry> entries = new ArrayList<>();
     FutureTask<List<Entry>> reading =
         new FutureTask<>(
             () -> {
               for (Entry entry = cursor.next(); entry != null; entry = cursor.next()) {
-                if (count.incrementAndGet() <= KEPT) {
+                if (count.incrementAndGet() <= MAX_RETAINED) {
                   entries.add(entry);
                 }
                 if (Thread.interrupted()) {
@@ -48,14 +50,12 @@ final class Drain {
               }
               return entries;
             });
-    Thread thread = new Thread(reading, "stillpoint-tck-drain");
-    thread.setDaemon(true);
-    thread.start();
+    Threads.start("stillpoint-tck-drain", reading);
     try {
       return reading.get(seconds, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       reading.cancel(true);
-      throw ContractAssertions.broken(
+      throw ContractAssertions.violation(
           "CONF-4/drain-deadline",
           "a stream ends after its last item (within " + seconds + " s)",
           "still reading at stage '" + stage + "' after " + count + " entries",

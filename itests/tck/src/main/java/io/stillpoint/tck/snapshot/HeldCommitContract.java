@@ -7,6 +7,8 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.tck.harness.CommitHold;
+import io.stillpoint.tck.harness.ContractAssertions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,63 +25,62 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A snapshot is opened while somebody's batch is in the middle of its COMMIT, held there by the
- * database or its disk. The open waits for nobody, and its instant is before the batch or after it:
- * items and index entries show all of it or none.
+ * Verifies a snapshot that opens while another batch is blocked inside its commit. Opening must not
+ * wait for that commit. Items and index entries must show either the whole batch or none of it.
  */
 @Tag("CONF-2")
 @Tag("SNAP-1")
 public abstract class HeldCommitContract extends SnapshotContractTest {
   private static final int ITEMS = 20;
-  private static final int LONGEST_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   @AfterEach
-  void endThreads() {
+  void stopThreads() {
     threads.shutdownNow();
   }
 
   @Test
-  void anOpenWhileACommitIsHeld() throws Exception {
+  void opensWithoutWaitingForBlockedCommit() throws Exception {
     TableWriter writer = indexedTable("HeldCommit");
     writer.put(items(0, ITEMS, 0));
     CommitHold hold =
         instance().hooks().flatMap(hooks -> hooks.holdCommits(writer.table().id())).orElse(null);
-    requireObservable(hold != null, "a commit that is held");
+    requireObservable(hold != null, "a blocked commit");
     Future<?> writing;
     try (hold) {
-      // One batch: TableWriter writes so many together.
+      // These items fit in one TableWriter batch.
       writing = threads.submit(() -> writer.put(items(0, ITEMS, 1)));
-      hold.awaitHeld(patience());
-      try (TableSnapshot snapshot = opened(threads.submit(() -> open("HeldCommit")))) {
+      hold.awaitHeld(timeout());
+      try (TableSnapshot snapshot = awaitOpen(threads.submit(() -> open("HeldCommit")))) {
         requireBeforeOrAfter(snapshot);
       }
       ContractAssertions.require(
           "CONF-2/still-held",
-          "the commit was held all the while",
+          "the commit stays blocked while the snapshot is read",
           !writing.isDone(),
-          () -> "its batch was answered");
+          () -> "the commit completed");
     }
-    writing.get(LONGEST_SECONDS, TimeUnit.SECONDS);
+    writing.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     try (TableSnapshot later = open("HeldCommit")) {
       ContractAssertions.requireEqual(
           "CONF-2/later",
-          "a snapshot that is opened afterwards has the batch",
+          "a later snapshot contains the batch",
           Set.of(1),
           rounds(later.items(), false));
     }
   }
 
-  private TableSnapshot opened(Future<TableSnapshot> opening) throws InterruptedException {
-    Duration patience = patience();
-    String promised = "an open waits for nobody's commit (it is done within " + patience + ")";
+  private TableSnapshot awaitOpen(Future<TableSnapshot> opening) throws InterruptedException {
+    Duration timeout = timeout();
+    String rule = "opening a snapshot does not wait for a commit (timeout " + timeout + ")";
     try {
-      return opening.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+      return opening.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw ContractAssertions.broken("CONF-2/held-commit", promised, "it waits", e);
+      throw ContractAssertions.violation("CONF-2/held-commit", rule, "timed out", e);
     } catch (ExecutionException e) {
-      throw ContractAssertions.broken("CONF-2/held-commit", promised, e.getCause(), e);
+      throw ContractAssertions.violation("CONF-2/held-commit", rule, e.getCause(), e);
     }
   }
 
@@ -88,30 +89,34 @@ public abstract class HeldCommitContract extends SnapshotContractTest {
     Set<Integer> items = rounds(snapshot.items(), false);
     ContractAssertions.require(
         "CONF-2/half-a-batch",
-        "an instant is before a batch or after it, never inside",
+        "a snapshot contains all of a batch or none of it",
         items.equals(Set.of(0)) || items.equals(Set.of(1)),
         () -> "items of rounds " + items);
     ContractAssertions.requireEqual(
-        "CONF-2/index-of-another-time", "index entries are of the items' instant", items, entries);
+        "CONF-2/index-of-another-time",
+        "index entries and items are from the same instant",
+        items,
+        entries);
   }
 
-  /** Of which rounds of writes the items are; their number is checked. */
-  private static Set<Integer> rounds(EntryCursor cursor, boolean ofIndex) {
-    String what = ofIndex ? "index entries" : "items";
-    List<Entry> all = Drain.all(cursor, "the " + what + " beside a held commit");
-    ContractAssertions.requireEqual("CONF-2/all", "all " + what + " are there", ITEMS, all.size());
+  /** Asserts the entry count and returns the distinct write rounds that the entries came from. */
+  private static Set<Integer> rounds(EntryCursor cursor, boolean isIndex) {
+    String what = isIndex ? "index entries" : "items";
+    List<Entry> all = Drain.all(cursor, "the " + what + " during a blocked commit");
+    ContractAssertions.requireEqual(
+        "CONF-2/all", "all " + what + " are present", ITEMS, all.size());
     return all.stream()
-        .map(entry -> ofIndex ? indexed(entry) : TableWriter.item(entry))
+        .map(entry -> isIndex ? projectedAttributes(entry) : TableWriter.item(entry))
         .map(item -> ((AttributeValue.N) item.get("round")).value().intValueExact())
         .collect(Collectors.toSet());
   }
 
-  private static Map<String, AttributeValue> indexed(Entry entry) {
+  private static Map<String, AttributeValue> projectedAttributes(Entry entry) {
     return CanonicalJson.decodeItem(IndexEntry.read(entry.value()).json());
   }
 
-  /** Asked anew, since the mutants' runner has less patience. */
-  private static Duration patience() {
+  /** Reads the property on each call because the mutant runner lowers it. */
+  private static Duration timeout() {
     return Duration.ofSeconds(Integer.getInteger("stillpoint.tck.writerSeconds", 30));
   }
 }

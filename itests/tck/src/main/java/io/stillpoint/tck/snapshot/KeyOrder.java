@@ -9,8 +9,9 @@ import java.util.Comparator;
 import java.util.Map;
 
 /**
- * The order that SNAP-5 means, stated on items and without the key codec: strings by their UTF-8
- * bytes, numbers by value, binary as unsigned bytes; the hash key first.
+ * Compares items in DynamoDB key order (SNAP-5), independently of the key codec. The hash key is
+ * compared first. Strings compare by UTF-8 bytes, numbers by value and binary values as unsigned
+ * bytes.
  */
 final class KeyOrder implements Comparator<Map<String, AttributeValue>> {
   private final KeySchema schema;

@@ -7,6 +7,10 @@ import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.Pause;
+import io.stillpoint.tck.harness.PausePoint;
+import io.stillpoint.tck.harness.SnapshotHooks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Definition and items are of one instant. While an open is held between the two, a write W1, a
- * change of the definition that adds an index, and a write W2 come in this order; what the snapshot
- * then shows of one must fit what it shows of the other.
+ * Verifies that a snapshot reads the definition and the items at the same instant. While the open
+ * call is paused between the two, the test writes W1, adds an index and writes W2. The snapshot's
+ * definition and items must be consistent with that order.
  */
 @Tag("CONF-2")
 @Tag("SNAP-1")
@@ -30,33 +34,33 @@ public abstract class PausedOpenContract extends SnapshotContractTest {
   private static final Map<String, AttributeValue> W1 = item(1001, 1);
   private static final Map<String, AttributeValue> W2 = item(1002, 2);
 
-  /** How long the open is held where the writer has to wait for it. */
-  private static final Duration HELD = Duration.ofSeconds(2);
+  /** How long to observe a writer that is expected to block. */
+  private static final Duration BLOCKED_WAIT = Duration.ofSeconds(2);
 
-  private static final int LONGEST_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   @AfterEach
-  void endThreads() {
+  void stopThreads() {
     threads.shutdownNow();
   }
 
   @Test
-  void afterTheDefinitionWasRead() throws Exception {
-    heldAt(PausePoint.AFTER_DEFINITION);
+  void staysConsistentWhenPausedAfterDefinition() throws Exception {
+    assertConsistentWhenPausedAt(PausePoint.AFTER_DEFINITION);
   }
 
   @Test
-  void beforeTheItemsAreRead() throws Exception {
-    heldAt(PausePoint.BEFORE_ITEMS);
+  void staysConsistentWhenPausedBeforeItems() throws Exception {
+    assertConsistentWhenPausedAt(PausePoint.BEFORE_ITEMS);
   }
 
-  private void heldAt(PausePoint point) throws Exception {
-    SnapshotHooks hooks = requireHooks("an open held at " + point);
+  private void assertConsistentWhenPausedAt(PausePoint point) throws Exception {
+    SnapshotHooks hooks = requireHooks("an open call paused at " + point);
     ContractAssertions.require(
         "CONF-2/pause",
-        "a backend with hooks can be held at " + point,
+        "a backend with hooks can pause at " + point,
         hooks.pausePoints().contains(point),
         hooks::pausePoints);
     TableWriter writer =
@@ -66,26 +70,28 @@ public abstract class PausedOpenContract extends SnapshotContractTest {
     boolean waited;
     try {
       Future<TableSnapshot> opening = threads.submit(() -> open("Held"));
-      pause.awaitReached(patience());
+      pause.awaitReached(callTimeout());
       Future<?> writing = threads.submit(() -> write(writer));
-      waited = !isDone(writing, behaviour().writersWaitAt().contains(point) ? HELD : patience());
+      waited =
+          !completesWithin(
+              writing, behavior().writersWaitAt().contains(point) ? BLOCKED_WAIT : callTimeout());
       pause.resume();
-      try (TableSnapshot snapshot = opening.get(LONGEST_SECONDS, TimeUnit.SECONDS)) {
-        requireOneInstant(snapshot);
+      try (TableSnapshot snapshot = opening.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        requireConsistent(snapshot);
       }
-      writing.get(LONGEST_SECONDS, TimeUnit.SECONDS);
+      writing.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } finally {
       pause.resume();
     }
     ContractAssertions.requireEqual(
         "CONF-2/resumed-by",
-        "whether writers wait for an open that is held at " + point + " is as declared",
-        behaviour().writersWaitAt().contains(point),
+        "blocking of writers by an open call paused at " + point + " matches the declared behavior",
+        behavior().writersWaitAt().contains(point),
         waited);
     try (TableSnapshot later = open("Held")) {
       ContractAssertions.require(
           "CONF-2/later",
-          "a snapshot that is opened afterwards has the index and both writes",
+          "a later snapshot has the index and both writes",
           TableSnapshots.definition(later.table()).indexes().size() == 1
               && contains(Drain.all(later.items(), "the snapshot after the pause"), W2),
           () -> TableSnapshots.definition(later.table()));
@@ -100,35 +106,35 @@ public abstract class PausedOpenContract extends SnapshotContractTest {
   }
 
   /**
-   * How long a call may take that need not wait; asked anew, since the mutants' runner has less
-   * patience.
+   * Returns the timeout for a call that should not block. Reads the property on each call because
+   * the mutant runner lowers it.
    */
-  private static Duration patience() {
+  private static Duration callTimeout() {
     return Duration.ofSeconds(Integer.getInteger("stillpoint.tck.writerSeconds", 30));
   }
 
-  private static boolean isDone(Future<?> future, Duration most) throws Exception {
+  private static boolean completesWithin(Future<?> future, Duration timeout) throws Exception {
     try {
-      future.get(most.toMillis(), TimeUnit.MILLISECONDS);
+      future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (TimeoutException e) {
       return false;
     }
   }
 
-  private static void requireOneInstant(TableSnapshot snapshot) {
+  private static void requireConsistent(TableSnapshot snapshot) {
     boolean index = !TableSnapshots.definition(snapshot.table()).indexes().isEmpty();
-    List<Entry> items = Drain.all(snapshot.items(), "the items of an open that was held");
+    List<Entry> items = Drain.all(snapshot.items(), "the items of the paused snapshot");
     boolean first = contains(items, W1);
     boolean second = contains(items, W2);
     ContractAssertions.require(
         "CONF-2/second-write",
-        "the instant is inside the open, so that a write while it is held is not in the items",
+        "the snapshot excludes a write made after its definition changed",
         !second,
         () -> "W2 is in the items");
     ContractAssertions.require(
         "CONF-2/index-without-write",
-        "a description with the index is of an instant at which W1 was there",
+        "a snapshot that has the index also has the earlier write W1",
         !index || first,
         () -> "the index without W1");
   }

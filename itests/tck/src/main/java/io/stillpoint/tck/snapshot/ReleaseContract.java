@@ -6,6 +6,8 @@ import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.SnapshotHooks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -16,71 +18,79 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** Every end of a snapshot gives everything back, and the first error is the last. */
+/**
+ * Verifies that a snapshot releases its permit however it ends, and that a cursor throws at most
+ * once.
+ */
 @Tag("SNAP-2")
 @Tag("SNAP-3")
 public abstract class ReleaseContract extends SnapshotContractTest {
   private static final int ITEMS = 120;
-  private static final int PAGE = 50;
+  private static final int PAGE_SIZE = 50;
 
   private TableWriter writer;
   private int permits;
 
   @BeforeEach
-  void fill(TestInfo test) {
+  void populateTable(TestInfo test) {
     writer = indexedTable("Cities");
     writer.put(items(0, ITEMS, 0));
-    hooks(test, "a page of " + PAGE).ifPresent(hooks -> hooks.fetchSize(PAGE));
+    hooks(test, "a page of " + PAGE_SIZE).ifPresent(hooks -> hooks.fetchSize(PAGE_SIZE));
     permits = freePermits();
   }
 
-  private void requireFree(String id, String promised) {
-    ContractAssertions.requireEqual(
-        id, promised + ": as many permits are free as before", permits, freePermits());
+  private void requirePermitReleased(String id, String rule) {
+    ContractAssertions.requireEqual(id, rule + " (free permits)", permits, freePermits());
   }
 
   @Test
-  void aDrainedStreamHasReleasedAllWithItsLastItem() {
+  void releasesPermitWithLastItem() {
     TableSnapshot snapshot = open("Cities");
     EntryCursor items = snapshot.items();
     for (int i = 0; i < ITEMS; i++) {
       int count = i;
       ContractAssertions.require(
-          "SNAP-2/all-items", "all items come", items.next() != null, () -> count + " items");
+          "SNAP-2/all-items",
+          "all items are returned",
+          items.next() != null,
+          () -> count + " items");
     }
-    requireFree("SNAP-2/drained", "the fetch that shows the end ends the snapshot");
+    requirePermitReleased("SNAP-2/drained", "fetching the last page releases the snapshot");
     ContractAssertions.require(
         "SNAP-2/end", "null follows the last item", items.next() == null, () -> "another");
     ContractAssertions.require(
-        "SNAP-2/end", "and stays", items.next() == null, () -> "another after null");
+        "SNAP-2/end",
+        "an exhausted cursor keeps returning null",
+        items.next() == null,
+        () -> "an entry after null");
     snapshot.close();
-    requireFree("SNAP-2/close-twice", "closing what has ended changes nothing");
+    requirePermitReleased("SNAP-2/close-twice", "closing an ended snapshot has no effect");
   }
 
   @Test
-  void aSnapshotThatIsNeverReadIsReleasedByClose() {
+  void releasesUnreadSnapshotOnClose() {
     TableSnapshot snapshot = open("Cities");
     snapshot.close();
-    requireFree("SNAP-2/never-read", "close releases a snapshot that was never read");
+    requirePermitReleased("SNAP-2/never-read", "close releases a snapshot that was never read");
     snapshot.close();
-    requireFree("SNAP-2/close-twice", "closing twice is harmless");
+    requirePermitReleased("SNAP-2/close-twice", "closing twice is harmless");
   }
 
   @Test
-  void anAbandonedStreamIsReleasedByClose() {
+  void releasesPartlyReadSnapshotOnClose() {
     TableSnapshot snapshot = open("Cities");
     EntryCursor items = snapshot.items();
     Entry first = items.next();
     items.close();
-    requireFree("SNAP-2/abandoned", "closing the items' cursor ends the snapshot");
+    requirePermitReleased("SNAP-2/abandoned", "closing the item cursor ends the snapshot");
     requireOneError("SNAP-2/closed-early", items);
     items.close();
     snapshot.close();
-    requireFree("SNAP-2/close-twice", "closing twice is harmless after " + first.key());
+    requirePermitReleased("SNAP-2/close-twice", "closing twice is harmless after " + first.key());
   }
 
   @Test
-  void closeMayComeFromAnotherThread() throws Exception {
+  void allowsCloseFromAnotherThread() throws Exception {
     TableSnapshot snapshot = open("Cities");
     EntryCursor items = snapshot.items();
     Entry first = items.next();
@@ -90,28 +100,29 @@ public abstract class ReleaseContract extends SnapshotContractTest {
     } finally {
       other.shutdownNow();
     }
-    requireFree("SNAP-2/other-thread", "close from another thread releases after " + first.key());
+    requirePermitReleased(
+        "SNAP-2/other-thread", "close from another thread releases after " + first.key());
     requireOneError("SNAP-2/closed-early", items);
   }
 
   @Test
-  void aFurtherCursorKeepsTheSnapshotOpenAndItsCloseToo() {
+  void keepsSnapshotOpenAfterIndexCursor() {
     TableSnapshot snapshot = open("Cities");
     try (EntryCursor index = snapshot.entries(Spaces.FIRST_INDEX)) {
       ContractAssertions.requireEqual(
-          "SNAP-2/entries", "the index's space is read", ITEMS, Drain.all(index, "index").size());
+          "SNAP-2/entries", "the index space can be read", ITEMS, Drain.all(index, "index").size());
     }
     ContractAssertions.requireEqual(
         "SNAP-2/entries-hold",
-        "the end of another space's cursor does not end the snapshot",
+        "finishing an index cursor does not end the snapshot",
         permits - 1,
         freePermits());
     snapshot.close();
-    requireFree("SNAP-2/never-read", "close releases it");
+    requirePermitReleased("SNAP-2/never-read", "close releases the snapshot");
   }
 
   @Test
-  void aFailedFetchEndsTheStreamOnceAndReleasesAll() {
+  void throwsOnceAndReleasesOnFailedFetch() {
     SnapshotHooks hooks = requireHooks("a fetch that fails");
     TableSnapshot snapshot = open("Cities");
     EntryCursor items = snapshot.items();
@@ -119,9 +130,9 @@ public abstract class ReleaseContract extends SnapshotContractTest {
     hooks.failNextFetch();
     List<Entry> read = new ArrayList<>(List.of(first));
     StorageException error =
-        ContractAssertions.requireRefused(
+        ContractAssertions.requireThrows(
             "SNAP-3/error-shown",
-            "a stream that cannot be read to its end says so",
+            "a failed fetch throws",
             StorageException.class,
             () -> {
               for (Entry entry = items.next(); entry != null; entry = items.next()) {
@@ -129,35 +140,41 @@ public abstract class ReleaseContract extends SnapshotContractTest {
               }
             });
     int free = freePermits();
-    requireNothingMore("SNAP-3", items);
+    requireExhausted("SNAP-3", items);
     ContractAssertions.requireEqual(
         "SNAP-2/failed",
-        "when the first error is thrown, all is released (" + error.getMessage() + ")",
+        "the permit is released before the error is thrown (" + error.getMessage() + ")",
         permits,
         free);
     ContractAssertions.requireEqual(
-        "SNAP-3/up-to-the-error", "what was fetched before came", PAGE, read.size());
+        "SNAP-3/up-to-the-error",
+        "entries fetched before the error are returned",
+        PAGE_SIZE,
+        read.size());
     snapshot.close();
   }
 
-  /** The stream ends with 'snapshot expired', at once or after what was fetched already. */
+  /**
+   * Asserts that the cursor throws {@code SnapshotExpiredException} once, possibly after returning
+   * buffered entries.
+   */
   static void requireOneError(String id, EntryCursor items) {
     SnapshotExpiredException unused =
-        ContractAssertions.requireRefused(
+        ContractAssertions.requireThrows(
             id,
-            "a stream that ends early says 'snapshot expired' and never looks complete",
+            "a stream that ends early throws SnapshotExpiredException",
             SnapshotExpiredException.class,
             () -> Drain.all(items, id));
-    requireNothingMore("SNAP-3", items);
+    requireExhausted("SNAP-3", items);
   }
 
-  private static void requireNothingMore(String id, EntryCursor items) {
+  private static void requireExhausted(String id, EntryCursor items) {
     for (int i = 0; i < 2; i++) {
       Entry after;
       try {
         after = items.next();
       } catch (RuntimeException e) {
-        throw ContractAssertions.broken(
+        throw ContractAssertions.violation(
             id + "/thrown-once", "the error is thrown once, then null is returned", e, e);
       }
       ContractAssertions.require(

@@ -15,7 +15,9 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
-import io.stillpoint.tck.storage.ContractTest;
+import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.SnapshotBehavior;
+import io.stillpoint.tck.harness.SnapshotHooks;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -27,46 +29,45 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What the snapshot's contract tests have in common: tables, items, hooks, declarations. A backend
- * that hangs where no drain's deadline counts is ended too, well past every such deadline.
+ * Base class of the snapshot contracts, with test tables, items and access to hooks. The class
+ * timeout catches a backend that hangs outside {@link Drain}, whose own timeout is shorter.
  */
 @Timeout(300)
 public abstract class SnapshotContractTest extends ContractTest {
-  /** The key of the tables that have no reason for another. */
+  /** The default key schema of test tables. */
   static final KeySchema KEY =
       new KeySchema(attribute("p", AttributeValue.Type.S), attribute("s", AttributeValue.Type.S));
 
-  /** The key of a global index on what {@link #item} writes. */
+  /** A global index key over attributes that {@link #item} sets. */
   private static final KeySchema INDEX_KEY =
       new KeySchema(
           attribute("colour", AttributeValue.Type.S), attribute("round", AttributeValue.Type.N));
 
-  /** What the backend declares. */
-  final SnapshotBehavior behaviour() {
+  final SnapshotBehavior behavior() {
     return backendUnderTest().snapshotBehavior();
   }
 
-  /** A backend without snapshots is judged by {@link UnsupportedSnapshotsContract} alone. */
+  /** Skips backends without snapshots, which run {@link UnsupportedSnapshotsContract} instead. */
   @BeforeEach
   void requireSupported() {
-    Assumptions.assumeTrue(behaviour().supported(), "not run: declared as unsupported");
+    Assumptions.assumeTrue(behavior().supported(), "not run: declared as unsupported");
     assertEquals(
-        behaviour().observable(),
+        behavior().observable(),
         instance().hooks().isPresent(),
-        "whether the instance gives hooks, as the backend declares it");
+        "the instance provides hooks if and only if the backend declares them");
   }
 
-  /** The hooks; where there are none, says what a test that goes on does not observe. */
-  final Optional<SnapshotHooks> hooks(TestInfo test, String unseen) {
+  /** Returns the hooks. If there are none, prints which feature the test cannot observe. */
+  final Optional<SnapshotHooks> hooks(TestInfo test, String feature) {
     if (instance().hooks().isEmpty()) {
-      System.out.println(test.getDisplayName() + ": not observable: " + unseen);
+      System.out.println(test.getDisplayName() + ": not observable: " + feature);
     }
     return instance().hooks();
   }
 
-  /** The hooks of a test that shows nothing without them. */
-  final SnapshotHooks requireHooks(String unseen) {
-    requireObservable(instance().hooks().isPresent(), unseen);
+  /** Returns the hooks, or skips the test if there are none. */
+  final SnapshotHooks requireHooks(String feature) {
+    requireObservable(instance().hooks().isPresent(), feature);
     return instance().hooks().orElseThrow();
   }
 
@@ -92,7 +93,7 @@ public abstract class SnapshotContractTest extends ContractTest {
         null);
   }
 
-  /** The index with a number from 0 on. */
+  /** Returns the definition of the test index with the given zero-based number. */
   static IndexDefinition index(int number, IndexStatus status) {
     return new IndexDefinition(
         "index" + number,
@@ -105,14 +106,14 @@ public abstract class SnapshotContractTest extends ContractTest {
         Throughput.NONE);
   }
 
-  /** An ACTIVE table with a composite key and one global index. */
+  /** Creates an ACTIVE table with a composite key and one global index. */
   final TableWriter indexedTable(String name) {
     return TableWriter.create(
         storage(),
         definition(name, TableStatus.ACTIVE, KEY, List.of(index(0, IndexStatus.ACTIVE))));
   }
 
-  /** An item of {@link #KEY}, with a number of its own, as one round of writes leaves it. */
+  /** Returns a test item. The number determines its key; the round distinguishes its versions. */
   static Map<String, AttributeValue> item(int number, int round) {
     return Map.of(
         "p", AttributeValue.s("p" + number % 7),
@@ -125,6 +126,7 @@ public abstract class SnapshotContractTest extends ContractTest {
     return IntStream.range(from, to).mapToObj(number -> item(number, round)).toList();
   }
 
+  /** Opens a snapshot the same way as the engine. */
   final TableSnapshot open(String table) {
     return TableSnapshots.open(instance().snapshots(), ACCOUNT, table);
   }

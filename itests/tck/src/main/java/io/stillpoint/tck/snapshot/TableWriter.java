@@ -21,7 +21,8 @@ import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
-import io.stillpoint.tck.storage.Commits;
+import io.stillpoint.tck.harness.Commits;
+import io.stillpoint.tck.harness.ContractAssertions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -31,14 +32,14 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Writes items together with their index entries, each batch under the revision that it was planned
- * under: what an engine does, without its conditions and outcomes. One thread at a time.
+ * Writes test items and their index entries through the SPI, standing in for the engine. Not
+ * thread-safe.
  */
 final class TableWriter {
-  /** Items of one batch: a hundred with one index fit every backend's limits. */
-  private static final int TOGETHER = 50;
+  /** With one index, 50 items make about 100 entries, which fit any backend's batch limit. */
+  private static final int ITEMS_PER_BATCH = 50;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final StorageEngine storage;
   private StoredTable table;
@@ -46,10 +47,10 @@ final class TableWriter {
 
   private TableWriter(StorageEngine storage, StoredTable table) {
     this.storage = storage;
-    is(table);
+    setTable(table);
   }
 
-  /** Creates a table and writes to it. */
+  /** Creates a table and returns a writer for it. */
   static TableWriter create(StorageEngine storage, TableDefinition definition) {
     return new TableWriter(
         storage,
@@ -60,10 +61,10 @@ final class TableWriter {
                 definition.name(),
                 definition.spaces(),
                 TableDocument.encode(definition)),
-            Deadline.after(PATIENCE)));
+            Deadline.after(TIMEOUT)));
   }
 
-  private void is(StoredTable current) {
+  private void setTable(StoredTable current) {
     table = current;
     definition = TableDocument.decode(current.document());
   }
@@ -84,27 +85,27 @@ final class TableWriter {
     return CanonicalJson.decodeItem(ItemEntry.jsonBytes(entry.value()));
   }
 
-  /** UpdateTable at the storage's level: another definition, and its spaces. */
+  /** Replaces the table's definition and spaces, as UpdateTable would. */
   void alter(UnaryOperator<TableDefinition> change) {
     TableDefinition changed = change.apply(definition);
-    is(
+    setTable(
         storage.alter(
             table.id(),
             table.revision(),
             TableDocument.encode(changed),
             changed.spaces(),
-            Deadline.after(PATIENCE)));
+            Deadline.after(TIMEOUT)));
   }
 
   void put(List<Map<String, AttributeValue>> items) {
-    for (int from = 0; from < items.size(); from += TOGETHER) {
-      write(items.subList(from, Math.min(from + TOGETHER, items.size())), true);
+    for (int from = 0; from < items.size(); from += ITEMS_PER_BATCH) {
+      write(items.subList(from, Math.min(from + ITEMS_PER_BATCH, items.size())), true);
     }
   }
 
   void delete(List<Map<String, AttributeValue>> keys) {
-    for (int from = 0; from < keys.size(); from += TOGETHER) {
-      write(keys.subList(from, Math.min(from + TOGETHER, keys.size())), false);
+    for (int from = 0; from < keys.size(); from += ITEMS_PER_BATCH) {
+      write(keys.subList(from, Math.min(from + ITEMS_PER_BATCH, keys.size())), false);
     }
   }
 
@@ -114,7 +115,7 @@ final class TableWriter {
             List.of(table.at()),
             items.stream().map(item -> new ReadKey(table.id(), Spaces.ITEMS, key(item))).toList(),
             true,
-            Deadline.after(PATIENCE));
+            Deadline.after(TIMEOUT));
     WriteId id = WriteId.fresh();
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i < items.size(); i++) {
@@ -122,7 +123,7 @@ final class TableWriter {
     }
     CommitOutcome outcome =
         Commits.commit(
-            storage, new Batch(id, List.of(table.at()), changes), Deadline.after(PATIENCE));
+            storage, new Batch(id, List.of(table.at()), changes), Deadline.after(TIMEOUT));
     ContractAssertions.require(
         "DDB-4/applied",
         "a batch whose expectations hold is applied",
@@ -131,9 +132,9 @@ final class TableWriter {
   }
 
   /**
-   * The changes of an item and its index entries.
+   * Returns the changes to an item and its index entries.
    *
-   * @param id the attempt's; null to delete
+   * @param id the write ID of a put, or null to delete the item
    */
   private List<Change> plan(Map<String, AttributeValue> item, Entry before, WriteId id) {
     EntryKey key = key(item);
@@ -151,13 +152,13 @@ final class TableWriter {
                 ItemEntry.value(
                     key, Math.toIntExact(ItemSize.of(item)), CanonicalJson.encode(item))));
     for (IndexDefinition index : definition.maintainedIndexes()) {
-      Set<EntryKey> gone = new LinkedHashSet<>();
-      if (isIn(index, old)) {
-        gone.add(IndexEntry.key(index, key, old));
+      Set<EntryKey> obsolete = new LinkedHashSet<>();
+      if (hasIndexKey(index, old)) {
+        obsolete.add(IndexEntry.key(index, key, old));
       }
-      if (id != null && isIn(index, item)) {
+      if (id != null && hasIndexKey(index, item)) {
         EntryKey indexKey = IndexEntry.key(index, key, item);
-        gone.remove(indexKey);
+        obsolete.remove(indexKey);
         changes.add(
             Change.put(
                 table.id(),
@@ -167,14 +168,14 @@ final class TableWriter {
                 new IndexEntry(key, id, CanonicalJson.encode(item))
                     .value(indexKey, Math.toIntExact(ItemSize.of(item)))));
       }
-      gone.forEach(
+      obsolete.forEach(
           indexKey ->
               changes.add(Change.delete(table.id(), index.space(), indexKey, Expectation.any())));
     }
     return changes;
   }
 
-  private static boolean isIn(IndexDefinition index, Map<String, AttributeValue> item) {
+  private static boolean hasIndexKey(IndexDefinition index, Map<String, AttributeValue> item) {
     return index.key().attributes().stream().allMatch(a -> item.containsKey(a.name()));
   }
 }

@@ -2,21 +2,25 @@ package io.stillpoint.tck.snapshot;
 
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.format.table.TableStatus;
-import io.stillpoint.tck.storage.ContractTest;
+import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.ContractTest;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A backend that cannot fix an instant says so, whatever it is asked for. */
+/**
+ * Verifies that a backend without snapshots reports them as unsupported, whether or not the table
+ * exists.
+ */
 @Tag("SNAP-6")
 @Tag("VEND-2")
 public abstract class UnsupportedSnapshotsContract extends ContractTest {
-  /** The backend's name, as the property {@code stillpoint.backend} has it. */
+  /** Returns the value of the backend's {@code stillpoint.backend} service property. */
   protected abstract String backendName();
 
   @Test
-  void anOpenIsRefusedBeforeTheTableIsLookedUp() {
+  void rejectsOpenBeforeTableLookup() {
     Assumptions.assumeFalse(
         backendUnderTest().snapshotBehavior().supported(), "not run: declared as supported");
     if (instance().snapshots() == null) {
@@ -27,17 +31,17 @@ public abstract class UnsupportedSnapshotsContract extends ContractTest {
         SnapshotContractTest.definition(
             "Cities", TableStatus.ACTIVE, SnapshotContractTest.KEY, List.of()));
     for (String table : List.of("Cities", "Missing")) {
-      UnsupportedException refusal =
-          ContractAssertions.requireRefused(
+      UnsupportedException thrown =
+          ContractAssertions.requireThrows(
               "SNAP-6/unsupported",
-              "a backend without a read of one instant answers 'unsupported' before a look-up",
+              "a backend without snapshots throws UnsupportedException before looking up the table",
               UnsupportedException.class,
               () -> instance().snapshots().openTableSnapshot(ACCOUNT, table));
       ContractAssertions.require(
           "SNAP-6/unsupported",
-          "the refusal names the backend",
-          refusal.getMessage().contains(backendName()),
-          refusal::getMessage);
+          "the error names the backend",
+          thrown.getMessage().contains(backendName()),
+          thrown::getMessage);
     }
   }
 }

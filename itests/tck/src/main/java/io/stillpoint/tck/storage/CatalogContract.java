@@ -18,6 +18,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
+import io.stillpoint.tck.harness.ContractTest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -25,11 +26,14 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tables: create, describe, alter, delete, and the cluster that an instance belongs to. */
+/**
+ * Verifies creating, describing, altering and deleting tables, and binding an instance to a
+ * cluster.
+ */
 @Tag("DDB-1")
 public abstract class CatalogContract extends ContractTest {
   @Test
-  void aCreatedTableIsLiveAndDescribed() {
+  void describesCreatedTableAsLive() {
     StoredTable table = createTable("Music");
     assertEquals(TableState.LIVE, table.state());
     assertEquals("Music", table.name());
@@ -40,7 +44,7 @@ public abstract class CatalogContract extends ContractTest {
   }
 
   @Test
-  void creatingWithTheSameIdIsTheSameCreate() {
+  void treatsCreateWithSameIdAsRetry() {
     StoredTable table = createTable("Music");
     NewTable again = new NewTable(table.id(), ACCOUNT, "Music", table.spaces(), table.document());
     assertEquals(table, storage().create(again, defaultDeadline()));
@@ -48,14 +52,14 @@ public abstract class CatalogContract extends ContractTest {
   }
 
   @Test
-  void aTableBeginsAtTheRevisionThatItsFirstCreateNames() {
+  void startsAtRequestedRevision() {
     TableId id = TableId.random();
     StoredTable table = storage().create(musicAt(id, 7), defaultDeadline());
     assertEquals(7, table.revision());
     assertEquals(
         table,
         storage().create(musicAt(id, 9), defaultDeadline()),
-        "a create that is repeated answers the table as it is, whatever revision it names");
+        "a repeated create returns the existing table and ignores the requested revision");
   }
 
   private static NewTable musicAt(TableId id, long revision) {
@@ -63,7 +67,7 @@ public abstract class CatalogContract extends ContractTest {
   }
 
   @Test
-  void aNameIsTakenByOneTableOfAnAccount() {
+  void rejectsDuplicateNameWithinAccount() {
     createTable("Music");
     assertThrows(TableInUseException.class, () -> createTable("Music"));
     NewTable other =
@@ -72,7 +76,7 @@ public abstract class CatalogContract extends ContractTest {
   }
 
   @Test
-  void tablesComeByAccountThenName() {
+  void listsTablesByAccountThenName() {
     createTable("b");
     createTable("a");
     createTable("Z");
@@ -87,7 +91,7 @@ public abstract class CatalogContract extends ContractTest {
   }
 
   @Test
-  void anUnknownTableIsEmptyOrNotFound() {
+  void reportsUnknownTableAsMissing() {
     TableId unknown = TableId.random();
     assertEquals(Optional.empty(), storage().describe(unknown, defaultDeadline()));
     assertThrows(TableNotFoundException.class, () -> storage().delete(unknown, defaultDeadline()));
@@ -97,7 +101,7 @@ public abstract class CatalogContract extends ContractTest {
   }
 
   @Test
-  void alterReplacesTheDocumentAndRaisesTheRevision() {
+  void alterReplacesDocumentAndRaisesRevision() {
     StoredTable table = createTable("Music");
     StoredTable altered =
         storage()
@@ -109,12 +113,12 @@ public abstract class CatalogContract extends ContractTest {
 
   @Test
   @Tag("COORD-1")
-  void alterRefusesAStaleRevisionAndChangesNothing() {
+  void rejectsAlterWithStaleRevision() {
     StoredTable table = createTable("Music");
     StoredTable altered =
         storage()
             .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
-    StaleRevisionException refusal =
+    StaleRevisionException thrown =
         assertThrows(
             StaleRevisionException.class,
             () ->
@@ -125,14 +129,14 @@ public abstract class CatalogContract extends ContractTest {
                         text("v3"),
                         table.spaces(),
                         defaultDeadline()),
-            "[COORD-1/alter] a change of the definition names the revision that it was made from");
-    assertEquals(altered.revision(), refusal.currentRevision());
+            "[COORD-1/alter] alter rejects a stale revision");
+    assertEquals(altered.revision(), thrown.currentRevision());
     assertEquals(Optional.of(altered), storage().describe(table.id(), defaultDeadline()));
   }
 
   @Test
   @Tag("DDB-5")
-  void aBatchUnderAnOlderRevisionIsStaleAndWritesNothing() {
+  void rejectsBatchWithStaleRevision() {
     StoredTable table = createTable("Music");
     StoredTable altered =
         storage()
@@ -142,12 +146,12 @@ public abstract class CatalogContract extends ContractTest {
         commit(
             table.at(),
             Change.put(table.id(), Spaces.ITEMS, key("p", "s"), Expectation.any(), text("x"))),
-        "[DDB-5/fence] a batch that was planned under an older revision is stale");
-    assertNull(value(altered.at(), key("p", "s")), "[DDB-5/fence] and has written nothing");
+        "[DDB-5/fence] a batch with an old revision is stale");
+    assertNull(value(altered.at(), key("p", "s")), "[DDB-5/fence] a stale batch writes nothing");
   }
 
   @Test
-  void aNewSpaceIsEmptyAndADroppedOneIsGone() {
+  void alterAddsAndRemovesSpaces() {
     StoredTable table = createTable("Music");
     apply(
         table.at(),
@@ -162,33 +166,33 @@ public abstract class CatalogContract extends ContractTest {
         RuntimeException.class, () -> read(altered.at(), Spaces.FIRST_INDEX, key("p", "s")));
   }
 
-  /** For whoever decided to delete it, stood still, and finds it in use again. */
+  /** Protects a table that was put back into use while the deleting process was paused. */
   @Test
   @Tag("COORD-1")
-  void aDeletionRefusesAStaleRevisionAndChangesNothing() {
+  void rejectsDeleteWithStaleRevision() {
     StoredTable table = createTable("Music");
     StoredTable altered =
         storage()
             .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
-    StaleRevisionException refusal =
+    StaleRevisionException thrown =
         assertThrows(
             StaleRevisionException.class,
             () -> storage().delete(table.at(), defaultDeadline()),
-            "[COORD-1/delete] a deletion names the revision that it was decided at");
-    assertEquals(altered.revision(), refusal.currentRevision());
+            "[COORD-1/delete] delete rejects a stale revision");
+    assertEquals(altered.revision(), thrown.currentRevision());
     assertEquals(Optional.of(altered), storage().describe(table.id(), defaultDeadline()));
     put(altered.at(), key("p", "s"), "x");
     storage().delete(altered.at(), defaultDeadline());
-    awaitGone(table.id());
+    awaitDeleted(table.id());
   }
 
   @Test
   @Tag("DROP-6")
-  void aDeletedTableRefusesEveryCallAndGoesAway() {
+  void rejectsCallsOnDeletedTable() {
     StoredTable table = createTable("Music");
     put(table.at(), key("p", "s"), "x");
-    Optional<StoredTable> left = storage().delete(table.id(), defaultDeadline());
-    left.ifPresent(
+    Optional<StoredTable> remaining = storage().delete(table.id(), defaultDeadline());
+    remaining.ifPresent(
         deleting -> {
           assertEquals(TableState.DELETING, deleting.state());
           assertEquals(table.name(), deleting.name());
@@ -200,13 +204,13 @@ public abstract class CatalogContract extends ContractTest {
                 table.at(),
                 Change.put(table.id(), Spaces.ITEMS, key("p", "s"), Expectation.any(), text("y")))
             .getClass());
-    awaitGone(table.id());
+    awaitDeleted(table.id());
     StoredTable successor = createTable("Music");
-    assertNull(value(successor.at(), key("p", "s")), "a successor is empty");
+    assertNull(value(successor.at(), key("p", "s")), "a new table with the same name is empty");
   }
 
   @Test
-  void deletionGoesOnAfterARestart() throws Exception {
+  void resumesDeletionAfterRestart() throws Exception {
     if (!isDurable()) {
       return;
     }
@@ -216,12 +220,12 @@ public abstract class CatalogContract extends ContractTest {
     }
     storage().delete(table.id(), defaultDeadline());
     reopen();
-    awaitGone(table.id());
+    awaitDeleted(table.id());
     createTable("Music");
   }
 
   @Test
-  void anInstanceBelongsToOneCluster() throws Exception {
+  void staysBoundToFirstCluster() throws Exception {
     assertEquals("cluster-1", storage().join("cluster-1", defaultDeadline()));
     assertEquals("cluster-1", storage().join("cluster-1", defaultDeadline()));
     assertEquals("cluster-1", storage().join("cluster-2", defaultDeadline()));
@@ -231,10 +235,10 @@ public abstract class CatalogContract extends ContractTest {
     }
   }
 
-  private void awaitGone(TableId table) {
+  private void awaitDeleted(TableId table) {
     Deadline deadline = defaultDeadline();
     while (storage().describe(table, defaultDeadline()).isPresent()) {
-      assertFalse(deadline.hasPassed(), "a DELETING table goes away by itself within 10 s");
+      assertFalse(deadline.hasPassed(), "a DELETING table disappears within 10 s");
       Thread.onSpinWait();
     }
   }

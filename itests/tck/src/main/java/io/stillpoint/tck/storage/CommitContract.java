@@ -18,6 +18,8 @@ import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.tck.harness.Commits;
+import io.stillpoint.tck.harness.ContractTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +29,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Batches: expectations, old entries, all or nothing. */
+/** Verifies batch atomicity, expectations, returned old entries and size limits. */
 @Tag("DDB-4")
 @Tag("DDB-11")
 public abstract class CommitContract extends ContractTest {
   private static final EntryKey A = key("p", "a");
   private static final EntryKey B = key("p", "b");
-  private static final EntryKey ELSEWHERE = key("q", "a");
+  private static final EntryKey OTHER_PARTITION = key("q", "a");
 
   private StoredTable table;
 
@@ -62,13 +64,13 @@ public abstract class CommitContract extends ContractTest {
     return assertInstanceOf(
             CommitOutcome.Mismatch.class,
             commit(table.at(), changes),
-            "[DDB-4/expectation] a batch with an expectation that does not hold is a mismatch")
+            "[DDB-4/expectation] a failed expectation yields Mismatch")
         .failed();
   }
 
-  /** Whether or not it looks at what is there. */
+  /** Covers both conditional and unconditional puts. */
   @Test
-  void aPutCarriesTheIdOfItsAttempt() {
+  void storesWriteIdOfBatch() {
     for (Expectation expectation : List.of(Expectation.absent(), Expectation.any())) {
       WriteId id = WriteId.fresh();
       Commits.commit(
@@ -78,18 +80,18 @@ public abstract class CommitContract extends ContractTest {
       assertEquals(
           new Entry(A, id, text("1")),
           current(A),
-          "[DDB-4/write-id] an entry carries the id of the attempt that wrote it");
+          "[DDB-4/write-id] an entry carries the write ID of its batch");
     }
   }
 
   @Test
-  void anEmptyValueIsAValue() {
+  void storesEntryWithEmptyValue() {
     apply(table.at(), put(A, Expectation.any(), ""));
     assertEquals(Bytes.EMPTY, current(A).value());
   }
 
   @Test
-  void absentHoldsOnlyWhereThereIsNoEntry() {
+  void failsAbsentExpectationOnExistingEntry() {
     apply(table.at(), put(A, Expectation.absent(), "1"));
     Entry first = current(A);
     assertEquals(
@@ -98,7 +100,7 @@ public abstract class CommitContract extends ContractTest {
   }
 
   @Test
-  void aWriteIdHoldsOnlyForItsEntry() {
+  void matchesOnlyCurrentWriteId() {
     apply(table.at(), put(A, Expectation.any(), "1"));
     Entry first = current(A);
     apply(table.at(), put(A, Expectation.unchanged(first), "2"));
@@ -114,7 +116,7 @@ public abstract class CommitContract extends ContractTest {
   }
 
   @Test
-  void deleteAndRecreateDoesNotLookUnchanged() {
+  void detectsDeleteAndRecreate() {
     apply(table.at(), put(A, Expectation.any(), "1"));
     Entry first = current(A);
     apply(table.at(), delete(A, Expectation.any()));
@@ -123,19 +125,19 @@ public abstract class CommitContract extends ContractTest {
     assertInstanceOf(
         CommitOutcome.Mismatch.class,
         outcome,
-        "[DDB-4/recreated] an entry that was deleted and put again is another");
+        "[DDB-4/recreated] a recreated entry does not match its old write ID");
     assertEquals("1", value(table.at(), A));
   }
 
   @Test
-  void deletingWhatIsNotThereIsNoError() {
+  void allowsDeleteOfMissingEntry() {
     apply(table.at(), delete(A, Expectation.any()));
     apply(table.at(), delete(A, Expectation.absent()));
     assertNull(current(A));
   }
 
   @Test
-  void oldEntriesComeBackWhereWanted() {
+  void returnsOldEntriesOnRequest() {
     apply(table.at(), put(A, Expectation.any(), "1"), put(B, Expectation.any(), "1"));
     Entry oldA = current(A);
     Entry oldB = current(B);
@@ -153,7 +155,7 @@ public abstract class CommitContract extends ContractTest {
   }
 
   @Test
-  void oneFailedExpectationRefusesAll() {
+  void rejectsWholeBatchOnFailedExpectation() {
     apply(table.at(), put(A, Expectation.any(), "1"));
     Entry a = current(A);
     Map<Integer, CommitOutcome.Current> failed =
@@ -165,17 +167,17 @@ public abstract class CommitContract extends ContractTest {
     assertEquals(
         Set.of(1, 2),
         failed.keySet(),
-        "[DDB-4/every-expectation] a mismatch names every failed expectation, and no other");
+        "[DDB-4/every-expectation] Mismatch lists exactly the failed expectations");
     assertEquals(a, failed.get(1).entry());
     assertNull(failed.get(2).entry());
-    String nothing = "[DDB-4/all-or-nothing] a refused batch has written nothing";
-    assertNull(current(B), nothing);
-    assertNull(current(key("p", "d")), nothing);
-    assertEquals(a, current(A), nothing);
+    String message = "[DDB-4/all-or-nothing] a rejected batch writes nothing";
+    assertNull(current(B), message);
+    assertNull(current(key("p", "d")), message);
+    assertEquals(a, current(A), message);
   }
 
   @Test
-  void aRefusedBatchLeavesNoIndexEntry() {
+  void writesNoIndexEntryForRejectedBatch() {
     apply(table.at(), put(A, Expectation.any(), "1"));
     mismatch(
         Change.put(table.id(), Spaces.FIRST_INDEX, B, Expectation.any(), text("entry")),
@@ -185,9 +187,9 @@ public abstract class CommitContract extends ContractTest {
         "[DDB-5/in-the-batch] an index entry is written with its item or not at all");
   }
 
-  /** A backend may refuse it before or in the midst: it must not keep a part. */
+  /** The backend may detect the unknown space before or after applying the first change. */
   @Test
-  void aBatchThatFailsHalfwayHasWrittenNothing() {
+  void rollsBackBatchThatFailsPartway() {
     apply(table.at(), put(A, Expectation.any(), "1"));
     assertThrows(
         RuntimeException.class,
@@ -197,16 +199,16 @@ public abstract class CommitContract extends ContractTest {
                 put(A, Expectation.any(), "2"),
                 Change.put(
                     table.id(), Spaces.FIRST_INDEX + 7, B, Expectation.any(), text("no space"))));
-    // Whatever was written with it is committed by now.
+    // This commit would also flush any change left over from the failed batch.
     apply(table.at(), put(B, Expectation.any(), "later"));
     assertEquals(
         "1",
         value(table.at(), A),
-        "[DDB-4/failed-halfway] a batch that fails in its midst has written nothing");
+        "[DDB-4/failed-halfway] a batch that fails partway writes nothing");
   }
 
   @Test
-  void aCheckWritesNothing() {
+  void leavesCheckedEntriesUnchanged() {
     apply(table.at(), put(A, Expectation.any(), "1"));
     Entry a = current(A);
     apply(
@@ -221,7 +223,7 @@ public abstract class CommitContract extends ContractTest {
   }
 
   @Test
-  void spacesDoNotMix() {
+  void separatesEqualKeysBySpace() {
     apply(
         table.at(),
         put(A, Expectation.any(), "item"),
@@ -234,7 +236,7 @@ public abstract class CommitContract extends ContractTest {
   }
 
   @Test
-  void aBatchSpansPartitionsAndTables() {
+  void commitsAcrossPartitionsAndTables() {
     StoredTable other = createTable("Other");
     Batch batch =
         new Batch(
@@ -242,13 +244,13 @@ public abstract class CommitContract extends ContractTest {
             List.of(table.at(), other.at()),
             List.of(
                 put(A, Expectation.any(), "1"),
-                put(ELSEWHERE, Expectation.any(), "2"),
+                put(OTHER_PARTITION, Expectation.any(), "2"),
                 Change.put(other.id(), Spaces.ITEMS, A, Expectation.absent(), text("3"))));
     assertInstanceOf(
         CommitOutcome.Applied.class, Commits.commit(storage(), batch, defaultDeadline()));
-    assertEquals("2", value(table.at(), ELSEWHERE));
+    assertEquals("2", value(table.at(), OTHER_PARTITION));
     assertEquals("3", value(other.at(), A));
-    Batch refused =
+    Batch rejected =
         new Batch(
             WriteId.fresh(),
             List.of(table.at(), other.at()),
@@ -256,13 +258,13 @@ public abstract class CommitContract extends ContractTest {
                 put(A, Expectation.any(), "4"),
                 Change.put(other.id(), Spaces.ITEMS, A, Expectation.absent(), text("4"))));
     assertInstanceOf(
-        CommitOutcome.Mismatch.class, Commits.commit(storage(), refused, defaultDeadline()));
+        CommitOutcome.Mismatch.class, Commits.commit(storage(), rejected, defaultDeadline()));
     assertEquals("1", value(table.at(), A));
   }
 
   @Test
   @Tag("PG-10")
-  void theLargestKeysAndValuesFit() {
+  void storesLargestKeysAndValues() {
     Bytes zeros = Bytes.wrap(new byte[2048]);
     EntryKey item = new EntryKey(zeros, Bytes.wrap(new byte[1024]));
     EntryKey index = new EntryKey(zeros, Bytes.wrap(new byte[2 * 1024 + 2 + 16]));
@@ -276,23 +278,23 @@ public abstract class CommitContract extends ContractTest {
   }
 
   @Test
-  void aBatchOverTheLimitIsRefusedBeforeItIsLookedAt() {
+  void rejectsBatchOverLimit() {
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i <= storage().limits().maxBatchEntries(); i++) {
       changes.add(put(key("p", "s" + i), Expectation.any(), "x"));
     }
     Batch batch = new Batch(WriteId.fresh(), List.of(table.at()), changes);
     Deadline deadline = defaultDeadline();
-    CompletableFuture<CommitOutcome> refused = Commits.begin(storage(), batch, deadline);
+    CompletableFuture<CommitOutcome> rejected = Commits.begin(storage(), batch, deadline);
     assertThrows(
         LimitExceededException.class,
-        () -> Commits.end(refused, deadline),
-        "[DDB-4/limit] a batch over the published limit is refused");
+        () -> Commits.await(rejected, deadline),
+        "[DDB-4/limit] a batch over the published limit is rejected");
     assertNull(current(key("p", "s0")));
   }
 
   @Test
-  void aHundredItemsWithTheirIndexEntriesFit() {
+  void acceptsHundredItemsWithIndexEntries() {
     int entries = Math.min(storage().limits().maxBatchEntries(), 100 * 27);
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i < entries; i++) {

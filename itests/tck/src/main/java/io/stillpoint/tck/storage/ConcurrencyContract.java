@@ -16,6 +16,7 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.tck.harness.ContractTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -30,7 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What holds while many threads read and write. */
+/** Verifies isolation and the revision fence under concurrent reads and writes. */
 @Tag("DDB-11")
 public abstract class ConcurrencyContract extends ContractTest {
   private static final int THREADS = 8;
@@ -38,7 +39,7 @@ public abstract class ConcurrencyContract extends ContractTest {
   private static final EntryKey B = key("q", "b");
 
   @Test
-  void noConditionalIncrementIsLost() throws Exception {
+  void losesNoConditionalIncrement() throws Exception {
     StoredTable table = createTable("Counters");
     put(table.at(), A, "0");
     int rounds = 50;
@@ -71,7 +72,7 @@ public abstract class ConcurrencyContract extends ContractTest {
   }
 
   @Test
-  void oneOfManyCreatesWins() throws Exception {
+  void letsOneConcurrentInsertWin() throws Exception {
     StoredTable table = createTable("Race");
     List<Boolean> wins =
         inParallel(
@@ -84,9 +85,12 @@ public abstract class ConcurrencyContract extends ContractTest {
     assertEquals(1, wins.stream().filter(won -> won).count());
   }
 
-  /** Both entries always carry one value: a read that mixes two instants sees two. */
+  /**
+   * Each batch writes the same value to both entries, so only a non-atomic read can see them
+   * differ.
+   */
   @Test
-  void aReadIsOfOneInstant() throws Exception {
+  void readsMultipleKeysAtomically() throws Exception {
     StoredTable table = createTable("Pairs");
     apply(
         table.at(),
@@ -110,8 +114,8 @@ public abstract class ConcurrencyContract extends ContractTest {
       done.set(true);
       for (Future<Integer> read : reads) {
         assertTrue(
-            result(read, "every read returns by its deadline") > 0,
-            "the readers read while it was written");
+            awaitResult(read, "every read returns by its deadline") > 0,
+            "the readers ran during the writes");
       }
     } finally {
       done.set(true);
@@ -120,18 +124,18 @@ public abstract class ConcurrencyContract extends ContractTest {
   }
 
   /**
-   * A thread's result; a promise that it saw broken is this test's failure.
+   * Waits for a task's result and rethrows its assertion failure, if any.
    *
-   * @param promise why it ends
+   * @param rule the contract rule that guarantees the task finishes
    */
-  private static <T> T result(Future<T> future, String promise) throws Exception {
+  private static <T> T awaitResult(Future<T> future, String rule) throws Exception {
     try {
       return future.get(60, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      throw new AssertionError("promised: " + promise + "; seen: no end within 60 s", e);
+      throw new AssertionError("expected: " + rule + "; observed: still running after 60 s", e);
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof AssertionError broken) {
-        throw broken;
+      if (e.getCause() instanceof AssertionError failure) {
+        throw failure;
       }
       throw e;
     }
@@ -152,8 +156,9 @@ public abstract class ConcurrencyContract extends ContractTest {
       assertEquals(
           pair.get(0).value(),
           pair.get(1).value(),
-          "[DDB-11/one-instant] a read is of one instant");
-      assertEquals(pair.get(0).writeId(), pair.get(1).writeId(), "one attempt wrote both");
+          "[DDB-11/one-instant] a multi-key read is atomic");
+      assertEquals(
+          pair.get(0).writeId(), pair.get(1).writeId(), "both entries are from the same batch");
       if (count++ == 0) {
         reading.countDown();
       }
@@ -161,10 +166,10 @@ public abstract class ConcurrencyContract extends ContractTest {
     return count;
   }
 
-  /** What is acknowledged before it is committed is not yet there for who reads at once. */
+  /** Detects a backend that acknowledges a write before committing it. */
   @Test
   @Tag("DDB-12")
-  void whatWasAcknowledgedIsSeenByTheNextRead() {
+  void readsEveryAcknowledgedWrite() {
     StoredTable table = createTable("Seen");
     for (int i = 0; i < 200; i++) {
       put(table.at(), A, "" + i);
@@ -176,12 +181,12 @@ public abstract class ConcurrencyContract extends ContractTest {
   }
 
   /**
-   * Writers go on under the old revision while the definition is altered. When alter has returned,
-   * nothing more may appear: what a scan sees then is what is there at the end.
+   * Alters the table while writers keep using the old revision. The entry count right after alter
+   * returns must equal the final count.
    */
   @Test
   @Tag("DDB-5")
-  void noWriteUnderAnOldRevisionLandsAfterAlter() throws Exception {
+  void appliesNoStaleWriteAfterAlter() throws Exception {
     StoredTable table = createTable("Fenced");
     AtomicBoolean done = new AtomicBoolean();
     CountDownLatch writing = new CountDownLatch(THREADS);
@@ -200,10 +205,10 @@ public abstract class ConcurrencyContract extends ContractTest {
       int written = 0;
       for (Future<Integer> count : counts) {
         written +=
-            result(count, "a batch under an older revision is stale once alter has returned");
+            awaitResult(count, "a batch under an older revision is stale once alter has returned");
       }
-      assertEquals(seen, count(altered), "a write under an old revision landed after alter");
-      assertEquals(seen, written, "every acknowledged write is there");
+      assertEquals(seen, count(altered), "a write with an old revision was applied after alter");
+      assertEquals(seen, written, "every acknowledged write is stored");
     } finally {
       done.set(true);
       writers.shutdownNow();
@@ -269,7 +274,7 @@ public abstract class ConcurrencyContract extends ContractTest {
       start.countDown();
       List<T> results = new ArrayList<>();
       for (Future<T> future : futures) {
-        results.add(result(future, "every call returns by its deadline"));
+        results.add(awaitResult(future, "every call returns by its deadline"));
       }
       return results;
     } finally {

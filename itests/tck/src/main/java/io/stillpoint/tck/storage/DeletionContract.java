@@ -8,7 +8,8 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.tck.snapshot.ContractAssertions;
+import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.ContractTest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -17,90 +18,93 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A table that is DELETING: shown, kept from successors, and as it was until it is gone. A backend
- * that cannot be told to take its time is judged by what it answers of an empty table.
+ * Verifies that a DELETING table stays visible, keeps its name and eventually disappears. Most
+ * tests require a backend that can delay deletes.
  */
 @Tag("DROP-6")
 @Tag("DROP-10")
 public abstract class DeletionContract extends ContractTest {
-  /** Far longer than what a test does meanwhile; no test waits for its end. */
-  private static final Duration LONG = Duration.ofMinutes(10);
+  /** Outlasts any test. */
+  private static final Duration LONG_DELAY = Duration.ofMinutes(10);
 
   /** Long enough that a delete is deferred (DROP-10), short enough to wait for. */
-  private static final Duration SHORT = Duration.ofSeconds(1);
+  private static final Duration SHORT_DELAY = Duration.ofSeconds(1);
 
-  /** A table that is DELETING for so long; where the backend has no such time, the test ends. */
-  private StoredTable deleting(Duration delay) throws IOException {
+  /**
+   * Returns a table that stays DELETING for the delay. Skips the test if the backend cannot delay
+   * deletes.
+   */
+  private StoredTable createDeletingTable(Duration delay) throws IOException {
     requireObservable(reopenWithDelayedDeletes(delay), "a table that stays DELETING for " + delay);
     StoredTable table = createTable("Music");
     put(table.at(), key("p", "s"), "x");
-    Optional<StoredTable> left = storage().delete(table.id(), defaultDeadline());
+    Optional<StoredTable> remaining = storage().delete(table.id(), defaultDeadline());
     ContractAssertions.require(
         "DROP-10/deferred",
-        "with a delay of a second or more a delete answers DELETING",
-        left.filter(t -> t.state() == TableState.DELETING).isPresent(),
-        () -> left);
-    return left.orElseThrow();
+        "with a delay of a second or more, delete returns a DELETING table",
+        remaining.filter(t -> t.state() == TableState.DELETING).isPresent(),
+        () -> remaining);
+    return remaining.orElseThrow();
   }
 
   @Test
-  void itIsShownUntilItIsGone() throws IOException {
-    StoredTable deleting = deleting(LONG);
+  void describesAndListsDeletingTable() throws IOException {
+    StoredTable deleting = createDeletingTable(LONG_DELAY);
     ContractAssertions.requireEqual(
         "DROP-6/described",
-        "a table that is DELETING is described so",
+        "describe returns a DELETING table",
         Optional.of(deleting),
         storage().describe(deleting.id(), defaultDeadline()));
     ContractAssertions.requireEqual(
         "DROP-6/listed",
-        "a table that is DELETING is among the tables",
+        "the table list includes a DELETING table",
         List.of(deleting),
         storage().tables(defaultDeadline()));
   }
 
   @Test
-  void deletingItAgainAnswersTheSameAndChangesNothing() throws IOException {
-    StoredTable deleting = deleting(LONG);
+  void treatsRepeatedDeleteAsNoOp() throws IOException {
+    StoredTable deleting = createDeletingTable(LONG_DELAY);
     for (int i = 0; i < 2; i++) {
       Optional<StoredTable> again;
       try {
         again = storage().delete(deleting.id(), defaultDeadline());
       } catch (TableNotFoundException e) {
-        throw ContractAssertions.broken(
-            "DROP-6/again", "a table that is DELETING can be deleted once more", e, e);
+        throw ContractAssertions.violation(
+            "DROP-6/again", "a DELETING table can be deleted again", e, e);
       }
       ContractAssertions.requireEqual(
           "DROP-6/again",
-          "its delete answers what the first one did",
+          "a repeated delete returns the same result",
           Optional.of(deleting),
           again);
       ContractAssertions.requireEqual(
           "DROP-6/changes-nothing",
-          "and changes nothing",
+          "a repeated delete changes nothing",
           Optional.of(deleting),
           storage().describe(deleting.id(), defaultDeadline()));
     }
   }
 
   @Test
-  void itsNameIsTaken() throws IOException {
-    StoredTable unusedTable = deleting(LONG);
+  void reservesNameOfDeletingTable() throws IOException {
+    StoredTable unusedTable = createDeletingTable(LONG_DELAY);
     TableInUseException unused =
-        ContractAssertions.requireRefused(
+        ContractAssertions.requireThrows(
             "DROP-6/name-taken",
-            "the name of a table that is DELETING is 'in use'",
+            "reusing the name of a DELETING table throws TableInUseException",
             TableInUseException.class,
             () -> createTable("Music"));
   }
 
   @Test
-  void itGoesAwayWhenItsTimeHasCome() throws IOException {
-    StoredTable deleting = deleting(SHORT);
-    awaitGone(deleting.id());
+  void removesTableAfterDelay() throws IOException {
+    StoredTable deleting = createDeletingTable(SHORT_DELAY);
+    awaitDeleted(deleting.id());
     TableNotFoundException unused =
-        ContractAssertions.requireRefused(
+        ContractAssertions.requireThrows(
             "DROP-6/gone",
-            "a table that is gone is 'table not found'",
+            "deleting a removed table throws TableNotFoundException",
             TableNotFoundException.class,
             () -> {
               Optional<StoredTable> unusedTable =
@@ -109,9 +113,9 @@ public abstract class DeletionContract extends ContractTest {
     createAndDelete();
   }
 
-  /** Whether or not a table is ever seen to be DELETING. */
+  /** Also runs on backends that delete synchronously. */
   @Test
-  void anEmptyTableGoesAwayAndItsNameIsFree() {
+  void freesNameOfDeletedTable() {
     createAndDelete();
     createAndDelete();
   }
@@ -121,17 +125,17 @@ public abstract class DeletionContract extends ContractTest {
     storage()
         .create(new NewTable(id, ACCOUNT, "Music", Spaces.FIXED, text("v2")), defaultDeadline());
     storage().delete(id, defaultDeadline());
-    awaitGone(id);
+    awaitDeleted(id);
   }
 
-  private void awaitGone(TableId table) {
+  private void awaitDeleted(TableId table) {
     Deadline deadline = defaultDeadline();
     while (storage().describe(table, defaultDeadline()).isPresent()) {
       ContractAssertions.require(
           "DROP-6/goes-away",
-          "a table that is DELETING goes away by itself",
+          "a DELETING table disappears without further calls",
           !deadline.hasPassed(),
-          () -> "it is there after 10 s");
+          () -> "it still exists after 10 s");
       Thread.onSpinWait();
     }
   }

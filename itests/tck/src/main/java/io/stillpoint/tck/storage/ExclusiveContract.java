@@ -1,71 +1,83 @@
 package io.stillpoint.tck.storage;
 
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.tck.snapshot.ContractAssertions;
+import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.ContractTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A database with one owner, as {@code stillpoint.updateMode} EXCLUSIVE declares: whoever opens it
- * beside the owner is refused and takes nothing from it, and it is free when the owner has closed.
- * For backends that have {@link BackendUnderTest#rivals}.
+ * Verifies that only one instance at a time can open a database whose update mode is EXCLUSIVE. A
+ * rejected attempt must not disturb the owner. Requires {@link BackendUnderTest#contenders}.
  */
 @Tag("DDB-12")
 public abstract class ExclusiveContract extends ContractTest {
-  private BackendUnderTest.Rivals rivals() {
+  private BackendUnderTest.Contenders contenders() {
     return backendUnderTest()
-        .rivals()
-        .orElseThrow(() -> new AssertionError("an exclusive backend says who its rivals are"));
+        .contenders()
+        .orElseThrow(
+            () -> new AssertionError("ExclusiveContract requires BackendUnderTest.contenders()"));
   }
 
-  private static void requireRefused(String id, String who, String refusal) {
+  private static void requireRejected(String id, String contender, String reason) {
     ContractAssertions.require(
         id,
-        who + " is refused a database that has an owner",
-        !refusal.isEmpty(),
-        () -> "it serves");
+        contender + " cannot open a database that is in use",
+        !reason.isEmpty(),
+        () -> "it opened the database");
   }
 
   @Test
-  void anotherClassLoaderIsRefused() throws Exception {
+  void rejectsSecondClassLoader() throws Exception {
     StoredTable table = createTable("Music");
-    requireRefused(
-        "DDB-12/one-loader", "another class loader of this process", rivals().inAnotherLoader());
+    requireRejected(
+        "DDB-12/one-loader",
+        "another class loader of this process",
+        contenders().openInAnotherLoader());
     put(table.at(), key("p", "a"), "after");
     ContractAssertions.requireEqual(
         "DDB-12/owner-serves-on",
-        "the owner goes on as if nobody had come",
+        "the owner keeps serving",
         "after",
         value(table.at(), key("p", "a")));
   }
 
   @Test
-  void anotherProcessIsRefused() throws Exception {
-    requireRefused("DDB-12/one-process", "another process", rivals().inAnotherProcess());
+  void rejectsOpenFromSecondProcess() throws Exception {
+    requireRejected("DDB-12/one-process", "another process", contenders().openInAnotherProcess());
   }
 
-  /** A refused opening must not drop what keeps others out: locks of a file are a process's. */
+  /**
+   * File locks belong to the process, so a failed attempt in the same process could release the
+   * owner's lock.
+   */
   @Test
-  void anotherProcessIsRefusedAlsoAfterAClassLoaderWas() throws Exception {
-    requireRefused(
-        "DDB-12/one-loader", "another class loader of this process", rivals().inAnotherLoader());
-    requireRefused("DDB-12/stays-owned", "another process", rivals().inAnotherProcess());
+  void keepsLockAfterRejectingClassLoader() throws Exception {
+    requireRejected(
+        "DDB-12/one-loader",
+        "another class loader of this process",
+        contenders().openInAnotherLoader());
+    requireRejected("DDB-12/stays-owned", "another process", contenders().openInAnotherProcess());
   }
 
   @Test
-  void itIsFreeWhenItsOwnerHasClosed() throws Exception {
+  void releasesDatabaseOnClose() throws Exception {
     whileClosed(
         () -> {
           try {
             ContractAssertions.requireEqual(
                 "DDB-12/successor",
-                "a database that nobody has open is free for another class loader",
+                "another class loader can open a closed database",
                 "",
-                rivals().inAnotherLoader());
+                contenders().openInAnotherLoader());
             ContractAssertions.requireEqual(
-                "DDB-12/successor", "and for another process", "", rivals().inAnotherProcess());
+                "DDB-12/successor",
+                "another process can open a closed database",
+                "",
+                contenders().openInAnotherProcess());
           } catch (Exception e) {
-            throw new AssertionError("no rival could be made", e);
+            throw new AssertionError("cannot start a second instance", e);
           }
         });
   }

@@ -16,7 +16,9 @@ import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.tck.snapshot.ContractAssertions;
+import io.stillpoint.tck.harness.Commits;
+import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.ContractTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,11 +34,11 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Restart, abort and deadlines. */
+/** Verifies restart, abort and deadline behavior. */
 public abstract class LifecycleContract extends ContractTest {
   @Test
   @Tag("DDB-12")
-  void whatWasAcknowledgedIsThereAfterARestart() throws Exception {
+  void keepsAcknowledgedWritesAcrossRestart() throws Exception {
     StoredTable table = createTable("Music");
     put(table.at(), key("p", "a"), "a");
     reopen();
@@ -44,12 +46,13 @@ public abstract class LifecycleContract extends ContractTest {
       assertEquals(List.of(table), storage().tables(defaultDeadline()));
       assertEquals("a", value(table.at(), key("p", "a")));
     } else {
-      assertEquals(List.of(), storage().tables(defaultDeadline()), "durable=false means gone");
+      assertEquals(
+          List.of(), storage().tables(defaultDeadline()), "a non-durable instance restarts empty");
     }
   }
 
   @Test
-  void anAbortedInstanceRefusesCallsAsTransient() {
+  void rejectsCallsAfterAbort() {
     StoredTable table = createTable("Music");
     storage().abort();
     assertThrows(TransientException.class, () -> value(table.at(), key("p", "a")));
@@ -61,10 +64,9 @@ public abstract class LifecycleContract extends ContractTest {
     assertThrows(TransientException.class, () -> storage().tables(defaultDeadline()));
   }
 
-  /** Acknowledged or surely refused, and no call hangs; what is unknown may be either. */
   @Test
   @Tag("RT-4")
-  void abortEndsEveryCallWithinASecond() throws Exception {
+  void unblocksCallsWithinOneSecondOfAbort() throws Exception {
     StoredTable table = createTable("Music");
     int threads = 16;
     ExecutorService pool = Executors.newFixedThreadPool(threads);
@@ -73,7 +75,7 @@ public abstract class LifecycleContract extends ContractTest {
       List<Future<CommitOutcome>> last = new ArrayList<>();
       for (int t = 0; t < threads; t++) {
         String partition = "w" + t;
-        last.add(pool.submit(() -> writeUntilRefused(table, partition, busy)));
+        last.add(pool.submit(() -> writeUntilRejected(table, partition, busy)));
       }
       assertTrue(busy.await(10, TimeUnit.SECONDS), "every writer wrote once within 10 s");
       storage().abort();
@@ -82,16 +84,17 @@ public abstract class LifecycleContract extends ContractTest {
         CommitOutcome end = outcome.get(10, TimeUnit.SECONDS);
         assertTrue(
             end instanceof CommitOutcome.Transient || end instanceof CommitOutcome.Unknown,
-            () -> "a call that abort ended is Transient or Unknown, not " + end);
+            () -> "an aborted commit is Transient or Unknown, not " + end);
       }
-      long took = Duration.ofNanos(System.nanoTime() - aborted).toMillis();
-      assertTrue(took < 1000, "calls returned " + took + " ms after abort; the bound is 1,000");
+      long elapsed = Duration.ofNanos(System.nanoTime() - aborted).toMillis();
+      assertTrue(
+          elapsed < 1000, "calls returned " + elapsed + " ms after abort; the limit is 1,000");
     } finally {
       pool.shutdownNow();
     }
   }
 
-  private CommitOutcome writeUntilRefused(
+  private CommitOutcome writeUntilRejected(
       StoredTable table, String partition, CountDownLatch busy) {
     for (int i = 0; ; i++) {
       CommitOutcome outcome =
@@ -108,95 +111,98 @@ public abstract class LifecycleContract extends ContractTest {
     }
   }
 
-  /** Nobody waits on a thread of the kit's: whatever was begun has to be told by its stage. */
+  /** Covers asynchronous commits, which have no blocked caller to interrupt. */
   @Test
   @Tag("RT-4")
   @Tag("DDB-12")
-  void abortCompletesEveryCommitWithinASecond() {
+  void completesCommitsWithinOneSecondOfAbort() {
     StoredTable table = createTable("Music");
-    List<CompletableFuture<CommitOutcome>> begun = new ArrayList<>();
-    // Large, so that they are begun faster than they are written and abort finds some that wait;
-    // and begun until it has returned, so that it meets some under way however fast the backend is.
+    List<CompletableFuture<CommitOutcome>> commits = new ArrayList<>();
+    // Large values make commits queue up. Submitting until abort returns ensures that some are in
+    // flight, however fast the backend is.
     Bytes value = text("x".repeat(16_000));
     CompletableFuture<Void> abort = null;
-    while ((abort == null || !abort.isDone()) && begun.size() < 100_000) {
-      begun.add(
+    while ((abort == null || !abort.isDone()) && commits.size() < 100_000) {
+      commits.add(
           Commits.begin(
-              storage(), one(table, key("p" + begun.size(), "a"), value), defaultDeadline()));
-      if (begun.size() == 300) {
+              storage(),
+              singlePut(table, key("p" + commits.size(), "a"), value),
+              defaultDeadline()));
+      if (commits.size() == 300) {
         abort = CompletableFuture.runAsync(storage()::abort);
       }
     }
-    Deadline aSecond = Deadline.after(Duration.ofSeconds(1));
-    for (CompletableFuture<CommitOutcome> commit : begun) {
+    Deadline oneSecond = Deadline.after(Duration.ofSeconds(1));
+    for (CompletableFuture<CommitOutcome> commit : commits) {
       try {
         CommitOutcome outcome =
-            commit.get(Math.max(0, aSecond.remainingNanos()), TimeUnit.NANOSECONDS);
+            commit.get(Math.max(0, oneSecond.remainingNanos()), TimeUnit.NANOSECONDS);
         ContractAssertions.require(
             "RT-4/aborted-commit",
-            "a commit that abort met is applied, transient or unknown",
+            "a commit in flight during abort is Applied, Transient or Unknown",
             outcome instanceof CommitOutcome.Applied
                 || outcome instanceof CommitOutcome.Transient
                 || outcome instanceof CommitOutcome.Unknown,
             () -> outcome);
       } catch (TimeoutException e) {
-        throw ContractAssertions.broken(
+        throw ContractAssertions.violation(
             "RT-4/commits-end",
             "every commit's stage completes within a second of abort",
-            "one that did not",
+            "a stage did not complete",
             e);
       } catch (InterruptedException | ExecutionException e) {
-        throw new AssertionError("a commit that abort met has an outcome", e);
+        throw new AssertionError(
+            "a commit in flight during abort must complete with an outcome", e);
       }
     }
   }
 
-  /** However many are begun at once, and however short their time. */
   @Test
   @Tag("DDB-12")
-  void everyCommitEndsSoonAfterItsDeadline() {
+  void completesCommitsSoonAfterDeadline() {
     StoredTable table = createTable("Music");
     boolean late = false;
     for (int bytes = 1; !late && bytes <= 16_384; bytes *= 128) {
       late = hasLateOutcomes(table, bytes);
     }
     if (isDurable()) {
-      assertTrue(late, "no disk takes 48 MB within 5 ms");
+      assertTrue(late, "writing 48 MB durably should miss a 5 ms deadline");
     }
-    Assumptions.assumeTrue(late, "not judged: no commit was late");
+    Assumptions.assumeTrue(late, "not observable: no commit missed its deadline");
   }
 
   /**
-   * Begins more than there is time for, and judges each when nothing of them can still be under
-   * way.
+   * Submits more commits than fit in the deadline and checks each outcome against the stored data.
+   * Returns whether any commit missed the deadline.
    */
   private boolean hasLateOutcomes(StoredTable table, int bytes) {
     Bytes value = text("x".repeat(bytes));
     Deadline deadline = Deadline.after(Duration.ofMillis(5));
-    List<CompletableFuture<CommitOutcome>> begun = new ArrayList<>();
+    List<CompletableFuture<CommitOutcome>> commits = new ArrayList<>();
     for (int i = 0; i < 3_000; i++) {
-      begun.add(Commits.begin(storage(), one(table, key("p" + i, "" + bytes), value), deadline));
+      commits.add(
+          Commits.begin(storage(), singlePut(table, key("p" + i, "" + bytes), value), deadline));
     }
     List<CommitOutcome> outcomes = new ArrayList<>();
-    begun.forEach(commit -> outcomes.add(Commits.end(commit, deadline)));
-    put(table.at(), key("last", "" + bytes), "in the order of commits");
-    for (int i = 0; i < begun.size(); i++) {
+    commits.forEach(commit -> outcomes.add(Commits.await(commit, deadline)));
+    put(table.at(), key("last", "" + bytes), "ordered after all earlier commits");
+    for (int i = 0; i < commits.size(); i++) {
       CommitOutcome outcome = outcomes.get(i);
-      boolean there = value(table.at(), key("p" + i, "" + bytes)) != null;
+      boolean stored = value(table.at(), key("p" + i, "" + bytes)) != null;
       ContractAssertions.require(
           "DDB-12/deadline-outcome",
-          "applied is there, transient never will be",
+          "an Applied batch is stored and a Transient batch is not",
           outcome instanceof CommitOutcome.Applied
-              ? there
+              ? stored
               : outcome instanceof CommitOutcome.Transient
-                  ? !there
+                  ? !stored
                   : outcome instanceof CommitOutcome.Unknown,
-          () -> outcome + ", and an entry " + (there ? "is" : "is not") + " there");
+          () -> outcome + ", and an entry " + (stored ? "is" : "is not") + " stored");
     }
     return outcomes.stream().anyMatch(outcome -> !(outcome instanceof CommitOutcome.Applied));
   }
 
-  private static Batch one(StoredTable table, EntryKey key, Bytes value) {
+  private static Batch singlePut(StoredTable table, EntryKey key, Bytes value) {
     return new Batch(
         WriteId.fresh(),
         List.of(table.at()),
@@ -204,10 +210,11 @@ public abstract class LifecycleContract extends ContractTest {
   }
 
   @Test
-  void aCallPastItsDeadlineChangesNothing() {
+  void rejectsCommitWithExpiredDeadline() {
     StoredTable table = createTable("Music");
-    Deadline passed = new Deadline(System.nanoTime() - 1);
-    CommitOutcome outcome = Commits.commit(storage(), one(table, key("p", "a"), text("x")), passed);
+    Deadline expired = new Deadline(System.nanoTime() - 1);
+    CommitOutcome outcome =
+        Commits.commit(storage(), singlePut(table, key("p", "a"), text("x")), expired);
     assertInstanceOf(CommitOutcome.Transient.class, outcome);
     assertEquals(null, value(table.at(), key("p", "a")));
   }

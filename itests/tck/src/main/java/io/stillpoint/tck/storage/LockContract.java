@@ -16,7 +16,8 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.tck.snapshot.ContractAssertions;
+import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.ContractTest;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -28,42 +29,42 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Keys that a writer keeps others from, or the declared absence of that. */
+/** Verifies key locks, or that a backend without them reports so. */
 @Tag("DDB-4")
 public abstract class LockContract extends ContractTest {
-  private static final EntryKey THERE = key("p", "there");
+  private static final EntryKey PRESENT = key("p", "there");
   private static final EntryKey ABSENT = key("p", "absent");
 
-  /** Long enough for a commit that nobody holds back. */
-  private static final Duration UNDISTURBED = Duration.ofMillis(300);
+  /** Long enough for an unblocked commit to finish. */
+  private static final Duration BLOCKED_WAIT = Duration.ofMillis(300);
 
   private StoredTable table;
 
   @BeforeEach
   void createTable() {
     table = createTable("Music");
-    put(table.at(), THERE, "old");
+    put(table.at(), PRESENT, "old");
   }
 
-  /** Both keys, for longer than a slow machine needs; where the backend cannot, the test ends. */
+  /** Locks both keys with a generous deadline. Skips the test if the backend has no key locks. */
   private KeyLock lock() {
     Optional<KeyLock> held =
         storage()
             .lock(
                 List.of(table.at()),
                 List.of(
-                    new ReadKey(table.id(), Spaces.ITEMS, THERE),
+                    new ReadKey(table.id(), Spaces.ITEMS, PRESENT),
                     new ReadKey(table.id(), Spaces.ITEMS, ABSENT)),
                 Deadline.after(Duration.ofSeconds(20)));
     assertEquals(
         backendUnderTest().locksKeys(),
         held.isPresent(),
-        "[DDB-4/lock-declared] a backend locks keys, or answers that it cannot, as it declares");
-    requireObservable(held.isPresent(), "keys that are held, since the backend holds none");
+        "[DDB-4/lock-declared] lock support matches BackendUnderTest.locksKeys()");
+    requireObservable(held.isPresent(), "key locks, which the backend does not support");
     return held.orElseThrow();
   }
 
-  private CompletableFuture<CommitOutcome> putByAnother(EntryKey key) {
+  private CompletableFuture<CommitOutcome> putConcurrently(EntryKey key) {
     return CompletableFuture.supplyAsync(
         () ->
             commit(
@@ -71,52 +72,56 @@ public abstract class LockContract extends ContractTest {
                 Change.put(table.id(), Spaces.ITEMS, key, Expectation.any(), text("theirs"))));
   }
 
-  private static void requireWaits(CompletableFuture<CommitOutcome> other, EntryKey key)
+  private static void requireBlocked(CompletableFuture<CommitOutcome> other, EntryKey key)
       throws Exception {
     try {
-      CommitOutcome outcome = other.get(UNDISTURBED.toMillis(), TimeUnit.MILLISECONDS);
-      throw ContractAssertions.broken(
-          "DDB-4/locked", "nobody else changes a key that is held", outcome + " for " + key, null);
+      CommitOutcome outcome = other.get(BLOCKED_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+      throw ContractAssertions.violation(
+          "DDB-4/locked",
+          "another writer cannot change a locked key",
+          outcome + " for " + key,
+          null);
     } catch (TimeoutException e) {
-      // It waits.
+      // Expected: the other writer is blocked.
     }
   }
 
   @Test
-  void nobodyElseChangesKeysThatAreHeld() throws Exception {
-    for (EntryKey key : List.of(THERE, ABSENT)) {
+  void blocksOtherWritersOnLockedKeys() throws Exception {
+    for (EntryKey key : List.of(PRESENT, ABSENT)) {
       CompletableFuture<CommitOutcome> other;
       try (KeyLock held = lock()) {
-        Entry there = read(table.at(), Spaces.ITEMS, THERE);
+        Entry present = read(table.at(), Spaces.ITEMS, PRESENT);
         Entry absent = read(table.at(), Spaces.ITEMS, ABSENT);
         assertEquals(
-            Arrays.asList(there, absent),
+            Arrays.asList(present, absent),
             held.entries(),
-            "[DDB-4/lock-read] the keys' entries are what is there");
-        other = putByAnother(key);
-        requireWaits(other, key);
+            "[DDB-4/lock-read] the lock returns the current entries");
+        other = putConcurrently(key);
+        requireBlocked(other, key);
         Change ours =
             Change.put(
                 table.id(),
                 Spaces.ITEMS,
                 key,
-                Expectation.unchanged(key.equals(THERE) ? there : absent),
+                Expectation.unchanged(key.equals(PRESENT) ? present : absent),
                 text("ours"));
         assertInstanceOf(
             CommitOutcome.Applied.class,
             held.commit(new Batch(WriteId.fresh(), List.of(table.at()), List.of(ours))),
-            "[DDB-4/lock-commit] whoever holds a key is not overtaken");
+            "[DDB-4/lock-commit] the lock holder commits first");
       }
       assertInstanceOf(CommitOutcome.Applied.class, other.get(20, TimeUnit.SECONDS));
-      assertEquals("theirs", value(table.at(), key), "the one that waited was later");
+      assertEquals("theirs", value(table.at(), key), "the blocked writer commits last");
     }
   }
 
   @Test
-  void keysAreLetGoOfWithoutACommit() throws Exception {
+  void releasesKeysOnClose() throws Exception {
     try (KeyLock held = lock()) {
       assertFalse(held.entries().isEmpty());
     }
-    assertInstanceOf(CommitOutcome.Applied.class, putByAnother(THERE).get(20, TimeUnit.SECONDS));
+    assertInstanceOf(
+        CommitOutcome.Applied.class, putConcurrently(PRESENT).get(20, TimeUnit.SECONDS));
   }
 }

@@ -22,6 +22,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.tck.harness.ContractTest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -33,13 +34,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Ranges against a sorted map of the same entries, with every bound in every direction. */
+/**
+ * Verifies range reads, bulk loads and size measurement against a sorted map of the same random
+ * entries.
+ */
 @Tag("DDB-3")
 public abstract class RangeContract extends ContractTest {
   private static final int[] OCTETS = {0x00, 0x01, 0x61, 0x7F, 0x80, 0xFE, 0xFF};
 
-  /** Enough for a backend to load them in the way that it has for many. */
-  private static final int MANY = 1_500;
+  /** Enough entries to trigger a backend's bulk load path. */
+  private static final int BULK_LOAD_SIZE = 1_500;
 
   private final long seed = Long.getLong("stillpoint.seed", System.nanoTime());
   private final Random random = new Random(seed);
@@ -51,7 +55,7 @@ public abstract class RangeContract extends ContractTest {
     table = createTable("Ranges");
     WriteId id = WriteId.fresh();
     for (int i = 0; i < 400; i++) {
-      EntryKey key = new EntryKey(octets(1), octets(0));
+      EntryKey key = new EntryKey(randomBytes(1), randomBytes(0));
       Bytes json = Bytes.wrap(new byte[random.nextInt(60)]);
       model.put(key, new Entry(key, id, ItemEntry.value(key, json.length() + 7, json)));
     }
@@ -60,15 +64,15 @@ public abstract class RangeContract extends ContractTest {
     storage().load(table.at(), Spaces.ITEMS, shuffled, defaultDeadline());
   }
 
-  private Bytes octets(int least) {
-    byte[] bytes = new byte[least + random.nextInt(3)];
+  private Bytes randomBytes(int minLength) {
+    byte[] bytes = new byte[minLength + random.nextInt(3)];
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = (byte) OCTETS[random.nextInt(OCTETS.length)];
     }
     return Bytes.wrap(bytes);
   }
 
-  private String replay(Object subject) {
+  private String withSeed(Object subject) {
     return subject + "; replay with -Dstillpoint.seed=" + seed;
   }
 
@@ -98,89 +102,92 @@ public abstract class RangeContract extends ContractTest {
   }
 
   @Test
-  void aPartitionsRangeIsWhatItsBoundsSay() {
+  void honorsBoundsWithinPartition() {
     for (int i = 0; i < 600; i++) {
-      Bytes partition = random.nextInt(8) == 0 ? octets(1) : model.ceilingKey(anyKey()).partition();
-      SortRange sorts = new SortRange(octets(0), random.nextBoolean() ? null : octets(0));
+      Bytes partition =
+          random.nextInt(8) == 0 ? randomBytes(1) : model.ceilingKey(anyKey()).partition();
+      SortRange sorts = new SortRange(randomBytes(0), random.nextBoolean() ? null : randomBytes(0));
       KeyRange.OfPartition range = new KeyRange.OfPartition(partition, sorts, random.nextBoolean());
       List<Entry> expected = expected(range);
-      int most = 1 + random.nextInt(6);
-      Page page = range(range, most);
+      int limit = 1 + random.nextInt(6);
+      Page page = range(range, limit);
       assertEquals(
-          expected.subList(0, Math.min(most, expected.size())),
+          expected.subList(0, Math.min(limit, expected.size())),
           page.entries(),
-          replay("[DDB-3/range] a range is from its first bound to before its second: " + range));
-      if (expected.size() > most) {
-        assertTrue(page.more(), () -> replay("[DDB-3/range] more entries follow " + range));
-      } else if (expected.size() < most) {
-        assertFalse(page.more(), () -> replay("[DDB-3/range] no more entries follow " + range));
+          withSeed(
+              "[DDB-3/range] a range includes its lower bound and excludes its upper bound: "
+                  + range));
+      if (expected.size() > limit) {
+        assertTrue(page.more(), () -> withSeed("[DDB-3/range] more entries follow " + range));
+      } else if (expected.size() < limit) {
+        assertFalse(page.more(), () -> withSeed("[DDB-3/range] no more entries follow " + range));
       }
     }
   }
 
   private EntryKey anyKey() {
-    EntryKey key = new EntryKey(octets(1), octets(0));
+    EntryKey key = new EntryKey(randomBytes(1), randomBytes(0));
     return model.ceilingKey(key) == null ? model.firstKey() : key;
   }
 
   @Test
-  void pagesOfASpaceTogetherAreTheSpace() {
-    for (int most : new int[] {1, 3, 7, 399, 400, 1000}) {
+  void coversSpaceWithPages() {
+    for (int limit : new int[] {1, 3, 7, 399, 400, 1000}) {
       assertEquals(
           new ArrayList<>(model.values()),
-          walk(null, most),
-          replay("[DDB-3/pages] pages of at most " + most + " entries are the space"));
+          scan(null, limit),
+          withSeed("[DDB-3/pages] pages of at most " + limit + " entries cover the space"));
     }
   }
 
   @Test
-  void aSpacesRangeBeginsWhereItIsTold() {
+  void startsScanAtGivenKey() {
     for (int i = 0; i < 100; i++) {
-      EntryKey from = new EntryKey(octets(1), octets(0));
+      EntryKey from = new EntryKey(randomBytes(1), randomBytes(0));
       List<Entry> expected = new ArrayList<>(model.tailMap(from, true).values());
       assertEquals(
           expected.subList(0, Math.min(5, expected.size())),
           range(new KeyRange.OfSpace(from, null), 5).entries(),
-          replay(from));
+          withSeed(from));
     }
   }
 
   @Test
-  void segmentsPartTheSpace() {
+  void splitsSpaceIntoDisjointSegments() {
     for (int total : new int[] {1, 2, 3, 10}) {
       Set<Entry> seen = new HashSet<>();
       for (int number = 0; number < total; number++) {
         KeyRange.Segment segment = new KeyRange.Segment(number, total);
-        for (Entry entry : walk(segment, 5)) {
+        for (Entry entry : scan(segment, 5)) {
           assertTrue(
               segment.contains(EntryHeader.segmentHash(entry.key().partition())),
-              () -> replay(segment));
-          assertTrue(seen.add(entry), () -> replay("an entry in two segments"));
+              () -> withSeed(segment));
+          assertTrue(seen.add(entry), () -> withSeed("an entry in two segments"));
         }
       }
-      assertEquals(new HashSet<>(model.values()), seen, replay(total));
+      assertEquals(new HashSet<>(model.values()), seen, withSeed(total));
     }
   }
 
-  private List<Entry> walk(KeyRange.Segment segment, int most) {
+  private List<Entry> scan(KeyRange.Segment segment, int limit) {
     List<Entry> entries = new ArrayList<>();
     EntryKey from = null;
     while (true) {
-      Page page = range(new KeyRange.OfSpace(from, segment), most);
+      Page page = range(new KeyRange.OfSpace(from, segment), limit);
       assertTrue(
-          page.entries().size() <= most,
-          "[DDB-3/page-entries] a page has at most the entries asked for");
+          page.entries().size() <= limit,
+          "[DDB-3/page-entries] a page has at most maxEntries entries");
       entries.addAll(page.entries());
       if (!page.more()) {
         return entries;
       }
-      assertFalse(page.entries().isEmpty(), "a page that says more follow has an entry");
+      assertFalse(page.entries().isEmpty(), "a page with more=true is not empty");
       from = page.entries().get(page.entries().size() - 1).key().next();
     }
   }
 
   @Test
-  void aPageEndsAfterTheEntryThatReachesItsBytes() {
+  void endsPageAtByteLimit() {
     List<Entry> all = new ArrayList<>(model.values());
     for (long maxBytes : new long[] {1, 50, 200, 2000}) {
       Page page = range(new KeyRange.OfSpace(null, null), 1000, maxBytes, Fetch.VALUES);
@@ -196,13 +203,13 @@ public abstract class RangeContract extends ContractTest {
       assertEquals(
           all.subList(0, entries),
           page.entries(),
-          replay("[DDB-3/page-bytes] a page ends after the entry that reaches " + maxBytes));
-      assertEquals(entries < all.size(), page.more(), replay(maxBytes + " bytes"));
+          withSeed("[DDB-3/page-bytes] a page ends after the entry that reaches " + maxBytes));
+      assertEquals(entries < all.size(), page.more(), withSeed(maxBytes + " bytes"));
     }
   }
 
   @Test
-  void fetchSaysHowMuchOfAValueComes() {
+  void truncatesValuesByFetchMode() {
     KeyRange all = new KeyRange.OfSpace(null, null);
     for (Entry entry : range(all, 1000, 1 << 20, Fetch.KEYS).entries()) {
       assertEquals(Bytes.EMPTY, entry.value());
@@ -216,30 +223,30 @@ public abstract class RangeContract extends ContractTest {
   }
 
   @Test
-  void anEmptyRangeIsAnEmptyPage() {
+  void returnsEmptyPageForEmptyRange() {
     KeyRange nothing =
         new KeyRange.OfPartition(Bytes.utf8("no such partition"), SortRange.ALL, false);
     assertEquals(new Page(List.of(), false), range(nothing, 10));
   }
 
   @Test
-  void aStaleRevisionIsRefused() {
+  void rejectsRangeWithStaleRevision() {
     StoredTable altered =
         storage()
             .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
-    StaleRevisionException refusal =
+    StaleRevisionException thrown =
         assertThrows(
             StaleRevisionException.class,
             () -> range(new KeyRange.OfSpace(null, null), 10),
-            "[DDB-3/fence] a range that was planned under an older revision is refused");
+            "[DDB-3/fence] a range read with an old revision is rejected");
     assertEquals(
         altered.revision(),
-        refusal.currentRevision(),
-        "[DDB-3/fence] the refusal names the current revision");
+        thrown.currentRevision(),
+        "[DDB-3/fence] the error reports the current revision");
   }
 
   @Test
-  void aRangeSeesWhatWasAcknowledged() {
+  void includesAcknowledgedWriteInRange() {
     EntryKey key = key("new", "");
     apply(table.at(), Change.put(table.id(), Spaces.ITEMS, key, Expectation.absent(), text("x")));
     KeyRange range = new KeyRange.OfPartition(key.partition(), SortRange.ALL, true);
@@ -252,7 +259,7 @@ public abstract class RangeContract extends ContractTest {
     assertEquals(
         new SpaceSize(model.size(), bytes),
         storage().measure(table.at(), Spaces.ITEMS, defaultDeadline()),
-        replay("measure"));
+        withSeed("measure"));
     assertEquals(
         new SpaceSize(0, 0), storage().measure(table.at(), Spaces.TOKENS, defaultDeadline()));
   }
@@ -267,13 +274,13 @@ public abstract class RangeContract extends ContractTest {
   }
 
   @Test
-  void aLoadOfManyReplacesThoseThatAreThere() {
+  void bulkLoadReplacesExistingEntries() {
     List<Entry> loaded = new ArrayList<>();
     for (Entry old : model.values()) {
       loaded.add(new Entry(old.key(), WriteId.fresh(), ItemEntry.value(old.key(), 1, text("n"))));
     }
     EntryKey first = model.firstKey();
-    while (loaded.size() < MANY) {
+    while (loaded.size() < BULK_LOAD_SIZE) {
       EntryKey key =
           new EntryKey(first.partition(), first.sort().concat(text("new" + loaded.size())));
       loaded.add(new Entry(key, WriteId.fresh(), ItemEntry.value(key, 1, text("n"))));
@@ -284,6 +291,6 @@ public abstract class RangeContract extends ContractTest {
     assertEquals(
         new ArrayList<>(model.values()),
         range(new KeyRange.OfSpace(null, null), 10_000).entries(),
-        replay("[DDB-3/load] a load replaces what is there and adds the rest"));
+        withSeed("[DDB-3/load] load replaces existing entries and adds new ones"));
   }
 }

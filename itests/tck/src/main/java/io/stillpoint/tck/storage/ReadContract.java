@@ -14,6 +14,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.tck.harness.ContractTest;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -24,11 +25,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reads by key. */
+/** Verifies blocking and asynchronous reads by key. */
 @Tag("DDB-2")
 public abstract class ReadContract extends ContractTest {
   @Test
-  void entriesComeInTheOrderOfTheKeysAndNullWhereThereIsNone() {
+  void returnsEntriesInRequestOrder() {
     StoredTable table = createTable("Music");
     StoredTable other = createTable("Other");
     put(table.at(), key("p", "b"), "b");
@@ -51,7 +52,7 @@ public abstract class ReadContract extends ContractTest {
   }
 
   @Test
-  void partitionAndSortDoNotRunTogether() {
+  void distinguishesPartitionFromSortBytes() {
     StoredTable table = createTable("Music");
     EntryKey one = new EntryKey(Bytes.wrap(new byte[] {'a', 0}), Bytes.wrap(new byte[] {'b'}));
     EntryKey two = new EntryKey(Bytes.wrap(new byte[] {'a'}), Bytes.wrap(new byte[] {0, 'b'}));
@@ -63,41 +64,41 @@ public abstract class ReadContract extends ContractTest {
   }
 
   @Test
-  void aStaleRevisionIsRefusedAndNamesTheCurrentOne() {
+  void rejectsReadWithStaleRevision() {
     StoredTable table = createTable("Music");
     put(table.at(), key("p", "a"), "a");
     StoredTable altered =
         storage()
             .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
-    StaleRevisionException refusal =
+    StaleRevisionException thrown =
         assertThrows(
             StaleRevisionException.class,
             () -> value(table.at(), key("p", "a")),
-            "[DDB-5/read-fence] a read that was planned under an older revision is refused");
-    assertEquals(altered.revision(), refusal.currentRevision());
+            "[DDB-5/read-fence] a read with an old revision is rejected");
+    assertEquals(altered.revision(), thrown.currentRevision());
     assertEquals("a", value(altered.at(), key("p", "a")));
   }
 
   @Test
-  void anUnknownTableIsStale() {
+  void reportsUnknownTableAsStale() {
     TableRevision unknown = new TableRevision(TableId.random(), 1);
-    StaleRevisionException refusal =
+    StaleRevisionException thrown =
         assertThrows(StaleRevisionException.class, () -> value(unknown, key("p", "a")));
-    assertEquals(0, refusal.currentRevision());
+    assertEquals(0, thrown.currentRevision());
   }
 
-  /** Where the backend can begin a read and answer later. */
+  /** Checks nothing if the backend declines asynchronous reads. */
   @Test
-  void aReadThatWasBegunEndsAsOneThatWasWaitedFor() throws Exception {
+  void asyncReadMatchesBlockingRead() throws Exception {
     StoredTable table = createTable("Music");
     put(table.at(), key("p", "a"), "a");
     for (String sort : List.of("a", "none")) {
-      Optional<CompletionStage<List<Entry>>> begun = begin(table.at(), key("p", sort));
-      if (begun.isPresent()) {
+      Optional<CompletionStage<List<Entry>>> pending = begin(table.at(), key("p", sort));
+      if (pending.isPresent()) {
         assertEquals(
             Collections.singletonList(read(table.at(), Spaces.ITEMS, key("p", sort))),
-            begun.get().toCompletableFuture().get(20, TimeUnit.SECONDS),
-            "[DDB-2/begun] a read that was begun has the answer of one that was waited for");
+            pending.get().toCompletableFuture().get(20, TimeUnit.SECONDS),
+            "[DDB-2/begun] beginRead returns the same entries as read");
       }
     }
     StoredTable altered =
@@ -105,14 +106,14 @@ public abstract class ReadContract extends ContractTest {
             .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
     Optional<CompletionStage<List<Entry>>> stale = begin(table.at(), key("p", "a"));
     if (stale.isPresent()) {
-      ExecutionException refusal =
+      ExecutionException thrown =
           assertThrows(
               ExecutionException.class,
               () -> stale.get().toCompletableFuture().get(20, TimeUnit.SECONDS),
-              "[DDB-5/begun-fence] and is refused under an older revision, through its stage");
+              "[DDB-5/begun-fence] beginRead reports an old revision through its stage");
       assertEquals(
           altered.revision(),
-          assertInstanceOf(StaleRevisionException.class, refusal.getCause()).currentRevision());
+          assertInstanceOf(StaleRevisionException.class, thrown.getCause()).currentRevision());
     }
   }
 

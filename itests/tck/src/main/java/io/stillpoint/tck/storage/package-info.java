@@ -1,7 +1,5 @@
 /**
- * The contract tests of {@code io.stillpoint.api.storage} and {@code
- * io.stillpoint.api.coordination}: small abstract classes by topic, each usable alone. A backend's
- * test extends the ones it wants and says in {@link io.stillpoint.tck.storage.BackendUnderTest} how
- * to open an instance.
+ * Contract tests for {@code io.stillpoint.api.storage}. Each abstract class covers one topic and
+ * can be extended on its own.
  */
 package io.stillpoint.tck.storage;

@@ -7,8 +7,8 @@ final class BatchMutants {
   private static final String FILE = "SqliteFileContractTest$";
   private static final String SYNC = "SqliteSyncTest#syncsCommitBeforeAcknowledging";
   private static final String COMMITS = FILE + "Commits#";
-  private static final String RANGE = FILE + "Ranges#aPartitionsRangeIsWhatItsBoundsSay";
-  private static final String PAGES = FILE + "Ranges#pagesOfASpaceTogetherAreTheSpace";
+  private static final String RANGE = FILE + "Ranges#honorsBoundsWithinPartition";
+  private static final String PAGES = FILE + "Ranges#coversSpaceWithPages";
   private static final String CHECK = "check(connection, i, changes.get(i), old, failed);";
 
   private BatchMutants() {}
@@ -17,7 +17,7 @@ final class BatchMutants {
     return List.of(
         Mutant.of(
                 "lost savepoint",
-                COMMITS + "aBatchThatFailsHalfwayHasWrittenNothing",
+                COMMITS + "rollsBackBatchThatFailsPartway",
                 "DDB-4/failed-halfway")
             .edit(
                 "database/Writer.java",
@@ -25,7 +25,7 @@ final class BatchMutants {
                 "boolean savepoint = false;"),
         Mutant.of(
                 "acknowledged before the commit",
-                FILE + "Concurrent#whatWasAcknowledgedIsSeenByTheNextRead",
+                FILE + "Concurrent#readsEveryAcknowledgedWrite",
                 "DDB-12/acknowledged-is-seen")
             .edit(
                 "database/Writer.java",
@@ -48,7 +48,7 @@ final class BatchMutants {
             .edit("database/Writer.java", "log.left() >= LOG_BYTES && ", "false && "),
         Mutant.of(
                 "stale revision accepted by a batch",
-                FILE + "Catalogs#aBatchUnderAnOlderRevisionIsStaleAndWritesNothing",
+                FILE + "Catalogs#rejectsBatchWithStaleRevision",
                 "DDB-5/fence")
             .edit(
                 "storage/CommitBatch.java",
@@ -56,7 +56,7 @@ final class BatchMutants {
                 "row == null ? planned.fence(null) : row.table().at().fence(row.table());"),
         Mutant.of(
                 "stale revision accepted by a read",
-                FILE + "Reads#aStaleRevisionIsRefusedAndNamesTheCurrentOne",
+                FILE + "Reads#rejectsReadWithStaleRevision",
                 "DDB-5/read-fence")
             .edit(
                 "storage/PointReads.java",
@@ -68,7 +68,7 @@ final class BatchMutants {
                 "if (rows.getLong(1) < 0 || "),
         Mutant.of(
                 "a read's fence before its transaction alone",
-                FILE + "Reads#aStaleRevisionIsRefusedAndNamesTheCurrentOne",
+                FILE + "Reads#rejectsReadWithStaleRevision",
                 "DDB-5/read-fence")
             .edit(
                 "storage/PointReads.java",
@@ -78,7 +78,7 @@ final class BatchMutants {
                 "the look at the catalog only spares the statement, which checks the fence itself"),
         Mutant.of(
                 "stale revision accepted by alter",
-                FILE + "Catalogs#alterRefusesAStaleRevisionAndChangesNothing",
+                FILE + "Catalogs#rejectsAlterWithStaleRevision",
                 "COORD-1/alter")
             .edit(
                 "storage/TableOperations.java",
@@ -86,7 +86,7 @@ final class BatchMutants {
                 "row.table().altered(Math.max(expected, row.table().revision()), "),
         Mutant.of(
                 "a deletion whatever the revision",
-                FILE + "Catalogs#aDeletionRefusesAStaleRevisionAndChangesNothing",
+                FILE + "Catalogs#rejectsDeleteWithStaleRevision",
                 "COORD-1/delete")
             .edit(
                 "storage/TableOperations.java",
@@ -94,7 +94,7 @@ final class BatchMutants {
                 "deleting(table.revision())"),
         Mutant.of(
                 "alter does not raise the revision",
-                FILE + "Catalogs#aBatchUnderAnOlderRevisionIsStaleAndWritesNothing",
+                FILE + "Catalogs#rejectsBatchWithStaleRevision",
                 "DDB-5/fence")
             .edit(
                 "storage/TableOperations.java",
@@ -103,16 +103,14 @@ final class BatchMutants {
                     + " altered.state(), altered.spaces(), document);\n"
                     + "    Set<Relation> before = row.relations();"),
         Mutant.of(
-                "write id not checked",
-                COMMITS + "aWriteIdHoldsOnlyForItsEntry",
-                "DDB-4/expectation")
+                "write id not checked", COMMITS + "matchesOnlyCurrentWriteId", "DDB-4/expectation")
             .edit(
                 "storage/CommitBatch.java",
                 "return change.expectation().isMetBy(current);",
                 "return change.expectation() != Expectation.absent() || current == null;"),
         Mutant.of(
                 "absence not checked",
-                COMMITS + "absentHoldsOnlyWhereThereIsNoEntry",
+                COMMITS + "failsAbsentExpectationOnExistingEntry",
                 "DDB-4/expectation")
             .edit(
                 "storage/CommitBatch.java",
@@ -121,7 +119,7 @@ final class BatchMutants {
                     + " || change.expectation().isMetBy(current);"),
         Mutant.of(
                 "delete and recreate seen as unchanged",
-                COMMITS + "deleteAndRecreateDoesNotLookUnchanged",
+                COMMITS + "detectsDeleteAndRecreate",
                 "DDB-4/recreated")
             .edit(
                 "storage/Rows.java",
@@ -130,7 +128,7 @@ final class BatchMutants {
                     + "value.hashCode()).putLong(1).array());"),
         Mutant.of(
                 "a write id of the backend's own",
-                COMMITS + "aPutCarriesTheIdOfItsAttempt",
+                COMMITS + "storesWriteIdOfBatch",
                 "DDB-4/write-id")
             .edit(
                 "storage/Rows.java",
@@ -138,7 +136,7 @@ final class BatchMutants {
                 "put.setBytes(2, WriteId.fresh().bytes().array());"),
         Mutant.of(
                 "index entry outside the batch",
-                COMMITS + "aRefusedBatchLeavesNoIndexEntry",
+                COMMITS + "writesNoIndexEntryForRejectedBatch",
                 "DDB-5/in-the-batch")
             .edit(
                 "storage/CommitBatch.java",
@@ -148,7 +146,7 @@ final class BatchMutants {
                     + CHECK),
         Mutant.of(
                 "written before all is checked",
-                COMMITS + "oneFailedExpectationRefusesAll",
+                COMMITS + "rejectsWholeBatchOnFailedExpectation",
                 "DDB-4/all-or-nothing")
             .edit(
                 "storage/CommitBatch.java",
@@ -158,23 +156,20 @@ final class BatchMutants {
                     + "        write(connection, changes.get(i));\n      }"),
         Mutant.of(
                 "only the first failed expectation",
-                COMMITS + "oneFailedExpectationRefusesAll",
+                COMMITS + "rejectsWholeBatchOnFailedExpectation",
                 "DDB-4/every-expectation")
             .edit(
                 "storage/CommitBatch.java",
                 "for (int i = 0; i < changes.size(); i++) {",
                 "for (int i = 0; i < changes.size() && failed.isEmpty(); i++) {"),
-        Mutant.of(
-                "no limit of a batch",
-                COMMITS + "aBatchOverTheLimitIsRefusedBeforeItIsLookedAt",
-                "DDB-4/limit")
+        Mutant.of("no limit of a batch", COMMITS + "rejectsBatchOverLimit", "DDB-4/limit")
             .edit(
                 "storage/SqliteStorage.java",
                 "batch.requireWithin(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES);",
                 ""),
         Mutant.of(
                 "a refusal thrown instead of told by the stage",
-                COMMITS + "aBatchOverTheLimitIsRefusedBeforeItIsLookedAt",
+                COMMITS + "rejectsBatchOverLimit",
                 "DDB-12/through-the-stage")
             .edit(
                 "storage/SqliteStorage.java",
@@ -182,12 +177,12 @@ final class BatchMutants {
                 "throw e;"),
         Mutant.of(
                 "an aborted queue that nobody answers",
-                FILE + "Lifecycles#abortCompletesEveryCommitWithinASecond",
+                FILE + "Lifecycles#completesCommitsWithinOneSecondOfAbort",
                 "RT-4/commits-end")
             .edit("database/Writer.java", "task.notApplied(stopped);", ""),
         Mutant.of(
                 "late commits said to be refused, though they may go on",
-                FILE + "Lifecycles#everyCommitEndsSoonAfterItsDeadline",
+                FILE + "Lifecycles#completesCommitsSoonAfterDeadline",
                 "DDB-12/deadline-outcome")
             .edit(
                 "database/WriteTask.java",
@@ -196,7 +191,7 @@ final class BatchMutants {
             .edit("database/WriteTask.java", "if (deadline.hasPassed()) {", "if (false) {"),
         Mutant.of(
                 "a read of two instants",
-                FILE + "Concurrent#aReadIsOfOneInstant",
+                FILE + "Concurrent#readsMultipleKeysAtomically",
                 "DDB-11/one-instant")
             .edit(
                 "storage/PointReads.java",
@@ -205,7 +200,7 @@ final class BatchMutants {
                     + "    connection.execute(\"BEGIN\");"),
         Mutant.of(
                 "a row's revision used again after a delete",
-                FILE + "RevisionRows#aRevisionIsNeverUsedAgain",
+                FILE + "RevisionRows#neverReusesRowRevision",
                 "COORD-1/never-again")
             .edit(
                 "coordination/SqliteKeyValueStore.java",
@@ -213,7 +208,7 @@ final class BatchMutants {
                 "long next = expected + 1;"),
         Mutant.of(
                 "two active operations of one scope",
-                FILE + "IntentRows#aScopeHasOneActiveOperation",
+                FILE + "IntentRows#allowsOneActiveIntentPerScope",
                 "COORD-3/one-active")
             .edit(
                 "coordination/SqliteIntents.java",
@@ -245,7 +240,7 @@ final class BatchMutants {
                 "request.maxEntries() + 2L"),
         Mutant.of(
                 "a page ends before the entry that reaches its bytes",
-                FILE + "Ranges#aPageEndsAfterTheEntryThatReachesItsBytes",
+                FILE + "Ranges#endsPageAtByteLimit",
                 "DDB-3/page-bytes")
             .edit(
                 "storage/RangeReads.java",

@@ -10,12 +10,10 @@ final class CoordinationMutants {
   private static final String JOBS = "coordination/SqliteJobs.java";
   private static final String OWNERSHIP = "coordination/SqliteOwnership.java";
   private static final String PUBLICATIONS = "coordination/SqlitePublications.java";
-  private static final String LEASE = TEST + "Jobs#aLeaseIsKeptAndThenTheNextWorkerGoesOn";
+  private static final String LEASE = TEST + "Jobs#reassignsJobOnlyAfterLeaseExpires";
   private static final String DRAIN = TEST + "Jobs#workersCompleteEachJobOnce";
-  private static final String RESTORED =
-      TEST + "Recoveries#aRestoredDatabaseRefusesWhatWasIssuedAfterTheCopy";
-  private static final String REOPENED =
-      TEST + "Recoveries#anOpeningRaisesTheEpochAndFencesWhatWasIssued";
+  private static final String RESTORED = TEST + "Recoveries#fencesTokensIssuedAfterBackup";
+  private static final String REOPENED = TEST + "Recoveries#raisesEpochAndFencesTokensOnReopen";
 
   private CoordinationMutants() {}
 
@@ -23,27 +21,27 @@ final class CoordinationMutants {
     return List.of(
         Mutant.of(
                 "sources not compared",
-                TEST + "Published#aSourceThatMovedOnRefusesIt",
+                TEST + "Published#rejectsPublicationWithStaleSource",
                 "COORD-2/stale")
             .edit(PUBLICATIONS, "if (current != source.revision()) {", "if (current < -1) {"),
         Mutant.of(
                 "a source that is gone is not missed",
-                TEST + "Published#aSourceThatMovedOnRefusesIt",
+                TEST + "Published#rejectsPublicationWithStaleSource",
                 "COORD-2/gone")
             .edit(
                 PUBLICATIONS,
                 "if (current != source.revision()) {",
                 "if (current != 0 && current != source.revision()) {"),
-        Mutant.of("a part is lost", TEST + "Published#aPublicationAppearsWhole", "COORD-2/whole")
+        Mutant.of("a part is lost", TEST + "Published#publishesAllPartsAtomically", "COORD-2/whole")
             .edit(PUBLICATIONS, "for (int i = 0; i < parts", "for (int i = 1; i < parts"),
         Mutant.of(
                 "other content of a name is taken for the same",
-                TEST + "Published#aRepetitionFindsIt",
+                TEST + "Published#findsExistingPublicationOnRetry",
                 "COORD-2/conflict")
             .edit(PUBLICATIONS, "return there.digest().equals(wanted.digest())", "return true"),
         Mutant.of(
                 "sources are compared before the name",
-                TEST + "Published#aRepetitionFindsIt",
+                TEST + "Published#findsExistingPublicationOnRetry",
                 "COORD-2/existing")
             .edit(
                 PUBLICATIONS,
@@ -59,12 +57,12 @@ final class CoordinationMutants {
                     + "    if (there != null) {"),
         Mutant.of(
                 "no limit on a publication",
-                TEST + "Published#whatIsTooLargeIsRefusedBeforeAnyLook",
+                TEST + "Published#rejectsPublicationOverLimits",
                 "COORD-8/parts")
             .edit(PUBLICATIONS, "publication.requireWithinLimits();", ""),
         Mutant.of(
                 "a publication is compared in one change and made in the next",
-                TEST + "Published#noneAppearsAfterItsSourceMovedOn",
+                TEST + "Published#neverPublishesAfterSourceChanged",
                 "COORD-2/superseded")
             .edit(
                 PUBLICATIONS,
@@ -101,7 +99,7 @@ final class CoordinationMutants {
                     + "  }\n"),
         Mutant.of(
                 "a takeover replaces whoever is there",
-                TEST + "Owners#ofManyTakersOneWins",
+                TEST + "Owners#letsOneConcurrentTakeoverWin",
                 "COORD-4/one-wins")
             .edit(
                 OWNERSHIP,
@@ -109,7 +107,7 @@ final class CoordinationMutants {
                 "if (replaced == null && current.isPresent()) {"),
         Mutant.of(
                 "a begin replaces the owner",
-                TEST + "Owners#aResourceHasOneOwnerAtATime",
+                TEST + "Owners#allowsOneOwnerPerResource",
                 "COORD-4/begun-once")
             .edit(
                 OWNERSHIP,
@@ -117,12 +115,12 @@ final class CoordinationMutants {
                 "if (replaced != null && !current.equals(Optional.of(replaced))) {"),
         Mutant.of(
                 "an action is recorded without a look at the owner",
-                TEST + "Owners#aFormerOwnersActionsAreNotRecorded",
+                TEST + "Owners#rejectsActionsOfFormerOwner",
                 "COORD-4/fenced")
             .edit(OWNERSHIP, "if (!Tokens.holds(connection, token)) {", "if (value == null) {"),
         Mutant.of(
                 "the owner is looked at before the change that records",
-                TEST + "Owners#afterATakeoverNothingOfTheFormerOwnerIsRecorded",
+                TEST + "Owners#recordsNoStaleActionAfterTakeover",
                 "COORD-4/no-stale-action")
             .edit(
                 OWNERSHIP,
@@ -136,7 +134,7 @@ final class CoordinationMutants {
             .edit(OWNERSHIP, "if (!Tokens.holds(connection, token)) {", "if (value == null) {"),
         Mutant.of(
                 "an action is recorded as often as it is told",
-                TEST + "Owners#anActionIsRecordedOnce",
+                TEST + "Owners#recordsEachActionOnce",
                 "COORD-4/recorded-once")
             .edit(OWNERSHIP, "if (isRecorded(connection, token, action)) {", "if (false) {")
             .edit(
@@ -145,7 +143,7 @@ final class CoordinationMutants {
                 "\" CHECK (1))\""),
         Mutant.of(
                 "anybody publishes",
-                TEST + "Owners#whatAFormerOwnerStoresOutsideIsNeverPublished",
+                TEST + "Owners#rejectsPublicationByFormerOwner",
                 "COORD-4/publish-fenced")
             .edit(
                 PUBLICATIONS,
@@ -153,7 +151,7 @@ final class CoordinationMutants {
                 "if (false) {"),
         Mutant.of(
                 "a job that was given back is still its owner's",
-                TEST + "Owners#theTokenOfAJobIsFencedByTheNextClaim",
+                TEST + "Owners#fencesJobTokenOnNextClaim",
                 "COORD-4/job-released")
             .edit(
                 "coordination/FencingTokens.java",
@@ -199,12 +197,12 @@ final class CoordinationMutants {
                 JOBS, "-> { if (!Tokens.holds(connection, token)) {", "-> { if (token == null) {"),
         Mutant.of(
                 "progress that leaves the lease as it is",
-                TEST + "Jobs#progressBeginsTheLeaseAnew",
+                TEST + "Jobs#renewsLeaseOnCheckpoint",
                 "COORD-5/lease-anew")
             .edit(JOBS, "update.setLong(2, lease.toMillis());", "update.setLong(2, 0);"),
         Mutant.of(
                 "a done job's id is free again",
-                TEST + "Jobs#anIdNamesOneJobForEver",
+                TEST + "Jobs#rejectsDuplicateJobId",
                 "COORD-5/one-job-for-ever")
             .edit(
                 JOBS,
@@ -212,19 +210,19 @@ final class CoordinationMutants {
                 "ON CONFLICT (id) DO UPDATE SET state = 'READY' WHERE state = 'DONE'"),
         Mutant.of(
                 "a forgotten job leaves its actions",
-                TEST + "Jobs#whatIsDoneLongEnoughIsForgottenWithItsActions",
+                TEST + "Jobs#purgesOldJobsWithTheirActions",
                 "COORD-5/actions-forgotten")
             .edit(JOBS, "                actions.executeUpdate();\n", ""),
         Mutant.of("the mark outside is not looked at", RESTORED, "COORD-7/above-all")
             .edit("database/RecoveryEpoch.java", "mark == null ? 0 : mark.read()", "0"),
         Mutant.of(
                 "a former owner forgets actions",
-                TEST + "Owners#whatTheOwnerNeedsNoMoreIsForgotten",
+                TEST + "Owners#purgesActionsForCurrentOwnerOnly",
                 "COORD-4/forget-fenced")
             .edit(OWNERSHIP, "if (!held) {", "if (token == null) {"),
         Mutant.of(
                 "a forgotten publication's parts stay",
-                TEST + "Published#aForgottenPublicationLeavesNothing",
+                TEST + "Published#deletesPublicationWithPartsAndSources",
                 "COORD-2/forgotten-whole")
             .edit(
                 PUBLICATIONS,
@@ -247,7 +245,7 @@ final class CoordinationMutants {
             .edit(JOBS, "epoch < (SELECT number", "epoch > (SELECT number"),
         Mutant.of(
                 "a token's number instead of its id",
-                TEST + "Recoveries#aRestoredFolderRefusesTokensOfTheSameEpochAndGeneration",
+                TEST + "Recoveries#fencesLostTokensWhenEpochRepeats",
                 "COORD-7/same-epoch-fenced")
             .edit(
                 "coordination/FencingTokens.java",

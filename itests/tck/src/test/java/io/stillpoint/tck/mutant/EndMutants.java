@@ -5,9 +5,8 @@ import java.util.List;
 /** Snapshots that end wrongly, or leave something behind: permits, errors, limits. */
 final class EndMutants {
   private static final String FILE = "SqliteFileSnapshotTest$";
-  private static final String FAILED =
-      FILE + "Releases#aFailedFetchEndsTheStreamOnceAndReleasesAll";
-  private static final String LIMIT = FILE + "Refusals#overTheLimitAnOpenIsRefusedAtOnce";
+  private static final String FAILED = FILE + "Releases#throwsOnceAndReleasesOnFailedFetch";
+  private static final String LIMIT = FILE + "Refusals#failsFastWithoutFreePermit";
   private static final String SNAPSHOT = "support/snapshot/PagedSnapshot.java";
 
   /** Ends a snapshot whose backend has not done so itself. */
@@ -23,7 +22,7 @@ final class EndMutants {
     return List.of(
         Mutant.of(
                 "permit kept by a drained stream",
-                FILE + "Releases#aDrainedStreamHasReleasedAllWithItsLastItem",
+                FILE + "Releases#releasesPermitWithLastItem",
                 "SNAP-2/drained")
             .edit(
                 "snapshot/SqliteSnapshot.java",
@@ -31,7 +30,7 @@ final class EndMutants {
                 "if (how != End.DRAINED) {\n      instant.reader().end(why);\n    }"),
         Mutant.of(
                 "permit kept by a drained copy in memory",
-                "SqliteMemorySnapshotTest$Releases#aDrainedStreamHasReleasedAllWithItsLastItem",
+                "SqliteMemorySnapshotTest$Releases#releasesPermitWithLastItem",
                 "SNAP-2/drained")
             .edit(
                 "snapshot/SqliteSnapshot.java",
@@ -42,7 +41,7 @@ final class EndMutants {
             .edit(SNAPSHOT, FAILURE_ENDS, ""),
         Mutant.of(
                 "permit kept by a snapshot that was closed unread",
-                FILE + "Releases#aSnapshotThatIsNeverReadIsReleasedByClose",
+                FILE + "Releases#releasesUnreadSnapshotOnClose",
                 "SNAP-2/never-read")
             .edit(
                 "snapshot/SqliteSnapshot.java",
@@ -50,25 +49,25 @@ final class EndMutants {
                 "if (how != End.CLOSED) {\n      instant.reader().end(why);\n    }"),
         Mutant.of(
                 "permit kept by a stream that was abandoned and closed",
-                FILE + "Releases#anAbandonedStreamIsReleasedByClose",
+                FILE + "Releases#releasesPartlyReadSnapshotOnClose",
                 "SNAP-2/abandoned")
             .edit(SNAPSHOT, "        PagedSnapshot.this.close();\n", ""),
         Mutant.of(
                 "permit kept by an open that was refused",
-                FILE + "Refusals#aMissingTable",
+                FILE + "Refusals#rejectsSnapshotOfMissingTable",
                 "SNAP-8/refused-open-keeps-nothing")
             .edit("snapshot/StandardReadViewFactory.java", "reader.end(\"it was not opened\");", "")
             .edit("snapshot/SqliteSnapshots.java", "slot.run();", ""),
         Mutant.of(
                 "permit given back by the instant alone when an open is refused",
-                FILE + "Refusals#aMissingTable",
+                FILE + "Refusals#rejectsSnapshotOfMissingTable",
                 "SNAP-8/refused-open-keeps-nothing")
             .edit("snapshot/SqliteSnapshots.java", "slot.run();", "")
             .survivesBecause(
                 "the instant's reader gives the slot back too: either alone is enough"),
         Mutant.of(
                 "the copy in memory gives its slot back at once",
-                "SqliteMemorySnapshotTest$Refusals#overTheLimitAnOpenIsRefusedAtOnce",
+                "SqliteMemorySnapshotTest$Refusals#failsFastWithoutFreePermit",
                 "SNAP-8/free")
             .edit(
                 "snapshot/SqliteSnapshots.java",
@@ -76,7 +75,7 @@ final class EndMutants {
                 "opened = !database.inMemory();"),
         Mutant.of(
                 "the end of another space's cursor ends the snapshot",
-                FILE + "Releases#aFurtherCursorKeepsTheSnapshotOpenAndItsCloseToo",
+                FILE + "Releases#keepsSnapshotOpenAfterIndexCursor",
                 "SNAP-2/entries-hold")
             .edit(
                 SNAPSHOT,
@@ -94,7 +93,7 @@ final class EndMutants {
             .edit("database/Slots.java", "held.merge(kind, 1, Integer::sum);", ""),
         Mutant.of(
                 "a table that is CREATING can be read",
-                FILE + "Refusals#aTableThatIsBeingCreated",
+                FILE + "Refusals#rejectsSnapshotOfCreatingTable",
                 "SNAP-6/in-use")
             .edit(
                 "snapshot/SqliteSnapshot.java",
@@ -102,7 +101,7 @@ final class EndMutants {
                 SnapshotMutants.withAlteredDocument("CREATING", "ACTIVE")),
         Mutant.of(
                 "another error for a missing table",
-                FILE + "Refusals#aMissingTable",
+                FILE + "Refusals#rejectsSnapshotOfMissingTable",
                 "SNAP-6/missing")
             .edit("snapshot/SqliteSnapshots.java", "if (row == null) {", "if (row.number() < 0) {"),
         Mutant.of("the error is thrown twice", FAILED, "SNAP-3/thrown-once")
@@ -113,11 +112,11 @@ final class EndMutants {
             .edit(SNAPSHOT, "told = true;\n        page = new ArrayDeque<>();\n", ""),
         Mutant.of("an error looks like the end", FAILED, "SNAP-3/error-shown")
             .edit(SNAPSHOT, "        throw e;\n", "        return null;\n"),
-        Mutant.of("a stop looks like the end", FILE + "Endings#theInstanceStops", "CONF-6/stop")
+        Mutant.of("a stop looks like the end", FILE + "Endings#endsAsDeclaredOnStop", "CONF-6/stop")
             .edit(SNAPSHOT, "        throw e;\n", "        return null;\n"),
         Mutant.of(
                 "an abort leaves snapshots open",
-                FILE + "Endings#theInstanceIsAborted",
+                FILE + "Endings#endsAsDeclaredOnAbort",
                 "CONF-6/abort")
             .edit(
                 "database/LongReaders.java",

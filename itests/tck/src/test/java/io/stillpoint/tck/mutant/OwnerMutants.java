@@ -13,7 +13,7 @@ final class OwnerMutants {
     return List.of(
         Mutant.of(
                 "a table that is DELETING is not found by a second delete",
-                DELETIONS + "deletingItAgainAnswersTheSameAndChangesNothing",
+                DELETIONS + "treatsRepeatedDeleteAsNoOp",
                 "DROP-6/again")
             .edit(
                 "storage/TableOperations.java",
@@ -22,7 +22,7 @@ final class OwnerMutants {
                     + "    if (row == null || row.table().state() == TableState.DELETING) {"),
         Mutant.of(
                 "a second delete answers that the table is gone",
-                DELETIONS + "deletingItAgainAnswersTheSameAndChangesNothing",
+                DELETIONS + "treatsRepeatedDeleteAsNoOp",
                 "DROP-6/again")
             .edit(
                 "storage/TableOperations.java",
@@ -30,7 +30,7 @@ final class OwnerMutants {
                 "return Answer.of(Optional.empty());"),
         Mutant.of(
                 "a delayed delete happens at once",
-                DELETIONS + "itIsShownUntilItIsGone",
+                DELETIONS + "describesAndListsDeletingTable",
                 "DROP-10/deferred")
             .edit(
                 "storage/SqliteStorage.java",
@@ -38,7 +38,7 @@ final class OwnerMutants {
                 "tables.delete(c, table, true)"),
         Mutant.of(
                 "a second owner by another class loader",
-                OWNERS + "anotherClassLoaderIsRefused",
+                OWNERS + "rejectsSecondClassLoader",
                 "DDB-12/one-loader")
             .edit(
                 "database/FileOwnership.java",
@@ -50,7 +50,7 @@ final class OwnerMutants {
                 "FileLock lock = channel.tryLock(System.nanoTime() & Long.MAX_VALUE, 1, false);"),
         Mutant.of(
                 "a refused class loader drops the owner's lock",
-                OWNERS + "anotherProcessIsRefusedAlsoAfterAClassLoaderWas",
+                OWNERS + "keepsLockAfterRejectingClassLoader",
                 "DDB-12/stays-owned")
             .edit(
                 "database/FileOwnership.java",
@@ -58,7 +58,7 @@ final class OwnerMutants {
                 "if (guard.isEmpty()) {"),
         Mutant.of(
                 "a second owner in another process",
-                OWNERS + "anotherProcessIsRefused",
+                OWNERS + "rejectsOpenFromSecondProcess",
                 "DDB-12/one-process")
             .edit(
                 "database/FileOwnership.java",
@@ -66,7 +66,7 @@ final class OwnerMutants {
                 "FileLock lock = channel.tryLock(System.nanoTime() & Long.MAX_VALUE, 1, false);"),
         Mutant.of(
                 "an owner that keeps the file",
-                OWNERS + "itIsFreeWhenItsOwnerHasClosed",
+                OWNERS + "releasesDatabaseOnClose",
                 "DDB-12/successor")
             .edit("database/DatabaseFile.java", "ownership.close();", ""));
   }

@@ -6,7 +6,7 @@ import java.util.List;
 final class PostgresBatchMutants {
   private static final String CONTRACT = "PostgresContractTest$";
   private static final String COMMITS = CONTRACT + "Commits#";
-  private static final String RANGE = CONTRACT + "Ranges#aPartitionsRangeIsWhatItsBoundsSay";
+  private static final String RANGE = CONTRACT + "Ranges#honorsBoundsWithinPartition";
   private static final String LOCKS = "io.stillpoint.postgres.storage.LocksTest#";
   private static final String FENCE = "io.stillpoint.postgres.storage.FenceTest#";
   private static final String LONG =
@@ -124,7 +124,7 @@ final class PostgresBatchMutants {
                 "later(put.outcome, commits -> commits.commit(put.batch, put.deadline));"),
         Mutant.ofPostgres(
                 "stale revision accepted by a batch",
-                CONTRACT + "Catalogs#aBatchUnderAnOlderRevisionIsStaleAndWritesNothing",
+                CONTRACT + "Catalogs#rejectsBatchWithStaleRevision",
                 "DDB-5/fence")
             .edit(
                 "storage/CommitBatch.java",
@@ -132,7 +132,7 @@ final class PostgresBatchMutants {
                 "if (fence.state() == null) {"),
         Mutant.ofPostgres(
                 "stale revision accepted by a read",
-                CONTRACT + "Reads#aStaleRevisionIsRefusedAndNamesTheCurrentOne",
+                CONTRACT + "Reads#rejectsReadWithStaleRevision",
                 "DDB-5/read-fence")
             .edit(
                 "catalog/Fence.java",
@@ -146,12 +146,12 @@ final class PostgresBatchMutants {
                 "\"DELETE FROM fence WHERE state <> ? AND table_id = ?\""),
         Mutant.ofPostgres(
                 "a batch that judges nothing",
-                COMMITS + "oneFailedExpectationRefusesAll",
+                COMMITS + "rejectsWholeBatchOnFailedExpectation",
                 "DDB-4/expectation")
             .edit("storage/CommitBatch.java", "if (!failed.isEmpty()) {", "if (failed == null) {"),
         Mutant.ofPostgres(
                 "a mismatch of the first failure alone",
-                COMMITS + "oneFailedExpectationRefusesAll",
+                COMMITS + "rejectsWholeBatchOnFailedExpectation",
                 "DDB-4/every-expectation")
             .edit(
                 "storage/CommitBatch.java",
@@ -159,7 +159,7 @@ final class PostgresBatchMutants {
                 "        if (failed.isEmpty()) {\n          failed.add(i);\n        }"),
         Mutant.ofPostgres(
                 "an upsert where an entry is expected",
-                COMMITS + "deleteAndRecreateDoesNotLookUnchanged",
+                COMMITS + "detectsDeleteAndRecreate",
                 "DDB-4/recreated")
             .edit(
                 "storage/SingleWrite.java",
@@ -167,7 +167,7 @@ final class PostgresBatchMutants {
                 "\" WHERE e.p = ? AND e.d = ? AND e.w <> ?\""),
         Mutant.ofPostgres(
                 "an id of its own for each entry",
-                COMMITS + "aPutCarriesTheIdOfItsAttempt",
+                COMMITS + "storesWriteIdOfBatch",
                 "DDB-4/write-id")
             .edit(
                 "storage/SingleWrite.java",
@@ -179,7 +179,7 @@ final class PostgresBatchMutants {
             .edit("storage/KeyBounds.java", "\" WHERE p >= ?\"", "\" WHERE p > ?\""),
         Mutant.ofPostgres(
                 "a page that does not end at its bytes",
-                CONTRACT + "Ranges#aPageEndsAfterTheEntryThatReachesItsBytes",
+                CONTRACT + "Ranges#endsPageAtByteLimit",
                 "DDB-3/page-bytes")
             .edit("storage/RangeReads.java", " || bytes >= request.maxBytes()", ""),
         Mutant.ofPostgres("an order by the prefix alone", LONG, "PG-10/order")
@@ -191,7 +191,7 @@ final class PostgresBatchMutants {
                 "Arrays.copyOf(MessageDigest.getInstance(\"SHA-256\").digest(NONE), DIGEST)"),
         Mutant.ofPostgres(
                 "two intents active in one scope",
-                CONTRACT + "IntentRows#aScopeHasOneActiveOperation",
+                CONTRACT + "IntentRows#allowsOneActiveIntentPerScope",
                 "COORD-3/one-active")
             .edit(
                 "database/Migrations.java",
@@ -199,7 +199,7 @@ final class PostgresBatchMutants {
                 "CREATE INDEX one_active_intent"),
         Mutant.ofPostgres(
                 "a revision that begins anew",
-                CONTRACT + "RevisionRows#aRevisionIsNeverUsedAgain",
+                CONTRACT + "RevisionRows#neverReusesRowRevision",
                 "COORD-1/never-again")
             .edit(
                 "coordination/PostgresKeyValueStore.java",
@@ -220,7 +220,7 @@ final class PostgresBatchMutants {
                 "return state(e).isEmpty()"),
         Mutant.ofPostgres(
                 "keys that are held, and changed by others",
-                CONTRACT + "Locks#nobodyElseChangesKeysThatAreHeld",
+                CONTRACT + "Locks#blocksOtherWritersOnLockedKeys",
                 "DDB-4/locked")
             .edit(
                 "storage/PostgresKeyLock.java",
@@ -228,7 +228,7 @@ final class PostgresBatchMutants {
                 "relation.key(key.key()), false);"),
         Mutant.ofPostgres(
                 "a load that leaves out what COPY refuses",
-                CONTRACT + "Ranges#aLoadOfManyReplacesThoseThatAreThere",
+                CONTRACT + "Ranges#bulkLoadReplacesExistingEntries",
                 "DDB-3/load")
             .edit(
                 "storage/BulkLoader.java",
@@ -239,7 +239,7 @@ final class PostgresBatchMutants {
                 LOST + "reportsNotAppliedWhenCommitNeverArrives",
                 "DDB-12/aborted")
             .edit(
-                "storage/Commits.java",
+                "harness/Commits.java",
                 "return \"aborted\".equals(status);",
                 "return status.isEmpty();"),
         Mutant.ofPostgres(
@@ -247,7 +247,7 @@ final class PostgresBatchMutants {
                 LOST + "neverReportsNotAppliedWhenResponseIsLost",
                 "DDB-12/committed")
             .edit(
-                "storage/Commits.java",
+                "harness/Commits.java",
                 "return \"aborted\".equals(status);",
                 "return !status.isEmpty();"));
   }

@@ -14,9 +14,8 @@ final class PostgresCoordinationMutants {
   private static final String PUBLICATIONS = "coordination/PostgresPublications.java";
   private static final String SOURCES = "coordination/SourceLocks.java";
   private static final String EPOCH = "database/RecoveryEpoch.java";
-  private static final String LEASE = TEST + "Jobs#aLeaseIsKeptAndThenTheNextWorkerGoesOn";
-  private static final String REOPENED =
-      TEST + "Recoveries#anOpeningRaisesTheEpochAndFencesWhatWasIssued";
+  private static final String LEASE = TEST + "Jobs#reassignsJobOnlyAfterLeaseExpires";
+  private static final String REOPENED = TEST + "Recoveries#raisesEpochAndFencesTokensOnReopen";
 
   private PostgresCoordinationMutants() {}
 
@@ -29,12 +28,12 @@ final class PostgresCoordinationMutants {
             .edit("database/ConnectionFactory.java", "      statement.execute(PROMISES);\n", ""),
         Mutant.ofPostgres(
                 "all of an owner's actions are forgotten at once",
-                TEST + "Owners#whatTheOwnerNeedsNoMoreIsForgotten",
+                TEST + "Owners#purgesActionsForCurrentOwnerOnly",
                 "COORD-4/forget-bounded")
             .edit(OWNERSHIP, "delete.setInt(4, limit);", "delete.setInt(4, limit + 10);"),
         Mutant.ofPostgres(
                 "a forgotten publication's parts stay",
-                TEST + "Published#aForgottenPublicationLeavesNothing",
+                TEST + "Published#deletesPublicationWithPartsAndSources",
                 "COORD-2/forgotten-whole")
             .edit(
                 PUBLICATIONS,
@@ -52,18 +51,18 @@ final class PostgresCoordinationMutants {
             .edit(SOURCES, "run(session, TAKE_ABSENT, absent);", ""),
         Mutant.ofPostgres(
                 "sources not compared",
-                TEST + "Published#aSourceThatMovedOnRefusesIt",
+                TEST + "Published#rejectsPublicationWithStaleSource",
                 "COORD-2/stale")
             .edit(SOURCES, "if (revision != source.revision()) {", "if (revision < 0) {"),
         Mutant.ofPostgres(
-                "a part is lost", TEST + "Published#aPublicationAppearsWhole", "COORD-2/whole")
+                "a part is lost", TEST + "Published#publishesAllPartsAtomically", "COORD-2/whole")
             .edit(
                 PUBLICATIONS,
                 "WITH ORDINALITY p (value, number)",
                 "WITH ORDINALITY p (value," + " number) WHERE number > 1"),
         Mutant.ofPostgres(
                 "other content of a name is taken for the same",
-                TEST + "Published#aRepetitionFindsIt",
+                TEST + "Published#findsExistingPublicationOnRetry",
                 "COORD-2/conflict")
             .edit(
                 PUBLICATIONS,
@@ -71,12 +70,12 @@ final class PostgresCoordinationMutants {
                 "publication != null"),
         Mutant.ofPostgres(
                 "no limit on a publication",
-                TEST + "Published#whatIsTooLargeIsRefusedBeforeAnyLook",
+                TEST + "Published#rejectsPublicationOverLimits",
                 "COORD-8/parts")
             .edit(PUBLICATIONS, "publication.requireWithinLimits();", ""),
         Mutant.ofPostgres(
                 "anybody publishes",
-                TEST + "Owners#whatAFormerOwnerStoresOutsideIsNeverPublished",
+                TEST + "Owners#rejectsPublicationByFormerOwner",
                 "COORD-4/publish-fenced")
             .edit(
                 PUBLICATIONS,
@@ -99,7 +98,7 @@ final class PostgresCoordinationMutants {
             .edit(TOKENS, "\" FOR NO KEY UPDATE\"", "\" FOR SHARE\""),
         Mutant.ofPostgres(
                 "a takeover replaces whoever is there",
-                TEST + "Owners#ofManyTakersOneWins",
+                TEST + "Owners#letsOneConcurrentTakeoverWin",
                 "COORD-4/one-wins")
             .edit(
                 OWNERSHIP,
@@ -107,7 +106,7 @@ final class PostgresCoordinationMutants {
                 "WHERE resource = ? AND (? <> '' OR owner = ? OR epoch = ? OR generation = ?)"),
         Mutant.ofPostgres(
                 "an action is recorded without a look at the token",
-                TEST + "Owners#aFormerOwnersActionsAreNotRecorded",
+                TEST + "Owners#rejectsActionsOfFormerOwner",
                 "COORD-4/fenced")
             .edit(
                 TOKENS,
@@ -115,7 +114,7 @@ final class PostgresCoordinationMutants {
                 "\" FROM owners WHERE resource = ? AND ? <> '' AND epoch = \" + EPOCH"),
         Mutant.ofPostgres(
                 "a job that was given back is still its owner's",
-                TEST + "Owners#theTokenOfAJobIsFencedByTheNextClaim",
+                TEST + "Owners#fencesJobTokenOnNextClaim",
                 "COORD-4/job-released")
             .edit(TOKENS, "WHERE id = ? AND state = 'CLAIMED' AND", "WHERE id = ? AND"),
         Mutant.ofPostgres(
@@ -170,12 +169,12 @@ final class PostgresCoordinationMutants {
                     + " ''\""),
         Mutant.ofPostgres(
                 "progress that leaves the lease as it is",
-                TEST + "Jobs#progressBeginsTheLeaseAnew",
+                TEST + "Jobs#renewsLeaseOnCheckpoint",
                 "COORD-5/lease-anew")
             .edit(JOBS, "update.setLong(2, lease.toMillis());", "update.setLong(2, 0);"),
         Mutant.ofPostgres(
                 "a done job's id is free again",
-                TEST + "Jobs#anIdNamesOneJobForEver",
+                TEST + "Jobs#rejectsDuplicateJobId",
                 "COORD-5/one-job-for-ever")
             .edit(
                 JOBS,
@@ -183,12 +182,12 @@ final class PostgresCoordinationMutants {
                 "ON CONFLICT (id) DO UPDATE SET state = 'READY' WHERE jobs.state = 'DONE'"),
         Mutant.ofPostgres(
                 "a forgotten job leaves its actions",
-                TEST + "Jobs#whatIsDoneLongEnoughIsForgottenWithItsActions",
+                TEST + "Jobs#purgesOldJobsWithTheirActions",
                 "COORD-5/actions-forgotten")
             .edit(JOBS, "a.subject = old.id", "a.subject = old.id || '-'"),
         Mutant.ofPostgres(
                 "the mark outside is not looked at",
-                TEST + "Recoveries#aRestoredDatabaseRefusesWhatWasIssuedAfterTheCopy",
+                TEST + "Recoveries#fencesTokensIssuedAfterBackup",
                 "COORD-7/above-all")
             .edit(EPOCH, "mark == null ? 0 : mark.read()", "0"),
         Mutant.ofPostgres("the epoch is raised by nobody who is alone", REOPENED, "COORD-7/rises")
@@ -225,7 +224,7 @@ final class PostgresCoordinationMutants {
             .edit(JOBS, "AND epoch < \"\n", "AND epoch > \"\n"),
         Mutant.ofPostgres(
                 "a token's number instead of its id",
-                TEST + "Recoveries#aRestoredFolderRefusesTokensOfTheSameEpochAndGeneration",
+                TEST + "Recoveries#fencesLostTokensWhenEpochRepeats",
                 "COORD-7/same-epoch-fenced")
             .edit(
                 TOKENS,

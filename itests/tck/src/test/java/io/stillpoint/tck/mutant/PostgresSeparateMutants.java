@@ -47,7 +47,7 @@ final class PostgresSeparateMutants {
                     + "    return early;"),
         Mutant.ofPostgres(
                 "a barrier that stays while items are read",
-                "PostgresSeparateSnapshotTest$PausedOpens#beforeTheItemsAreRead",
+                "PostgresSeparateSnapshotTest$PausedOpens#staysConsistentWhenPausedBeforeItems",
                 "CONF-2/resumed-by")
             .edit(
                 "snapshot/PostgresSnapshots.java",

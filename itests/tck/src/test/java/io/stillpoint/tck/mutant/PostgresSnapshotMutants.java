@@ -47,7 +47,7 @@ final class PostgresSnapshotMutants {
     return List.of(
         Mutant.ofPostgres(
                 "READ COMMITTED with the cursor",
-                CONTRACT + "PausedOpens#afterTheDefinitionWasRead",
+                CONTRACT + "PausedOpens#staysConsistentWhenPausedAfterDefinition",
                 "CONF-2/second-write")
             .edit(
                 "database/Session.java",
@@ -56,7 +56,7 @@ final class PostgresSnapshotMutants {
         offsetPages(
             Mutant.ofPostgres(
                     "OFFSET pages, each of its own instant",
-                    CONTRACT + "OneInstant#itemsAreOfTheInstantOfTheOpen",
+                    CONTRACT + "OneInstant#isolatesItemsFromLaterWrites",
                     "CONF-1/version")
                 .edit(
                     "database/Session.java",
@@ -65,19 +65,19 @@ final class PostgresSnapshotMutants {
         offsetPages(
                 Mutant.ofPostgres(
                     "OFFSET pages of one instant",
-                    CONTRACT + "OneInstant#itemsAreOfTheInstantOfTheOpen",
+                    CONTRACT + "OneInstant#isolatesItemsFromLaterWrites",
                     "CONF-1/version"))
             .survivesBecause(
                 "the instant has the same rows in the same order for every statement of its"
                     + " transaction; such pages are only slow"),
         Mutant.ofPostgres(
                 "a pause before the instant",
-                CONTRACT + "PausedOpens#afterTheDefinitionWasRead",
+                CONTRACT + "PausedOpens#staysConsistentWhenPausedAfterDefinition",
                 "CONF-2/second-write")
             .edit("catalog/DefinitionLock.java", PINNED, PAUSED_BEFORE),
         Mutant.ofPostgres(
                 "the same with a change of the definition that takes 2.5 s",
-                CONTRACT + "PausedOpens#afterTheDefinitionWasRead",
+                CONTRACT + "PausedOpens#staysConsistentWhenPausedAfterDefinition",
                 "CONF-2/second-write")
             .edit("catalog/DefinitionLock.java", PINNED, PAUSED_BEFORE)
             .edit(
@@ -102,7 +102,7 @@ final class PostgresSnapshotMutants {
                 "\"SELECT 1\""),
         Mutant.ofPostgres(
                 "the same, met by a delete that found no reader",
-                CONTRACT + "Endings#itIsOpenedUnderADeleteThatFoundNoReader",
+                CONTRACT + "Endings#completesWhenOpenedDuringDelete",
                 "CONF-6/late-open")
             .edit(
                 "catalog/PinnedTable.java",
@@ -113,7 +113,7 @@ final class PostgresSnapshotMutants {
             .edit("catalog/PinnedTable.java", "IN ACCESS SHARE MODE", "IN SHARE MODE"),
         Mutant.ofPostgres(
                 "an open that waits for writers",
-                CONTRACT + "HeldCommits#anOpenWhileACommitIsHeld",
+                CONTRACT + "HeldCommits#opensWithoutWaitingForBlockedCommit",
                 "CONF-2/held-commit")
             .edit("catalog/PinnedTable.java", "IN ACCESS SHARE MODE", "IN SHARE MODE"),
         Mutant.ofPostgres(
@@ -124,12 +124,12 @@ final class PostgresSnapshotMutants {
                 "if (false) {"),
         Mutant.ofPostgres(
                 "the permit kept at the end",
-                RELEASES + "aDrainedStreamHasReleasedAllWithItsLastItem",
+                RELEASES + "releasesPermitWithLastItem",
                 "SNAP-2/drained")
             .edit("snapshot/OpenSnapshot.java", "        permit.run();\n", ""),
         Mutant.ofPostgres(
                 "the permit kept by an open that is refused",
-                CONTRACT + "Refusals#aMissingTable",
+                CONTRACT + "Refusals#rejectsSnapshotOfMissingTable",
                 "SNAP-8/refused-open-keeps-nothing")
             .edit(
                 "snapshot/PostgresSnapshots.java",
@@ -137,7 +137,7 @@ final class PostgresSnapshotMutants {
                 "held.close();"),
         Mutant.ofPostgres(
                 "the last page keeps its transaction",
-                RELEASES + "aDrainedStreamHasReleasedAllWithItsLastItem",
+                RELEASES + "releasesPermitWithLastItem",
                 "SNAP-2/drained")
             .edit(
                 "snapshot/PostgresSnapshot.java",
@@ -145,7 +145,7 @@ final class PostgresSnapshotMutants {
                 "    if (how != End.DRAINED)\n      open.end(how"),
         Mutant.ofPostgres(
                 "an error that is thrown again",
-                RELEASES + "aFailedFetchEndsTheStreamOnceAndReleasesAll",
+                RELEASES + "throwsOnceAndReleasesOnFailedFetch",
                 "SNAP-3/thrown-once")
             .edit(
                 "support/snapshot/PagedSnapshot.java",
@@ -153,7 +153,7 @@ final class PostgresSnapshotMutants {
                 ""),
         Mutant.ofPostgres(
                 "an error that keeps everything",
-                RELEASES + "aFailedFetchEndsTheStreamOnceAndReleasesAll",
+                RELEASES + "throwsOnceAndReleasesOnFailedFetch",
                 "SNAP-2/failed")
             .edit(
                 "snapshot/SnapshotPageReader.java",
@@ -162,7 +162,7 @@ final class PostgresSnapshotMutants {
             .edit("support/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
         Mutant.ofPostgres(
                 "more permits than there are",
-                CONTRACT + "Refusals#overTheLimitAnOpenIsRefusedAtOnce",
+                CONTRACT + "Refusals#failsFastWithoutFreePermit",
                 "SNAP-6/limit")
             .edit(
                 "database/Permits.java",
@@ -170,7 +170,7 @@ final class PostgresSnapshotMutants {
                 "free.getAndUpdate(left -> Math.max(0, left - 1)) < 0"),
         Mutant.ofPostgres(
                 "one page that is the whole table",
-                CONTRACT + "OneInstant#itemsAreOfTheInstantOfTheOpen",
+                CONTRACT + "OneInstant#isolatesItemsFromLaterWrites",
                 "CONF-1/paged")
             .edit("snapshot/PageQuery.java", "page.size() < most && ", ""),
         Mutant.ofPostgres(

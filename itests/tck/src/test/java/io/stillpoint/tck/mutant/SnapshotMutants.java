@@ -8,8 +8,9 @@ import java.util.List;
  */
 final class SnapshotMutants {
   private static final String FILE = "SqliteFileSnapshotTest$";
-  private static final String INSTANT = FILE + "OneInstant#itemsAreOfTheInstantOfTheOpen";
-  private static final String ALTERED = FILE + "PausedOpens#afterTheDefinitionWasRead";
+  private static final String INSTANT = FILE + "OneInstant#isolatesItemsFromLaterWrites";
+  private static final String ALTERED =
+      FILE + "PausedOpens#staysConsistentWhenPausedAfterDefinition";
   private static final String PAGES = "snapshot/SqlitePageReader.java";
   private static final String LAST = "last = page.last();";
   private static final String READ = "return reader.run(what, query);";
@@ -23,7 +24,9 @@ final class SnapshotMutants {
         Mutant.of("a transaction of its own for each page", INSTANT, "CONF-1/version")
             .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION),
         Mutant.of(
-                "the same, met by a deletion", FILE + "Endings#theTableIsDeleted", "CONF-6/delete")
+                "the same, met by a deletion",
+                FILE + "Endings#endsAsDeclaredOnTableDelete",
+                "CONF-6/delete")
             .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION),
         Mutant.of("OFFSET pages, each of its own instant", INSTANT, "CONF-1/version")
             .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION)
@@ -74,22 +77,29 @@ final class SnapshotMutants {
                     + "    }\n"
                     + "    "
                     + LAST),
-        Mutant.of("k >= in the keyset", FILE + "KeyShapes#hashOfStrings", "CONF-3/each-once")
+        Mutant.of(
+                "k >= in the keyset", FILE + "KeyShapes#streamsStringHashKeys", "CONF-3/each-once")
             .edit(
                 "snapshot/PageOrder.java",
                 "return begun ? \"k > ?\" : \"k >= ?\";",
                 "return \"k >= ?\";"),
         Mutant.of(
                 "the same, met by binary ranges",
-                FILE + "KeyShapes#rangeOfBytes",
+                FILE + "KeyShapes#streamsBinaryRangeKeys",
                 "CONF-3/each-once")
             .edit(
                 "snapshot/PageOrder.java",
                 "return begun ? \"k > ?\" : \"k >= ?\";",
                 "return \"k >= ?\";"),
-        Mutant.of("rowid >= in the keyset", FILE + "KeyShapes#rangeOfBytes", "CONF-3/any-order")
+        Mutant.of(
+                "rowid >= in the keyset",
+                FILE + "KeyShapes#streamsBinaryRangeKeys",
+                "CONF-3/any-order")
             .edit("snapshot/PageOrder.java", "return \"rowid > ?\";", "return \"rowid >= ?\";"),
-        Mutant.of("a page ends one entry early", FILE + "KeyShapes#hashOfBytes", "CONF-3/all-items")
+        Mutant.of(
+                "a page ends one entry early",
+                FILE + "KeyShapes#streamsBinaryHashKeys",
+                "CONF-3/all-items")
             .edit(
                 "snapshot/PageQuery.java",
                 "return new Page(entries, last, true);",
@@ -104,7 +114,7 @@ final class SnapshotMutants {
                     + LAST),
         Mutant.of(
                 "rows as they lie, called ordered",
-                FILE + "KeyShapes#rangeOfNumbers",
+                FILE + "KeyShapes#streamsNumberRangeKeys",
                 "SNAP-5/order")
             .edit(
                 "snapshot/SqliteSnapshot.java",
@@ -117,7 +127,7 @@ final class SnapshotMutants {
                 "space != Spaces.ITEMS"),
         Mutant.of(
                 "ordered rows, called unordered",
-                FILE + "KeyShapes#rangeOfStrings",
+                FILE + "KeyShapes#streamsStringRangeKeys",
                 "SNAP-5/declared")
             .edit("snapshot/SqliteSnapshots.java", "row, keyOrdered,", "row, false,"),
         Mutant.of("definition in a transaction of its own", ALTERED, "CONF-2/second-write")
@@ -132,7 +142,7 @@ final class SnapshotMutants {
                 """),
         Mutant.of(
                 "items in a later transaction than the definition",
-                FILE + "PausedOpens#beforeTheItemsAreRead",
+                FILE + "PausedOpens#staysConsistentWhenPausedBeforeItems",
                 "CONF-2/second-write")
             .edit(
                 "snapshot/FileReadView.java",
@@ -162,7 +172,7 @@ final class SnapshotMutants {
                     + " Deadline.after(COPY_BOUND));"),
         Mutant.of(
                 "a description with settings left blank",
-                FILE + "Descriptions#itIsWhatTheCatalogHas",
+                FILE + "Descriptions#reportsDefinitionFromCatalog",
                 "CONF-3/description")
             .edit(
                 "snapshot/SqliteSnapshot.java",
@@ -170,7 +180,7 @@ final class SnapshotMutants {
                 withAlteredDocument("PROVISIONED", "PAY_PER_REQUEST")),
         Mutant.of(
                 "an index that is being deleted is described",
-                FILE + "Descriptions#indexesAreInWhateverStateTheyAreAndDeletedOnesAreLeftOut",
+                FILE + "Descriptions#omitsOnlyDeletingIndexes",
                 "SNAP-4/index-states")
             .edit(
                 "snapshot/SqliteSnapshot.java",
@@ -178,7 +188,7 @@ final class SnapshotMutants {
                 withAlteredDocument("DELETING", "ACTIVE")),
         Mutant.of(
                 "an index that is being built is left out",
-                FILE + "Descriptions#indexesAreInWhateverStateTheyAreAndDeletedOnesAreLeftOut",
+                FILE + "Descriptions#omitsOnlyDeletingIndexes",
                 "SNAP-4/index-states")
             .edit(
                 "snapshot/SqliteSnapshot.java",

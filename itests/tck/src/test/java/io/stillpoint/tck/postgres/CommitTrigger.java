@@ -2,7 +2,7 @@ package io.stillpoint.tck.postgres;
 
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.postgres.TestServer;
-import io.stillpoint.tck.snapshot.CommitHold;
+import io.stillpoint.tck.harness.CommitHold;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

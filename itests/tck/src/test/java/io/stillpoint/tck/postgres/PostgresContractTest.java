@@ -1,17 +1,17 @@
 package io.stillpoint.tck.postgres;
 
-import io.stillpoint.tck.storage.BackendSource;
-import io.stillpoint.tck.storage.BackendUnderTest;
+import io.stillpoint.tck.coordination.IntentsContract;
+import io.stillpoint.tck.coordination.KeyValueContract;
+import io.stillpoint.tck.harness.BackendSource;
+import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.storage.CatalogContract;
 import io.stillpoint.tck.storage.CommitContract;
 import io.stillpoint.tck.storage.ConcurrencyContract;
 import io.stillpoint.tck.storage.DeletionContract;
-import io.stillpoint.tck.storage.IntentsContract;
 import io.stillpoint.tck.storage.LifecycleContract;
 import io.stillpoint.tck.storage.LockContract;
 import io.stillpoint.tck.storage.RangeContract;
 import io.stillpoint.tck.storage.ReadContract;
-import io.stillpoint.tck.storage.RevisionsContract;
 import java.io.IOException;
 import org.junit.jupiter.api.Nested;
 
@@ -47,7 +47,7 @@ class PostgresContractTest implements BackendSource {
   class IntentRows extends IntentsContract {}
 
   @Nested
-  class RevisionRows extends RevisionsContract {}
+  class RevisionRows extends KeyValueContract {}
 
   @Nested
   class Deletions extends DeletionContract {}

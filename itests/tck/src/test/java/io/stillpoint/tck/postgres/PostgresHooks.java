@@ -2,9 +2,9 @@ package io.stillpoint.tck.postgres;
 
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.postgres.snapshot.StepListener;
-import io.stillpoint.tck.snapshot.PausePoint;
-import io.stillpoint.tck.snapshot.SnapshotHooks;
-import io.stillpoint.tck.snapshot.StandardHooks;
+import io.stillpoint.tck.harness.PausePoint;
+import io.stillpoint.tck.harness.SnapshotHooks;
+import io.stillpoint.tck.harness.StandardHooks;
 import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -43,19 +43,19 @@ final class PostgresHooks implements StepListener {
 
   @Override
   public void beforeDrop() {
-    hooks.dropTried();
+    hooks.recordDropAttempt();
     hooks.reached(PausePoint.BETWEEN_PROBE_AND_DROPS);
   }
 
   @Override
   public void beforeFetch(Session session) throws SQLException {
-    if (hooks.fails()) {
+    if (hooks.shouldFailFetch()) {
       session.execute("SELECT v FROM a_table_that_is_not_there");
     }
   }
 
   @Override
   public void afterFetch() {
-    hooks.fetched();
+    hooks.recordFetch();
   }
 }

@@ -7,11 +7,11 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.postgres.PostgresInstance;
 import io.stillpoint.postgres.Settings;
 import io.stillpoint.postgres.TestServer;
-import io.stillpoint.tck.snapshot.PausePoint;
-import io.stillpoint.tck.snapshot.SnapshotBehavior;
-import io.stillpoint.tck.snapshot.SnapshotBehavior.Ending;
-import io.stillpoint.tck.snapshot.SnapshotHooks;
-import io.stillpoint.tck.storage.BackendUnderTest;
+import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.PausePoint;
+import io.stillpoint.tck.harness.SnapshotBehavior;
+import io.stillpoint.tck.harness.SnapshotBehavior.Ending;
+import io.stillpoint.tck.harness.SnapshotHooks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,7 +129,7 @@ final class PostgresUnderTest implements BackendUnderTest {
   }
 
   @Override
-  public Optional<Restores> restores() {
+  public Optional<Backups> backups() {
     return Optional.of(new TemplateRestores(databases(), folder.resolve("mark")));
   }
 
@@ -144,7 +144,7 @@ final class PostgresUnderTest implements BackendUnderTest {
   /**
    * Backs up and restores databases with CREATE DATABASE ... TEMPLATE, after ending their sessions.
    */
-  private record TemplateRestores(List<String> databases, Path mark) implements Restores {
+  private record TemplateRestores(List<String> databases, Path mark) implements Backups {
     private static String backupName(String database) {
       return database + "kept";
     }
@@ -159,7 +159,7 @@ final class PostgresUnderTest implements BackendUnderTest {
     }
 
     @Override
-    public void keep() throws IOException {
+    public void backUp() throws IOException {
       databases.forEach(database -> copy(database, backupName(database)));
       Files.copy(mark, markBackup(), StandardCopyOption.REPLACE_EXISTING);
     }

@@ -1,7 +1,7 @@
 package io.stillpoint.tck.process;
 
-import static io.stillpoint.tck.snapshot.ContractAssertions.require;
-import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
+import static io.stillpoint.tck.harness.ContractAssertions.require;
+import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.postgres.TestServer;

@@ -2,9 +2,9 @@ package io.stillpoint.tck.sqlite;
 
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import io.stillpoint.tck.harness.BackendSource;
+import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.snapshot.HeldCommitContract;
-import io.stillpoint.tck.storage.BackendSource;
-import io.stillpoint.tck.storage.BackendUnderTest;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.stream.Collectors;

@@ -5,8 +5,8 @@ import io.stillpoint.tck.coordination.JobQueueContract;
 import io.stillpoint.tck.coordination.OwnershipContract;
 import io.stillpoint.tck.coordination.PublicationsContract;
 import io.stillpoint.tck.coordination.RecoveryContract;
-import io.stillpoint.tck.storage.BackendSource;
-import io.stillpoint.tck.storage.BackendUnderTest;
+import io.stillpoint.tck.harness.BackendSource;
+import io.stillpoint.tck.harness.BackendUnderTest;
 import java.io.IOException;
 import org.junit.jupiter.api.Nested;
 

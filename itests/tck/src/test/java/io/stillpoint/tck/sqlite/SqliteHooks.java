@@ -7,9 +7,9 @@ import io.stillpoint.sqlite.snapshot.ReadView;
 import io.stillpoint.sqlite.snapshot.ReadViewFactory;
 import io.stillpoint.sqlite.snapshot.SnapshotOptions;
 import io.stillpoint.sqlite.storage.TableRow;
-import io.stillpoint.tck.snapshot.PausePoint;
-import io.stillpoint.tck.snapshot.SnapshotHooks;
-import io.stillpoint.tck.snapshot.StandardHooks;
+import io.stillpoint.tck.harness.PausePoint;
+import io.stillpoint.tck.harness.SnapshotHooks;
+import io.stillpoint.tck.harness.StandardHooks;
 import java.sql.SQLException;
 import java.util.EnumSet;
 
@@ -76,12 +76,12 @@ final class SqliteHooks {
           view.fetch(
               subject,
               connection -> {
-                if (hooks.fails()) {
+                if (hooks.shouldFailFetch()) {
                   connection.executeOnce("SELECT v FROM a_table_that_is_not_there");
                 }
                 return query.run(connection);
               });
-      hooks.fetched();
+      hooks.recordFetch();
       return page;
     }
 

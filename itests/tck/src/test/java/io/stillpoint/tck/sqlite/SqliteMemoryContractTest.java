@@ -1,17 +1,17 @@
 package io.stillpoint.tck.sqlite;
 
-import io.stillpoint.tck.storage.BackendSource;
-import io.stillpoint.tck.storage.BackendUnderTest;
+import io.stillpoint.tck.coordination.IntentsContract;
+import io.stillpoint.tck.coordination.KeyValueContract;
+import io.stillpoint.tck.harness.BackendSource;
+import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.storage.CatalogContract;
 import io.stillpoint.tck.storage.CommitContract;
 import io.stillpoint.tck.storage.ConcurrencyContract;
 import io.stillpoint.tck.storage.DeletionContract;
-import io.stillpoint.tck.storage.IntentsContract;
 import io.stillpoint.tck.storage.LifecycleContract;
 import io.stillpoint.tck.storage.LockContract;
 import io.stillpoint.tck.storage.RangeContract;
 import io.stillpoint.tck.storage.ReadContract;
-import io.stillpoint.tck.storage.RevisionsContract;
 import org.junit.jupiter.api.Nested;
 
 /** Runs the storage contracts on an in-memory database. */
@@ -46,7 +46,7 @@ class SqliteMemoryContractTest implements BackendSource {
   class Reads extends ReadContract {}
 
   @Nested
-  class RevisionRows extends RevisionsContract {}
+  class RevisionRows extends KeyValueContract {}
 
   @Nested
   class Deletions extends DeletionContract {}

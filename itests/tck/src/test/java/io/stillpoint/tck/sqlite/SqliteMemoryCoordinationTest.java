@@ -3,8 +3,8 @@ package io.stillpoint.tck.sqlite;
 import io.stillpoint.tck.coordination.JobQueueContract;
 import io.stillpoint.tck.coordination.OwnershipContract;
 import io.stillpoint.tck.coordination.PublicationsContract;
-import io.stillpoint.tck.storage.BackendSource;
-import io.stillpoint.tck.storage.BackendUnderTest;
+import io.stillpoint.tck.harness.BackendSource;
+import io.stillpoint.tck.harness.BackendUnderTest;
 import org.junit.jupiter.api.Nested;
 
 /** Runs the coordination contracts on an in-memory database, which cannot be reopened. */

@@ -1,14 +1,14 @@
 package io.stillpoint.tck.sqlite;
 
+import io.stillpoint.tck.harness.BackendSource;
+import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.snapshot.DescriptionContract;
-import io.stillpoint.tck.snapshot.EndingsContract;
-import io.stillpoint.tck.snapshot.KeyShapesContract;
-import io.stillpoint.tck.snapshot.OneInstantContract;
+import io.stillpoint.tck.snapshot.InterruptionContract;
+import io.stillpoint.tck.snapshot.IsolationContract;
+import io.stillpoint.tck.snapshot.KeyOrderContract;
+import io.stillpoint.tck.snapshot.OpenErrorsContract;
 import io.stillpoint.tck.snapshot.PausedOpenContract;
-import io.stillpoint.tck.snapshot.RefusalsContract;
 import io.stillpoint.tck.snapshot.ReleaseContract;
-import io.stillpoint.tck.storage.BackendSource;
-import io.stillpoint.tck.storage.BackendUnderTest;
 import org.junit.jupiter.api.Nested;
 
 /** Runs the snapshot contracts on an in-memory database. */
@@ -22,19 +22,19 @@ class SqliteMemorySnapshotTest implements BackendSource {
   class Descriptions extends DescriptionContract {}
 
   @Nested
-  class Endings extends EndingsContract {}
+  class Endings extends InterruptionContract {}
 
   @Nested
-  class KeyShapes extends KeyShapesContract {}
+  class KeyShapes extends KeyOrderContract {}
 
   @Nested
-  class OneInstant extends OneInstantContract {}
+  class OneInstant extends IsolationContract {}
 
   @Nested
   class PausedOpens extends PausedOpenContract {}
 
   @Nested
-  class Refusals extends RefusalsContract {}
+  class Refusals extends OpenErrorsContract {}
 
   @Nested
   class Releases extends ReleaseContract {}

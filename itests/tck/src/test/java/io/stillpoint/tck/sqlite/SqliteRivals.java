@@ -3,7 +3,7 @@ package io.stillpoint.tck.sqlite;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
-import io.stillpoint.tck.storage.BackendUnderTest;
+import io.stillpoint.tck.harness.BackendUnderTest;
 import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Tries to open an owned database file from another class loader or process. */
-record SqliteRivals(Path file) implements BackendUnderTest.Rivals {
+record SqliteRivals(Path file) implements BackendUnderTest.Contenders {
   @Override
-  public String inAnotherLoader() throws Exception {
+  public String openInAnotherLoader() throws Exception {
     List<URL> path = new ArrayList<>();
     for (String entry : ChildJvm.classPath().split(File.pathSeparator, -1)) {
       path.add(Path.of(entry).toUri().toURL());
@@ -33,7 +33,7 @@ record SqliteRivals(Path file) implements BackendUnderTest.Rivals {
   }
 
   @Override
-  public String inAnotherProcess() throws Exception {
+  public String openInAnotherProcess() throws Exception {
     return ChildJvm.run(Attempt.class, Map.of(), file.toString());
   }
 

@@ -2,7 +2,7 @@ package io.stillpoint.tck.sqlite;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.stillpoint.tck.snapshot.ContractAssertions;
+import io.stillpoint.tck.harness.ContractAssertions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

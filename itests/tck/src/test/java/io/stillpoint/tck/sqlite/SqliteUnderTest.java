@@ -6,11 +6,11 @@ import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
-import io.stillpoint.tck.snapshot.PausePoint;
-import io.stillpoint.tck.snapshot.SnapshotBehavior;
-import io.stillpoint.tck.snapshot.SnapshotBehavior.Ending;
-import io.stillpoint.tck.snapshot.SnapshotHooks;
-import io.stillpoint.tck.storage.BackendUnderTest;
+import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.PausePoint;
+import io.stillpoint.tck.harness.SnapshotBehavior;
+import io.stillpoint.tck.harness.SnapshotBehavior.Ending;
+import io.stillpoint.tck.harness.SnapshotHooks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,12 +122,12 @@ final class SqliteUnderTest implements BackendUnderTest {
   }
 
   @Override
-  public Optional<Restores> restores() {
+  public Optional<Backups> backups() {
     return folder == null ? Optional.empty() : Optional.of(new FileRestores(folder));
   }
 
   @Override
-  public Optional<Rivals> rivals() {
+  public Optional<Contenders> contenders() {
     return folder == null
         ? Optional.empty()
         : Optional.of(new SqliteRivals(folder.resolve("tck.db")));
@@ -146,9 +146,9 @@ final class SqliteUnderTest implements BackendUnderTest {
   }
 
   /** Backs up and restores by copying files while the database is closed. */
-  private record FileRestores(Path folder) implements Restores {
+  private record FileRestores(Path folder) implements Backups {
     @Override
-    public void keep() throws IOException {
+    public void backUp() throws IOException {
       copy("tck.db", "kept.db");
       copy("tck.db-epoch", "kept.db-epoch");
     }

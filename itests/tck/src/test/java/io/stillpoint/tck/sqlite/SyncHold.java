@@ -1,6 +1,6 @@
 package io.stillpoint.tck.sqlite;
 
-import io.stillpoint.tck.snapshot.CommitHold;
+import io.stillpoint.tck.harness.CommitHold;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

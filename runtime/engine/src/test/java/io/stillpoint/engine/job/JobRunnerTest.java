@@ -1,6 +1,6 @@
 package io.stillpoint.engine.job;
 
-import static io.stillpoint.tck.snapshot.ContractAssertions.requireEqual;
+import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -26,7 +26,7 @@ final class JobMutants {
                 "COORD-4/failed-release")
             .edit(CLAIMED_JOB, "} saved = false;", "}"),
         newestToken("progress", NO_STEP, "COORD-4/no-further-step")
-.edit(CLAIMED_JOB, ".checkpoint(claim.token(),", ".checkpoint(TOKENS.get(id()),"),
+            .edit(CLAIMED_JOB, ".checkpoint(claim.token(),", ".checkpoint(TOKENS.get(id()),"),
         newestToken(
                 "completion", TEST + "cannotCompleteJobAfterTakeover", "COORD-4/ended-by-its-owner")
             .edit(CLAIMED_JOB, ".complete(claim.token(),", ".complete(TOKENS.get(id()),"),

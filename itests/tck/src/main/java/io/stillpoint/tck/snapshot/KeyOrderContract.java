@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.tck.harness.ContractAssertions;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,16 +21,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /**
- * Tables of every shape of key, at a page of 3: each item once, in strictly ascending order where
- * the backend declares it. The keys are chosen so that byte order differs from the order of a
- * collation, of base64 and of UTF-16, and the value of numbers from the order of their text.
+ * Verifies for each key type that a snapshot returns every item once, and in key order if the
+ * backend declares it. The keys expose a backend that sorts by collation, Base64, UTF-16 or the
+ * text of a number.
  */
 @Tag("CONF-3")
 @Tag("SNAP-5")
-public abstract class KeyShapesContract extends SnapshotContractTest {
-  private static final int PAGE = 3;
+public abstract class KeyOrderContract extends SnapshotContractTest {
+  private static final int PAGE_SIZE = 3;
 
-  /** Upper and lower case, accents, a supplementary character before U+FFFD, and a NUL. */
+  /** Covers case, accents, NUL, and a supplementary character that UTF-16 sorts before U+FFFD. */
   private static final List<String> STRINGS =
       List.of(
           "a",
@@ -75,7 +76,7 @@ public abstract class KeyShapesContract extends SnapshotContractTest {
           "100",
           "99.5",
           "1234567890123456789012345678901234567",
-          // 38 digits and 34, a last digit apart.
+          // Pairs of 38 and 34 digits that differ only in the last digit.
           "12345678901234567890123456789012345678",
           "12345678901234567890123456789012345679",
           "-12345678901234567890123456789012345678",
@@ -83,7 +84,7 @@ public abstract class KeyShapesContract extends SnapshotContractTest {
           "1.234567890123456789012345678901234",
           "1.234567890123456789012345678901235");
 
-  /** As base64, "/w==" (FF) is before "AA==" (00); signed, FF is before 00. */
+  /** FF sorts before 00 both as a signed byte and in Base64 ("/w==" before "AA=="). */
   private static final List<String> BINARIES =
       List.of(
           "00", "FF", "7F", "80", "0000", "00FF", "FF00", "FFFF", "01", "3E", "3F", "FB", "000001",
@@ -105,37 +106,38 @@ public abstract class KeyShapesContract extends SnapshotContractTest {
   }
 
   @Test
-  void hashOfStrings(TestInfo test) {
-    shape(test, AttributeValue.Type.S, null);
+  void streamsStringHashKeys(TestInfo test) {
+    assertStreamsAllKeys(test, AttributeValue.Type.S, null);
   }
 
   @Test
-  void hashOfNumbers(TestInfo test) {
-    shape(test, AttributeValue.Type.N, null);
+  void streamsNumberHashKeys(TestInfo test) {
+    assertStreamsAllKeys(test, AttributeValue.Type.N, null);
   }
 
   @Test
-  void hashOfBytes(TestInfo test) {
-    shape(test, AttributeValue.Type.B, null);
+  void streamsBinaryHashKeys(TestInfo test) {
+    assertStreamsAllKeys(test, AttributeValue.Type.B, null);
   }
 
   @Test
-  void rangeOfStrings(TestInfo test) {
-    shape(test, AttributeValue.Type.S, AttributeValue.Type.S);
+  void streamsStringRangeKeys(TestInfo test) {
+    assertStreamsAllKeys(test, AttributeValue.Type.S, AttributeValue.Type.S);
   }
 
   @Test
-  void rangeOfNumbers(TestInfo test) {
-    shape(test, AttributeValue.Type.S, AttributeValue.Type.N);
+  void streamsNumberRangeKeys(TestInfo test) {
+    assertStreamsAllKeys(test, AttributeValue.Type.S, AttributeValue.Type.N);
   }
 
   @Test
-  void rangeOfBytes(TestInfo test) {
-    shape(test, AttributeValue.Type.S, AttributeValue.Type.B);
+  void streamsBinaryRangeKeys(TestInfo test) {
+    assertStreamsAllKeys(test, AttributeValue.Type.S, AttributeValue.Type.B);
   }
 
-  private void shape(TestInfo test, AttributeValue.Type hash, AttributeValue.Type range) {
-    hooks(test, "a page of " + PAGE).ifPresent(hooks -> hooks.fetchSize(PAGE));
+  private void assertStreamsAllKeys(
+      TestInfo test, AttributeValue.Type hash, AttributeValue.Type range) {
+    hooks(test, "a page of " + PAGE_SIZE).ifPresent(hooks -> hooks.fetchSize(PAGE_SIZE));
     KeySchema key =
         new KeySchema(attribute("h", hash), range == null ? null : attribute("r", range));
     TableWriter writer =
@@ -151,13 +153,13 @@ public abstract class KeyShapesContract extends SnapshotContractTest {
       }
     }
     ContractAssertions.requireEqual(
-        "CONF-3/each-once", "each item comes once", new HashSet<>(read).size(), read.size());
+        "CONF-3/each-once", "each item is returned once", new HashSet<>(read).size(), read.size());
     ContractAssertions.requireEqual(
-        "CONF-3/all-items", "all items come", new HashSet<>(items), new HashSet<>(read));
+        "CONF-3/all-items", "all items are returned", new HashSet<>(items), new HashSet<>(read));
     ContractAssertions.requireEqual(
         "SNAP-5/declared",
-        "whether items arrive in key order is as the backend declares it",
-        behaviour().keyOrdered(),
+        "keyOrdered matches the declared behavior",
+        behavior().keyOrdered(),
         ordered);
     if (ordered) {
       List<Map<String, AttributeValue>> sorted = new ArrayList<>(items);
@@ -170,15 +172,20 @@ public abstract class KeyShapesContract extends SnapshotContractTest {
       List<Entry> entries = Drain.all(any, "key shape " + hash + " " + range + " in any order");
       ContractAssertions.requireEqual(
           "CONF-3/any-order",
-          "the stream in any order has the same items, each once",
+          "the unordered stream returns every item",
           items.size(),
           new HashSet<>(entries.stream().map(TableWriter::item).toList()).size());
       ContractAssertions.requireEqual(
-          "CONF-3/any-order", "and no other", items.size(), entries.size());
+          "CONF-3/any-order",
+          "the unordered stream returns no extra items",
+          items.size(),
+          entries.size());
     }
   }
 
-  /** All values, in an order that is nobody's; with a range key, under two hash keys. */
+  /**
+   * Returns shuffled items that cover all test values. Range keys are repeated under two hash keys.
+   */
   private static List<Map<String, AttributeValue>> items(
       AttributeValue.Type hash, AttributeValue.Type range) {
     List<Map<String, AttributeValue>> items = new ArrayList<>();

@@ -1,4 +1,4 @@
-package io.stillpoint.tck.storage;
+package io.stillpoint.tck.coordination;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intent;
 import io.stillpoint.api.coordination.Intents;
+import io.stillpoint.tck.harness.ContractTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CyclicBarrier;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Operations that are begun once, one at a time for each scope. */
+/** Verifies that intents are idempotent by key and mutually exclusive by scope. */
 @Tag("COORD-3")
 public abstract class IntentsContract extends ContractTest {
   private Intents intents() {
@@ -29,12 +30,12 @@ public abstract class IntentsContract extends ContractTest {
     return intents().begin(key, scope, "CreateTable", text("payload of " + key), defaultDeadline());
   }
 
-  private static Intent created(Intents.BeginResult begun) {
-    return assertInstanceOf(Intents.BeginResult.Created.class, begun).intent();
+  private static Intent created(Intents.BeginResult result) {
+    return assertInstanceOf(Intents.BeginResult.Created.class, result).intent();
   }
 
   @Test
-  void aKeyNamesOneOperationForEver() {
+  void returnsExistingIntentForSameKey() {
     Intent intent = created(begin("k", "s"));
     assertEquals(
         new Intent("k", "s", "CreateTable", text("payload of k"), true, Bytes.EMPTY), intent);
@@ -48,7 +49,7 @@ public abstract class IntentsContract extends ContractTest {
   }
 
   @Test
-  void aScopeHasOneActiveOperation() {
+  void allowsOneActiveIntentPerScope() {
     Intent holder = created(begin("k1", "s"));
     assertEquals(
         new Intents.BeginResult.Busy(holder),
@@ -60,7 +61,7 @@ public abstract class IntentsContract extends ContractTest {
   }
 
   @Test
-  void activeOperationsAreListedAsTheyWereBegun() throws Exception {
+  void listsActiveIntentsInStartOrder() throws Exception {
     created(begin("z", "1"));
     created(begin("a", "2"));
     created(begin("m", "3"));
@@ -76,7 +77,7 @@ public abstract class IntentsContract extends ContractTest {
   }
 
   @Test
-  void oneOfManyBeginsAnOperation() throws Exception {
+  void letsOneConcurrentBeginWin() throws Exception {
     int callers = 8;
     CyclicBarrier barrier = new CyclicBarrier(callers);
     ExecutorService pool = Executors.newFixedThreadPool(callers);
@@ -94,9 +95,9 @@ public abstract class IntentsContract extends ContractTest {
                 }));
       }
       for (Future<Intents.BeginResult> future : futures) {
-        Intents.BeginResult begun = future.get(30, TimeUnit.SECONDS);
-        created += begun instanceof Intents.BeginResult.Created ? 1 : 0;
-        busy += begun instanceof Intents.BeginResult.Busy ? 1 : 0;
+        Intents.BeginResult result = future.get(30, TimeUnit.SECONDS);
+        created += result instanceof Intents.BeginResult.Created ? 1 : 0;
+        busy += result instanceof Intents.BeginResult.Busy ? 1 : 0;
       }
     } finally {
       pool.shutdownNow();

@@ -1,4 +1,4 @@
-package io.stillpoint.tck.storage;
+package io.stillpoint.tck.coordination;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.tck.harness.ContractTest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,62 +23,62 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Rows that change by compare and set. */
+/** Verifies the compare-and-set semantics of the versioned key-value store. */
 @Tag("COORD-1")
-public abstract class RevisionsContract extends ContractTest {
-  private VersionedKeyValueStore revisions() {
+public abstract class KeyValueContract extends ContractTest {
+  private VersionedKeyValueStore keyValues() {
     return instance().coordination().keyValues();
   }
 
   @Test
-  void aRowIsCreatedReadUpdatedAndDeleted() {
-    VersionedRow created = revisions().create("c", "k", text("1"), defaultDeadline());
-    assertEquals(Optional.of(created), revisions().get("c", "k", defaultDeadline()));
-    assertEquals(Optional.empty(), revisions().get("other", "k", defaultDeadline()));
+  void createsReadsUpdatesAndDeletesRow() {
+    VersionedRow created = keyValues().create("c", "k", text("1"), defaultDeadline());
+    assertEquals(Optional.of(created), keyValues().get("c", "k", defaultDeadline()));
+    assertEquals(Optional.empty(), keyValues().get("other", "k", defaultDeadline()));
     VersionedRow updated =
-        revisions().update("c", "k", created.revision(), text("2"), defaultDeadline());
+        keyValues().update("c", "k", created.revision(), text("2"), defaultDeadline());
     assertTrue(updated.revision() > created.revision());
-    assertEquals(Optional.of(updated), revisions().get("c", "k", defaultDeadline()));
-    revisions().delete("c", "k", updated.revision(), defaultDeadline());
-    assertEquals(Optional.empty(), revisions().get("c", "k", defaultDeadline()));
+    assertEquals(Optional.of(updated), keyValues().get("c", "k", defaultDeadline()));
+    keyValues().delete("c", "k", updated.revision(), defaultDeadline());
+    assertEquals(Optional.empty(), keyValues().get("c", "k", defaultDeadline()));
   }
 
   @Test
-  void aStaleChangeIsRefusedAndChangesNothing() {
-    VersionedRow first = revisions().create("c", "k", text("1"), defaultDeadline());
+  void rejectsChangeWithStaleRevision() {
+    VersionedRow first = keyValues().create("c", "k", text("1"), defaultDeadline());
     VersionedRow second =
-        revisions().update("c", "k", first.revision(), text("2"), defaultDeadline());
+        keyValues().update("c", "k", first.revision(), text("2"), defaultDeadline());
     assertStale(
         second.revision(),
-        () -> revisions().update("c", "k", first.revision(), text("3"), defaultDeadline()));
+        () -> keyValues().update("c", "k", first.revision(), text("3"), defaultDeadline()));
     assertStale(
-        second.revision(), () -> revisions().delete("c", "k", first.revision(), defaultDeadline()));
+        second.revision(), () -> keyValues().delete("c", "k", first.revision(), defaultDeadline()));
     assertStale(
-        second.revision(), () -> revisions().create("c", "k", text("3"), defaultDeadline()));
-    assertStale(0, () -> revisions().update("c", "none", 1, text("3"), defaultDeadline()));
-    assertEquals(Optional.of(second), revisions().get("c", "k", defaultDeadline()));
+        second.revision(), () -> keyValues().create("c", "k", text("3"), defaultDeadline()));
+    assertStale(0, () -> keyValues().update("c", "none", 1, text("3"), defaultDeadline()));
+    assertEquals(Optional.of(second), keyValues().get("c", "k", defaultDeadline()));
   }
 
   @Test
-  void aRevisionIsNeverUsedAgain() {
-    VersionedRow first = revisions().create("c", "k", text("1"), defaultDeadline());
-    revisions().delete("c", "k", first.revision(), defaultDeadline());
-    VersionedRow again = revisions().create("c", "k", text("1"), defaultDeadline());
+  void neverReusesRowRevision() {
+    VersionedRow first = keyValues().create("c", "k", text("1"), defaultDeadline());
+    keyValues().delete("c", "k", first.revision(), defaultDeadline());
+    VersionedRow again = keyValues().create("c", "k", text("1"), defaultDeadline());
     assertTrue(
         again.revision() > first.revision(),
-        "[COORD-1/never-again] a recreated row does not look unchanged");
+        "[COORD-1/never-again] a recreated row gets a higher revision");
   }
 
   @Test
-  void rowsAreListedInKeyOrderInPages() {
+  void pagesRowsInKeyOrder() {
     for (String key : List.of("b", "a", "\uD83D\uDE00", "\uFFFD", "Z")) {
-      revisions().create("c", key, text(key), defaultDeadline());
+      keyValues().create("c", key, text(key), defaultDeadline());
     }
-    revisions().create("d", "a", text("elsewhere"), defaultDeadline());
+    keyValues().create("d", "a", text("elsewhere"), defaultDeadline());
     List<String> keys = new ArrayList<>();
     String after = "";
     while (true) {
-      List<VersionedRow> page = revisions().list("c", after, 2, defaultDeadline());
+      List<VersionedRow> page = keyValues().list("c", after, 2, defaultDeadline());
       page.forEach(row -> keys.add(row.key()));
       if (page.size() < 2) {
         break;
@@ -87,12 +88,11 @@ public abstract class RevisionsContract extends ContractTest {
     assertEquals(List.of("Z", "a", "b", "\uFFFD", "\uD83D\uDE00"), keys);
   }
 
-  /** The source's race: as many wins as rounds, no revision twice, none lost. */
   @Test
-  void oneOfManyWritersWinsEachRound() throws Exception {
+  void letsOneWriterWinEachRound() throws Exception {
     int writers = 8;
     int rounds = 20;
-    VersionedRow row = revisions().create("c", "k", text("0"), defaultDeadline());
+    VersionedRow row = keyValues().create("c", "k", text("0"), defaultDeadline());
     AtomicInteger wins = new AtomicInteger();
     AtomicInteger losses = new AtomicInteger();
     ConcurrentLinkedQueue<Long> accepted = new ConcurrentLinkedQueue<>();
@@ -106,11 +106,11 @@ public abstract class RevisionsContract extends ContractTest {
                 () -> {
                   for (int round = 0; round < rounds; round++) {
                     long read =
-                        revisions().get("c", "k", defaultDeadline()).orElseThrow().revision();
+                        keyValues().get("c", "k", defaultDeadline()).orElseThrow().revision();
                     barrier.await(30, TimeUnit.SECONDS);
                     try {
                       accepted.add(
-                          revisions()
+                          keyValues()
                               .update("c", "k", read, text("x"), defaultDeadline())
                               .revision());
                       wins.incrementAndGet();
@@ -136,7 +136,7 @@ public abstract class RevisionsContract extends ContractTest {
   }
 
   private static void assertStale(long current, Runnable call) {
-    StaleRevisionException refusal = assertThrows(StaleRevisionException.class, call::run);
-    assertEquals(current, refusal.currentRevision());
+    StaleRevisionException thrown = assertThrows(StaleRevisionException.class, call::run);
+    assertEquals(current, thrown.currentRevision());
   }
 }

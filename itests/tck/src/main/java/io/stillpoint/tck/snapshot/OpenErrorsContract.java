@@ -7,6 +7,7 @@ import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.tck.harness.ContractAssertions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,60 +22,62 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Opens that are refused: which error, and how soon. */
+/**
+ * Verifies the errors of opening a snapshot, and that the permit limit is enforced without waiting.
+ */
 @Tag("CONF-4")
 @Tag("SNAP-6")
 @Tag("SNAP-8")
-public abstract class RefusalsContract extends SnapshotContractTest {
-  private static final Duration AT_ONCE = Duration.ofSeconds(1);
+public abstract class OpenErrorsContract extends SnapshotContractTest {
+  private static final Duration MAX_REJECTION_TIME = Duration.ofSeconds(1);
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   @AfterEach
-  void endThreads() {
+  void stopThreads() {
     threads.shutdownNow();
   }
 
-  private <T extends Exception> T refused(
-      String id, String promised, Class<T> error, String table) {
-    return ContractAssertions.requireRefused(id, promised, error, () -> open(table).close());
+  private <T extends Exception> T requireOpenFails(
+      String id, String rule, Class<T> error, String table) {
+    return ContractAssertions.requireThrows(id, rule, error, () -> open(table).close());
   }
 
   @Test
-  void aMissingTable() {
+  void rejectsSnapshotOfMissingTable() {
     indexedTable("Cities");
     int free = freePermits();
-    TableNotFoundException refusal =
-        refused(
+    TableNotFoundException thrown =
+        requireOpenFails(
             "SNAP-6/missing",
-            "a table that is not there is 'table not found'",
+            "a missing table throws TableNotFoundException",
             TableNotFoundException.class,
             "Towns");
     ContractAssertions.require(
         "SNAP-6/names-table",
-        "a refusal names the table",
-        refusal.getMessage().contains("Towns"),
-        refusal::getMessage);
+        "the error names the table",
+        thrown.getMessage().contains("Towns"),
+        thrown::getMessage);
     ContractAssertions.requireEqual(
         "SNAP-8/refused-open-keeps-nothing",
-        "an open that is refused gives its permit back",
+        "a failed open releases its permit",
         free,
         freePermits());
   }
 
   @Test
-  void aTableThatIsBeingCreated() {
+  void rejectsSnapshotOfCreatingTable() {
     TableWriter writer =
         TableWriter.create(storage(), definition("New", TableStatus.CREATING, KEY, List.of()));
     int free = freePermits();
     TableInUseException unused =
-        refused(
+        requireOpenFails(
             "SNAP-6/in-use",
-            "a table that is CREATING is 'table in use'",
+            "a CREATING table throws TableInUseException",
             TableInUseException.class,
             "New");
     ContractAssertions.requireEqual(
         "SNAP-8/refused-open-keeps-nothing",
-        "an open that is refused gives its permit back",
+        "a failed open releases its permit",
         free,
         freePermits());
     writer.alter(d -> d.withStatus(TableStatus.UPDATING, null));
@@ -88,28 +91,30 @@ public abstract class RefusalsContract extends SnapshotContractTest {
   }
 
   @Test
-  void aTableThatIsBeingDeleted() {
+  void rejectsSnapshotOfDeletedTable() {
     TableWriter writer = indexedTable("Going");
     writer.put(items(0, 1500, 0));
     boolean deleting =
         storage().delete(writer.table().id(), defaultDeadline()).stream()
             .anyMatch(left -> left.state() == TableState.DELETING);
-    StorageException refusal =
-        refused(
+    StorageException thrown =
+        requireOpenFails(
             "SNAP-6/deleted",
-            "a table that is DELETING is 'table in use', one that is gone 'table not found'",
+            "a deleted table throws TableInUseException while DELETING, then "
+                + "TableNotFoundException",
             StorageException.class,
             "Going");
     ContractAssertions.require(
         "SNAP-6/deleted",
-        "a table that is DELETING is 'table in use', one that is gone 'table not found'",
-        refusal instanceof TableNotFoundException
-            || (deleting && refusal instanceof TableInUseException),
-        () -> refusal);
+        "a deleted table throws TableInUseException while DELETING, then "
+            + "TableNotFoundException",
+        thrown instanceof TableNotFoundException
+            || (deleting && thrown instanceof TableInUseException),
+        () -> thrown);
   }
 
   @Test
-  void overTheLimitAnOpenIsRefusedAtOnce() {
+  void failsFastWithoutFreePermit() {
     indexedTable("Cities").put(items(0, 10, 0));
     int permits = storage().limits().permits();
     ContractAssertions.require(
@@ -124,19 +129,19 @@ public abstract class RefusalsContract extends SnapshotContractTest {
             "SNAP-8/free", "an open snapshot takes one permit", permits - i, freePermits());
       }
       for (int round = 0; round < 2; round++) {
-        long began = System.nanoTime();
+        long start = System.nanoTime();
         LimitExceededException unused =
-            refused(
+            requireOpenFails(
                 "SNAP-6/limit",
-                "with no permit free an open is 'limit exceeded'",
+                "opening without a free permit throws LimitExceededException",
                 LimitExceededException.class,
                 "Cities");
-        Duration took = Duration.ofNanos(System.nanoTime() - began);
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
         ContractAssertions.require(
             "SNAP-6/limit-at-once",
-            "the refusal does not wait (" + unused.getMessage() + ")",
-            took.compareTo(AT_ONCE) < 0,
-            () -> took);
+            "the call fails without waiting (" + unused.getMessage() + ")",
+            elapsed.compareTo(MAX_REJECTION_TIME) < 0,
+            () -> elapsed);
         open.remove(0).close();
         open.add(open("Cities"));
       }
@@ -144,11 +149,11 @@ public abstract class RefusalsContract extends SnapshotContractTest {
       open.forEach(TableSnapshot::close);
     }
     ContractAssertions.requireEqual(
-        "SNAP-2/closed", "closing gives the permit back", permits, freePermits());
+        "SNAP-2/closed", "closing releases the permit", permits, freePermits());
   }
 
   @Test
-  void ofManyOpensAtOnceAsManySucceedAsThereArePermits() throws Exception {
+  void limitsConcurrentOpensToPermits() throws Exception {
     indexedTable("Cities").put(items(0, 10, 0));
     int permits = storage().limits().permits();
     CountDownLatch start = new CountDownLatch(1);
@@ -170,20 +175,20 @@ public abstract class RefusalsContract extends SnapshotContractTest {
         } catch (ExecutionException e) {
           ContractAssertions.require(
               "SNAP-6/limit",
-              "the others are 'limit exceeded'",
+              "calls over the limit throw LimitExceededException",
               e.getCause() instanceof LimitExceededException,
               e::getCause);
         }
       }
       ContractAssertions.requireEqual(
           "SNAP-8/as-many-as-permits",
-          "of twice as many opens at once as there are permits, so many succeed",
+          "exactly as many concurrent opens succeed as there are permits",
           permits,
           opened.size());
     } finally {
       opened.forEach(TableSnapshot::close);
     }
     ContractAssertions.requireEqual(
-        "SNAP-2/closed", "closing gives the permits back", permits, freePermits());
+        "SNAP-2/closed", "closing releases the permits", permits, freePermits());
   }
 }

@@ -1,4 +1,4 @@
-package io.stillpoint.tck.snapshot;
+package io.stillpoint.tck.harness;
 
 import io.stillpoint.api.storage.TableId;
 import java.util.EnumMap;
@@ -9,7 +9,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** The state of {@link SnapshotHooks}, and what the backend's test code reports to it. */
+/**
+ * A reusable implementation of {@link SnapshotHooks}. The backend's test code reports pause points,
+ * fetches and drop attempts to it.
+ */
 public final class StandardHooks implements SnapshotHooks {
   private final Set<PausePoint> points;
   private final Map<PausePoint, Pause> armed = new EnumMap<>(PausePoint.class);
@@ -20,19 +23,21 @@ public final class StandardHooks implements SnapshotHooks {
   private volatile int fetchSize;
 
   /**
-   * Of a backend whose commits cannot be held.
+   * Creates hooks for a backend that cannot block commits.
    *
-   * @param points those that the backend reports
-   * @param fetchSize the one that the backend has by itself
+   * @param points the pause points that the backend reports
+   * @param fetchSize the backend's default fetch size
    */
   public StandardHooks(Set<PausePoint> points, int fetchSize) {
     this(points, fetchSize, table -> Optional.empty());
   }
 
   /**
-   * @param points those that the backend reports
-   * @param fetchSize the one that the backend has by itself
-   * @param holds what {@link SnapshotHooks#holdCommits} is to do
+   * Creates hooks for a backend that can block commits.
+   *
+   * @param points the pause points that the backend reports
+   * @param fetchSize the backend's default fetch size
+   * @param holds implements {@link SnapshotHooks#holdCommits}
    */
   public StandardHooks(
       Set<PausePoint> points, int fetchSize, Function<TableId, Optional<CommitHold>> holds) {
@@ -51,7 +56,7 @@ public final class StandardHooks implements SnapshotHooks {
     fetchSize = entries;
   }
 
-  /** What {@link #fetchSize(int)} was set to. */
+  /** Returns the fetch size that the backend should use. */
   public int fetchSize() {
     return fetchSize;
   }
@@ -69,7 +74,7 @@ public final class StandardHooks implements SnapshotHooks {
   @Override
   public synchronized Pause pauseAt(PausePoint point) {
     if (!points.contains(point)) {
-      throw new UnsupportedOperationException("this backend cannot be held at " + point);
+      throw new UnsupportedOperationException("this backend cannot pause at " + point);
     }
     Pause pause = new Pause(point);
     armed.put(point, pause);
@@ -81,8 +86,8 @@ public final class StandardHooks implements SnapshotHooks {
     failsNext.set(true);
   }
 
-  /** Whether this fetch is to fail; says so once. */
-  public boolean fails() {
+  /** Returns true once after each {@link #failNextFetch}. */
+  public boolean shouldFailFetch() {
     return failsNext.getAndSet(false);
   }
 
@@ -91,7 +96,7 @@ public final class StandardHooks implements SnapshotHooks {
     return dropAttempts.get();
   }
 
-  /** The backend came to a point: holds the calling thread if a pause is armed. */
+  /** Reports that the backend reached a point, and blocks if a test requested a pause there. */
   public void reached(PausePoint point) {
     Pause pause;
     synchronized (this) {
@@ -102,13 +107,13 @@ public final class StandardHooks implements SnapshotHooks {
     }
   }
 
-  /** The database answered a fetch. */
-  public void fetched() {
+  /** Counts a completed fetch. */
+  public void recordFetch() {
     roundTrips.incrementAndGet();
   }
 
-  /** The backend tried to drop data. */
-  public void dropTried() {
+  /** Counts an attempt to drop data. */
+  public void recordDropAttempt() {
     dropAttempts.incrementAndGet();
   }
 }

@@ -7,6 +7,8 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.SnapshotHooks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -20,14 +22,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** Items of one instant, while all of them are changed under the reader. */
+/** Verifies that a snapshot is isolated from writes that commit after it opens. */
 @Tag("CONF-1")
 @Tag("SNAP-1")
-public abstract class OneInstantContract extends SnapshotContractTest {
+public abstract class IsolationContract extends SnapshotContractTest {
   private static final int ITEMS = 700;
-  private static final int PAGE = 50;
+  private static final int PAGE_SIZE = 50;
 
-  private TableWriter filled() {
+  private TableWriter populatedTable() {
     TableWriter writer = indexedTable("Cities");
     writer.put(items(0, ITEMS, 0));
     return writer;
@@ -42,28 +44,28 @@ public abstract class OneInstantContract extends SnapshotContractTest {
   }
 
   @Test
-  void itemsAreOfTheInstantOfTheOpen(TestInfo test) {
-    TableWriter writer = filled();
+  void isolatesItemsFromLaterWrites(TestInfo test) {
+    TableWriter writer = populatedTable();
     Optional<SnapshotHooks> hooks = hooks(test, "round trips before and after the writes");
-    hooks.ifPresent(h -> h.fetchSize(PAGE));
+    hooks.ifPresent(h -> h.fetchSize(PAGE_SIZE));
     long before = hooks.map(SnapshotHooks::roundTrips).orElse(0L);
     List<Entry> read = new ArrayList<>();
     try (TableSnapshot snapshot = open("Cities")) {
       EntryCursor items = snapshot.items();
-      for (int i = 0; i < PAGE + 1; i++) {
+      for (int i = 0; i < PAGE_SIZE + 1; i++) {
         Entry entry = items.next();
         ContractAssertions.require(
             "CONF-1/all-items",
             "the snapshot's stream has all " + ITEMS + " items",
             entry != null,
-            () -> "its end after " + read.size());
+            () -> "ended after " + read.size());
         read.add(entry);
       }
       hooks.ifPresent(
           h ->
               ContractAssertions.require(
                   "CONF-1/paged",
-                  "a fetch reads what it is told, so that 51 items at a page of 50 are two fetches",
+                  "reading 51 items with a fetch size of 50 takes at least two fetches",
                   h.roundTrips() - before >= 2,
                   () -> h.roundTrips() - before + " fetches"));
       churn(writer);
@@ -73,91 +75,91 @@ public abstract class OneInstantContract extends SnapshotContractTest {
           h ->
               ContractAssertions.require(
                   "CONF-1/read-after-writes",
-                  "memory stays flat: the rest is fetched when it is asked for",
+                  "the remaining items are fetched on demand",
                   h.roundTrips() > written,
                   () -> "no fetch after the writer's last commit"));
-      requireInstant("CONF-1", read, items(0, ITEMS, 0));
+      requireItems("CONF-1", read, items(0, ITEMS, 0));
       requireOrder(writer, snapshot, read);
     }
     List<Map<String, AttributeValue>> last = new ArrayList<>(items(ITEMS, ITEMS + 100, 1));
     last.addAll(items(100, ITEMS, 2));
     try (TableSnapshot snapshot = open("Cities")) {
-      requireInstant("CONF-1/later", Drain.all(snapshot.items(), "the second snapshot"), last);
+      requireItems("CONF-1/later", Drain.all(snapshot.items(), "the second snapshot"), last);
     }
   }
 
-  /** Exactly these items, each once and as it is here. */
-  private static void requireInstant(
+  /** Asserts that the entries are exactly the expected items, each once. */
+  private static void requireItems(
       String id, List<Entry> read, Collection<Map<String, AttributeValue>> expected) {
     Map<Object, Map<String, AttributeValue>> wanted = new LinkedHashMap<>();
     expected.forEach(item -> wanted.put(item.get("s"), item));
     Set<Object> seen = new HashSet<>();
-    Set<Object> twice = new LinkedHashSet<>();
-    Set<Object> foreign = new LinkedHashSet<>();
-    List<Map<String, AttributeValue>> otherwise = new ArrayList<>();
+    Set<Object> duplicates = new LinkedHashSet<>();
+    Set<Object> unexpected = new LinkedHashSet<>();
+    List<Map<String, AttributeValue>> changed = new ArrayList<>();
     for (Entry entry : read) {
       Map<String, AttributeValue> item = TableWriter.item(entry);
       Object key = item.get("s");
       if (!seen.add(key)) {
-        twice.add(key);
+        duplicates.add(key);
       } else if (!wanted.containsKey(key)) {
-        foreign.add(key);
+        unexpected.add(key);
       } else if (!wanted.get(key).equals(item)) {
-        otherwise.add(item);
+        changed.add(item);
       }
     }
     ContractAssertions.require(
         id + "/no-duplicate",
-        "an item comes once",
-        twice.isEmpty(),
-        () -> twice.size() + " came more than once: " + few(twice));
+        "each item is returned once",
+        duplicates.isEmpty(),
+        () -> duplicates.size() + " duplicates: " + sample(duplicates));
     ContractAssertions.require(
         id + "/version",
-        "an item is as it was at the instant",
-        otherwise.isEmpty(),
-        () -> otherwise.size() + " of another time: " + few(otherwise));
+        "each item has the value it had when the snapshot opened",
+        changed.isEmpty(),
+        () -> changed.size() + " items differ: " + sample(changed));
     ContractAssertions.require(
         id + "/no-newcomer",
-        "an item that was written later does not come",
-        foreign.isEmpty(),
-        () -> foreign.size() + " came: " + few(foreign));
+        "items created after the snapshot opened are not returned",
+        unexpected.isEmpty(),
+        () -> unexpected.size() + " unexpected items: " + sample(unexpected));
     Set<Object> lost = new LinkedHashSet<>(wanted.keySet());
     lost.removeAll(seen);
     ContractAssertions.require(
         id + "/all-items",
-        "every item of the instant comes, deleted since or not",
+        "every item is returned, even if it was deleted after the snapshot opened",
         lost.isEmpty(),
-        () -> lost.size() + " of " + wanted.size() + " are missing: " + few(lost));
+        () -> lost.size() + " of " + wanted.size() + " are missing: " + sample(lost));
   }
 
-  private static String few(Collection<?> of) {
-    return of.stream().limit(5).toList().toString();
+  private static String sample(Collection<?> values) {
+    return values.stream().limit(5).toList().toString();
   }
 
   private void requireOrder(TableWriter writer, TableSnapshot snapshot, List<Entry> read) {
     ContractAssertions.requireEqual(
         "SNAP-5/declared",
-        "whether items arrive in key order is as the backend declares it",
-        behaviour().keyOrdered(),
+        "keyOrdered matches the declared behavior",
+        behavior().keyOrdered(),
         snapshot.keyOrdered());
     if (!snapshot.keyOrdered()) {
       return;
     }
     KeyOrder order = new KeyOrder(writer.definition().key());
     for (int i = 1; i < read.size(); i++) {
-      Map<String, AttributeValue> one = TableWriter.item(read.get(i - 1));
+      Map<String, AttributeValue> previous = TableWriter.item(read.get(i - 1));
       Map<String, AttributeValue> next = TableWriter.item(read.get(i));
       ContractAssertions.require(
           "SNAP-5/strict",
           "items arrive in strictly ascending key order",
-          order.compare(one, next) < 0,
-          () -> next + " after " + one);
+          order.compare(previous, next) < 0,
+          () -> next + " after " + previous);
     }
   }
 
   @Test
-  void indexEntriesAreOfTheSameInstant() {
-    TableWriter writer = filled();
+  void isolatesIndexEntriesFromLaterWrites() {
+    TableWriter writer = populatedTable();
     try (TableSnapshot snapshot = open("Cities")) {
       churn(writer);
       List<Entry> entries;
@@ -174,20 +176,20 @@ public abstract class OneInstantContract extends SnapshotContractTest {
       for (Entry item : Drain.all(snapshot.items(), "the items")) {
         ContractAssertions.requireEqual(
             "CONF-1/index-instant",
-            "every item has its index entry of the same write",
+            "every item has an index entry from the same write",
             item.writeId().toString(),
             String.valueOf(writes.remove(item.key())));
         ContractAssertions.requireEqual(
             "CONF-1/index-instant",
-            "an index entry shows what its item is",
+            "an index entry has the same attributes as its item",
             TableWriter.item(item),
             projected.get(item.key()));
       }
       ContractAssertions.require(
           "CONF-1/index-instant",
-          "no index entry is without its item",
+          "every index entry has an item",
           writes.isEmpty(),
-          () -> writes.size() + " are: " + few(writes.keySet()));
+          () -> writes.size() + " entries without an item: " + sample(writes.keySet()));
     }
   }
 }

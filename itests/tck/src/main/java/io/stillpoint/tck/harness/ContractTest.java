@@ -1,4 +1,4 @@
-package io.stillpoint.tck.storage;
+package io.stillpoint.tck.harness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -32,8 +32,11 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An open instance for each test, and the few words that contract tests are written in. */
-@ExtendWith(ContractResults.class)
+/**
+ * Base class of all contracts. Opens an instance on an empty database for each test and provides
+ * helpers for common SPI calls.
+ */
+@ExtendWith(ResultRecorder.class)
 public abstract class ContractTest {
   /** The account that tests create tables in. */
   protected static final String ACCOUNT = "000000000000";
@@ -41,9 +44,9 @@ public abstract class ContractTest {
   private BackendUnderTest backend;
   private BackendUnderTest.Instance instance;
 
-  /** Looks from this class outwards. */
+  /** Obtains the backend from the innermost test instance that is a {@link BackendSource}. */
   @RegisterExtension
-  final BeforeEachCallback findsBackend =
+  final BeforeEachCallback backendResolver =
       test ->
           backend =
               test.getRequiredTestInstances()
@@ -52,7 +55,7 @@ public abstract class ContractTest {
                       () ->
                           new AssertionError(
                               getClass().getName()
-                                  + " is no BackendSource, and no class around it is"))
+                                  + " or an enclosing class must implement BackendSource"))
                   .backend();
 
   @BeforeEach
@@ -81,12 +84,14 @@ public abstract class ContractTest {
     return backend.isDurable();
   }
 
-  /** Closes the instance and opens it on the same database. */
+  /** Closes the instance and reopens it on the same database. */
   protected final void reopen() throws IOException {
     whileClosed(() -> {});
   }
 
-  /** Closes the instance and opens it so that deletes take a while; false if there is no such. */
+  /**
+   * Reopens the instance with delayed deletes. Returns false if the backend does not support them.
+   */
   protected final boolean reopenWithDelayedDeletes(Duration delay) throws IOException {
     instance.close();
     Optional<BackendUnderTest.Instance> delayed = backend.openWithDelayedDeletes(delay);
@@ -94,14 +99,14 @@ public abstract class ContractTest {
     return delayed.isPresent();
   }
 
-  /** Does something to the database between a close of the instance and its next opening. */
+  /** Closes the instance, runs an action on the database and reopens the instance. */
   protected final void whileClosed(Maintenance maintenance) throws IOException {
     instance.close();
     maintenance.run();
     instance = backend.open();
   }
 
-  /** What is done while no instance is open. */
+  /** An action that runs while no instance is open. */
   @FunctionalInterface
   protected interface Maintenance {
     void run() throws IOException;
@@ -111,9 +116,11 @@ public abstract class ContractTest {
     return backend;
   }
 
-  /** Ends a test that can show nothing on this backend, so that it does not count as passed. */
-  protected static void requireObservable(boolean observable, String what) {
-    Assumptions.assumeTrue(observable, () -> "not observable: " + what);
+  /**
+   * Skips the test if the backend cannot expose the behavior, so that it does not count as passed.
+   */
+  protected static void requireObservable(boolean observable, String feature) {
+    Assumptions.assumeTrue(observable, () -> "not observable: " + feature);
   }
 
   protected static Deadline defaultDeadline() {
@@ -128,7 +135,7 @@ public abstract class ContractTest {
     return Bytes.utf8(text);
   }
 
-  /** A table with the fixed spaces and one index space. */
+  /** Creates a table with the fixed spaces and one index space. */
   protected final StoredTable createTable(String name) {
     Set<Integer> spaces = new LinkedHashSet<>(Spaces.FIXED);
     spaces.add(Spaces.FIRST_INDEX);
@@ -151,7 +158,7 @@ public abstract class ContractTest {
         table, Change.put(table.table(), Spaces.ITEMS, key, Expectation.any(), Bytes.utf8(value)));
   }
 
-  /** The entry, or null. */
+  /** Reads an entry, or returns null if it is absent. */
   protected final Entry read(TableRevision table, int space, EntryKey key) {
     List<Entry> entries =
         storage()
@@ -160,11 +167,11 @@ public abstract class ContractTest {
                 List.of(new ReadKey(table.table(), space, key)),
                 true,
                 defaultDeadline());
-    assertEquals(1, entries.size(), "read answers each key once");
+    assertEquals(1, entries.size(), "read returns one element per key");
     return entries.get(0);
   }
 
-  /** The item's value as text, or null. */
+  /** Reads an item's value as text, or returns null if it is absent. */
   protected final String value(TableRevision table, EntryKey key) {
     Entry entry = read(table, Spaces.ITEMS, key);
     return entry == null ? null : entry.value().utf8();

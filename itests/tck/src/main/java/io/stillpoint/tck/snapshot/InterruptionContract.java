@@ -8,7 +8,11 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.format.table.IndexStatus;
-import io.stillpoint.tck.snapshot.SnapshotBehavior.Ending;
+import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.Pause;
+import io.stillpoint.tck.harness.PausePoint;
+import io.stillpoint.tck.harness.SnapshotBehavior.Ending;
+import io.stillpoint.tck.harness.SnapshotHooks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,40 +23,40 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /**
- * What happens to an open stream when its table is deleted, an index is dropped, or the instance
- * leaves service: it is complete or ends with one error, as the backend declares; never short and
- * clean.
+ * Verifies how an open snapshot reacts when its table is deleted, an index is dropped or the
+ * instance stops. The stream must complete or throw once, as the backend declares. It must never be
+ * truncated silently.
  */
 @Tag("CONF-6")
-public abstract class EndingsContract extends SnapshotContractTest {
-  /** So few that a backend that can delete a table at once does so. */
+public abstract class InterruptionContract extends SnapshotContractTest {
+  /** Small enough that a backend may delete the table synchronously. */
   private static final int ITEMS = 400;
 
-  private static final int PAGE = 50;
-  private static final int READ = 10;
-  private static final Duration LONGEST = Duration.ofSeconds(20);
+  private static final int PAGE_SIZE = 50;
+  private static final int READ_BEFORE_EVENT = 10;
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private interface Event {
-    void happens(TableWriter writer) throws Exception;
+    void trigger(TableWriter writer) throws Exception;
   }
 
   @Test
-  void theTableIsDeleted(TestInfo test) throws Exception {
-    endsAs(
+  void endsAsDeclaredOnTableDelete(TestInfo test) throws Exception {
+    assertEnding(
         test,
         "CONF-6/delete",
-        behaviour().onDelete(),
+        behavior().onDelete(),
         writer -> {
           boolean unused = storage().delete(writer.table().id(), defaultDeadline()).isPresent();
         });
   }
 
-  /** The delete has looked for readers before, and goes on when the snapshot is open. */
+  /** Pauses a delete after its check for readers, opens a snapshot, and then resumes the delete. */
   @Test
-  void itIsOpenedUnderADeleteThatFoundNoReader() throws Exception {
-    String unseen = "a delete held before its drops";
-    SnapshotHooks hooks = requireHooks(unseen);
-    requireObservable(hooks.pausePoints().contains(PausePoint.BETWEEN_PROBE_AND_DROPS), unseen);
+  void completesWhenOpenedDuringDelete() throws Exception {
+    String feature = "a delete paused before its drops";
+    SnapshotHooks hooks = requireHooks(feature);
+    requireObservable(hooks.pausePoints().contains(PausePoint.BETWEEN_PROBE_AND_DROPS), feature);
     TableWriter writer = indexedTable("Cities");
     writer.put(items(0, ITEMS, 0));
     TableId table = writer.table().id();
@@ -60,39 +64,40 @@ public abstract class EndingsContract extends SnapshotContractTest {
     CompletableFuture<Boolean> deferred =
         CompletableFuture.supplyAsync(() -> storage().delete(table, defaultDeadline()).isPresent());
     try {
-      pause.awaitReached(LONGEST);
+      pause.awaitReached(TIMEOUT);
       try (TableSnapshot snapshot = open("Cities")) {
         pause.resume();
-        boolean unused = deferred.get(LONGEST.toSeconds(), TimeUnit.SECONDS);
+        boolean unused = deferred.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         ContractAssertions.requireEqual(
             "CONF-6/late-open",
-            "a snapshot that opened is complete, though a delete under way did not see it",
+            "a snapshot completes even if an in-flight delete did not detect it",
             ITEMS,
-            rest("CONF-6/late-open", snapshot.items()).size());
+            readRemaining("CONF-6/late-open", snapshot.items()).size());
       } catch (TableInUseException | TableNotFoundException e) {
-        // The table was DELETING for everybody when the delete looked for readers.
+        // Also valid: the table was already visible as DELETING when the delete checked for
+        // readers.
         pause.resume();
       }
     } finally {
       pause.resume();
     }
-    boolean unused = deferred.get(LONGEST.toSeconds(), TimeUnit.SECONDS);
-    Deadline deadline = Deadline.after(LONGEST);
+    boolean unused = deferred.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    Deadline deadline = Deadline.after(TIMEOUT);
     while (storage().describe(table, defaultDeadline()).isPresent()) {
       ContractAssertions.require(
           "CONF-6/late-open-gone",
-          "the deleted table goes when its reader is done",
+          "the deleted table disappears after its reader finishes",
           !deadline.hasPassed(),
-          () -> "it is there after " + LONGEST);
+          () -> "it still exists after " + TIMEOUT);
     }
   }
 
   @Test
-  void anIndexIsDropped(TestInfo test) throws Exception {
-    endsAs(
+  void endsAsDeclaredOnIndexDrop(TestInfo test) throws Exception {
+    assertEnding(
         test,
         "CONF-6/index-drop",
-        behaviour().onIndexDrop(),
+        behavior().onIndexDrop(),
         writer -> {
           writer.alter(
               d ->
@@ -104,31 +109,32 @@ public abstract class EndingsContract extends SnapshotContractTest {
   }
 
   @Test
-  void theInstanceStops(TestInfo test) throws Exception {
-    endsAs(test, "CONF-6/stop", behaviour().onStop(), writer -> instance().close());
+  void endsAsDeclaredOnStop(TestInfo test) throws Exception {
+    assertEnding(test, "CONF-6/stop", behavior().onStop(), writer -> instance().close());
   }
 
   @Test
   @Tag("RT-4")
-  void theInstanceIsAborted(TestInfo test) throws Exception {
-    endsAs(
+  void endsAsDeclaredOnAbort(TestInfo test) throws Exception {
+    assertEnding(
         test,
         "CONF-6/abort",
-        behaviour().onStop(),
+        behavior().onStop(),
         writer -> {
-          long began = System.nanoTime();
+          long start = System.nanoTime();
           storage().abort();
-          Duration took = Duration.ofNanos(System.nanoTime() - began);
+          Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
           ContractAssertions.require(
               "RT-4/abort",
-              "abort does not wait for open snapshots; within a second all is ended",
-              took.compareTo(Duration.ofSeconds(1)) < 0,
-              () -> took);
+              "abort returns within a second, without waiting for open snapshots",
+              elapsed.compareTo(Duration.ofSeconds(1)) < 0,
+              () -> elapsed);
         });
   }
 
-  private void endsAs(TestInfo test, String id, Ending declared, Event event) throws Exception {
-    hooks(test, "a page of " + PAGE).ifPresent(hooks -> hooks.fetchSize(PAGE));
+  private void assertEnding(TestInfo test, String id, Ending declared, Event event)
+      throws Exception {
+    hooks(test, "a page of " + PAGE_SIZE).ifPresent(hooks -> hooks.fetchSize(PAGE_SIZE));
     TableWriter writer = indexedTable("Cities");
     List<Entry> read = new ArrayList<>();
     writer.put(items(0, ITEMS, 0));
@@ -136,14 +142,14 @@ public abstract class EndingsContract extends SnapshotContractTest {
     TableSnapshot snapshot = open("Cities");
     try {
       EntryCursor items = snapshot.items();
-      for (int i = 0; i < READ; i++) {
+      for (int i = 0; i < READ_BEFORE_EVENT; i++) {
         read.add(items.next());
       }
-      event.happens(writer);
+      event.trigger(writer);
       if (declared == Ending.ONE_ERROR) {
         ReleaseContract.requireOneError(id, items);
       } else {
-        read.addAll(rest(id, items));
+        read.addAll(readRemaining(id, items));
         ContractAssertions.requireEqual(
             id, "the stream is complete, as declared", ITEMS, read.size());
       }
@@ -156,11 +162,11 @@ public abstract class EndingsContract extends SnapshotContractTest {
     }
   }
 
-  private static List<Entry> rest(String id, EntryCursor items) {
+  private static List<Entry> readRemaining(String id, EntryCursor items) {
     try {
       return Drain.all(items, "the rest of a stream declared to be complete");
     } catch (RuntimeException e) {
-      throw ContractAssertions.broken(id, "the stream is complete, as declared", e, e);
+      throw ContractAssertions.violation(id, "the stream is complete, as declared", e, e);
     }
   }
 }

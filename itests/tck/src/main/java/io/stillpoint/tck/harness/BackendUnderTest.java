@@ -1,0 +1,112 @@
+package io.stillpoint.tck.harness;
+
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.storage.StorageEngine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A test database on which the TCK opens backend instances. The vendor implements this interface.
+ * The TCK obtains a new one for each test and closes it afterward.
+ */
+public interface BackendUnderTest extends AutoCloseable {
+  /**
+   * Returns the column title for the compatibility table: the database name, its reported version
+   * and any layout variant. Must also work after {@link #close}.
+   */
+  String name();
+
+  /**
+   * Opens an instance and waits until it is serving. May be called again after {@link
+   * Instance#close}; only one instance is open at a time.
+   */
+  Instance open() throws IOException;
+
+  /**
+   * Opens an instance on which deleted tables stay DELETING for at least the given delay.
+   *
+   * @return empty if the backend has no such setting, which skips the tests that need it
+   */
+  default Optional<Instance> openWithDelayedDeletes(Duration delay) throws IOException {
+    return Optional.empty();
+  }
+
+  /** Returns whether the backend supports {@link StorageEngine#lock}. */
+  default boolean locksKeys() {
+    return false;
+  }
+
+  /** Returns whether committed data survives closing and reopening the instance. */
+  boolean isDurable();
+
+  /** Returns the backend's declared snapshot behavior. */
+  SnapshotBehavior snapshotBehavior();
+
+  /** Returns backup and restore operations, which {@code RecoveryContract} requires. */
+  default Optional<Backups> backups() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns ways to open the database a second time, which {@code ExclusiveContract} requires.
+   * Empty if instances may share the database.
+   */
+  default Optional<Contenders> contenders() {
+    return Optional.empty();
+  }
+
+  /** Removes the database. Called after the instance is closed. */
+  @Override
+  void close() throws IOException;
+
+  /** Backs up and restores the database. Called only while no instance is open. */
+  interface Backups {
+    /** Copies the database and the epoch file stored outside it (COORD-7). */
+    void backUp() throws IOException;
+
+    /**
+     * Restores the latest backup.
+     *
+     * @param withEpochFile whether to restore the epoch file too
+     */
+    void restore(boolean withEpochFile) throws IOException;
+  }
+
+  /**
+   * Attempts to open a second instance on an exclusive database. Each method opens the instance as
+   * the bundle would, and closes it immediately on success.
+   */
+  interface Contenders {
+    /** Opens from a new class loader. Returns the failure reason, or an empty string on success. */
+    String openInAnotherLoader() throws Exception;
+
+    /** Opens from a new process. Returns the failure reason, or an empty string on success. */
+    String openInAnotherProcess() throws Exception;
+  }
+
+  /** The services of an open instance. */
+  interface Instance extends AutoCloseable {
+    StorageEngine storage();
+
+    /** Returns the coordination store, or null if the backend has none. */
+    default CoordinationStore coordination() {
+      return null;
+    }
+
+    /** Returns the snapshot engine, or null if the backend has none. */
+    default SnapshotEngine snapshots() {
+      return null;
+    }
+
+    /** Returns the snapshot test hooks, if the backend provides them. */
+    default Optional<SnapshotHooks> hooks() {
+      return Optional.empty();
+    }
+
+    /** Shuts the instance down gracefully. */
+    @Override
+    void close() throws IOException;
+  }
+}

@@ -1,0 +1,48 @@
+package io.stillpoint.tck.harness;
+
+import java.util.function.Supplier;
+
+/**
+ * Assertions that report a stable ID, the violated rule and the observed value. Mutation tests use
+ * the ID to check that the intended assertion failed (CONF-5).
+ */
+public final class ContractAssertions {
+  private ContractAssertions() {}
+
+  /**
+   * Fails unless a rule holds.
+   *
+   * @param id the requirement ID and an assertion name, such as {@code CONF-1/no-duplicate}
+   * @param rule the behavior that the contract requires
+   * @param observed supplies the observed value; called only on failure
+   */
+  public static void require(String id, String rule, boolean holds, Supplier<?> observed) {
+    if (!holds) {
+      throw violation(id, rule, observed.get(), null);
+    }
+  }
+
+  /** Fails unless {@code actual} equals {@code expected}. */
+  public static void requireEqual(String id, String rule, Object expected, Object actual) {
+    require(id, rule, expected.equals(actual), () -> actual + ", not " + expected);
+  }
+
+  /** Fails unless the call throws an exception of the given type, and returns that exception. */
+  public static <T extends Exception> T requireThrows(
+      String id, String rule, Class<T> type, Runnable call) {
+    try {
+      call.run();
+    } catch (RuntimeException e) {
+      if (type.isInstance(e)) {
+        return type.cast(e);
+      }
+      throw violation(id, rule, e, e);
+    }
+    throw violation(id, rule, "no error", null);
+  }
+
+  /** Creates the failure for a violated rule. The cause may be null. */
+  public static AssertionError violation(String id, String rule, Object observed, Throwable cause) {
+    return new AssertionError("[" + id + "] expected: " + rule + "; observed: " + observed, cause);
+  }
+}

@@ -1,0 +1,59 @@
+package io.stillpoint.tck.harness;
+
+import io.stillpoint.tck.compatibility.ContractResult;
+import io.stillpoint.tck.compatibility.ContractResult.Outcome;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.opentest4j.TestAbortedException;
+
+/**
+ * Writes each contract's outcome to the folder named by {@code stillpoint.tck.results}, a JUnit
+ * configuration parameter or system property. Does nothing if it is unset.
+ */
+final class ResultRecorder implements AfterEachCallback {
+  private static final String FOLDER_PARAMETER = "stillpoint.tck.results";
+  private static final String CONTRACT_SUFFIX = "Contract";
+
+  @Override
+  public void afterEach(ExtensionContext test) throws IOException {
+    String folder = test.getConfigurationParameter(FOLDER_PARAMETER).orElse("");
+    Class<?> testClass = test.getRequiredTestClass();
+    String contract = contract(testClass);
+    if (folder.isEmpty() || contract.isEmpty()) {
+      return;
+    }
+    // The root store lasts for one run, so a rerun does not inherit earlier failures.
+    ExtensionContext.Store outcomes =
+        test.getRoot().getStore(ExtensionContext.Namespace.create(ResultRecorder.class));
+    Outcome before = outcomes.get(testClass, Outcome.class);
+    Outcome now = outcome(test);
+    if (before == null || before.compareTo(now) < 0) {
+      outcomes.put(testClass, now);
+      String backend = ((ContractTest) test.getRequiredTestInstance()).backendUnderTest().name();
+      new ContractResult(backend, contract, now).write(Path.of(folder), testClass);
+    }
+  }
+
+  private static Outcome outcome(ExtensionContext test) {
+    Throwable failure = test.getExecutionException().orElse(null);
+    if (failure == null) {
+      return Outcome.PASSED;
+    }
+    return failure instanceof TestAbortedException ? Outcome.NOT_RUN : Outcome.FAILED;
+  }
+
+  /**
+   * Returns the name of the contract that a test class extends, or an empty string if there is
+   * none.
+   */
+  private static String contract(Class<?> testClass) {
+    for (Class<?> each = testClass; each != null; each = each.getSuperclass()) {
+      if (each.getSimpleName().endsWith(CONTRACT_SUFFIX)) {
+        return each.getSimpleName();
+      }
+    }
+    return "";
+  }
+}
