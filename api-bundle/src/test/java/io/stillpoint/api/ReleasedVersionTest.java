@@ -21,12 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The exported packages against those of the last release in baseline/: what changed has a new
- * version, so that a backend that was built for the old one is refused and never fails in a call.
- * All packages have one version, the contract's.
- *
- * <p>What was broken on purpose, and what noticed: the packages at the last release's version (a
- * change without a new version); one package at a version of its own.
+ * Compares the exported packages with the newest jar in itests/baseline. A changed SPI needs a new
+ * contract version, so that an outdated backend is rejected at installation instead of failing
+ * during a call.
  */
 @Tag("RT-7")
 class ReleasedVersionTest {
@@ -36,7 +33,7 @@ class ReleasedVersionTest {
   private static Version releasedVersion;
 
   @BeforeAll
-  static void findTheLastRelease() throws Exception {
+  static void findLatestBaseline() throws Exception {
     try (Stream<Path> versions = Files.list(Path.of("..", "itests", "baseline"))) {
       released =
           versions
@@ -52,8 +49,8 @@ class ReleasedVersionTest {
     }
   }
 
-  /** The API as its module builds it. */
-  static Jar built() throws Exception {
+  /** Builds the API bundle from the compiled classes. */
+  static Jar buildBundle() throws Exception {
     Path classes =
         Path.of(
             BackendProperties.class.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -72,8 +69,8 @@ class ReleasedVersionTest {
         .collect(Collectors.toSet());
   }
 
-  /** The least version that a jar may have after what it changed since the last release. */
-  private static Version leastVersion(Jar jar) throws Exception {
+  /** Returns the lowest version that semantic versioning allows for the jar's changes. */
+  private static Version minimumVersion(Jar jar) throws Exception {
     try (Jar before = new Jar(released.toFile())) {
       DiffPluginImpl differ = new DiffPluginImpl();
       Diff packages = differ.tree(jar).get("<api>").diff(differ.tree(before).get("<api>"));
@@ -87,28 +84,28 @@ class ReleasedVersionTest {
   }
 
   @Test
-  void whatChangedSinceTheLastReleaseHasANewVersion() throws Exception {
-    try (Jar jar = built()) {
+  void requiresNewVersionForChangedApi() throws Exception {
+    try (Jar jar = buildBundle()) {
       Version contract = new Version(BackendProperties.CONTRACT_VERSION);
       assertEquals(Set.of(contract), versions(jar), "each package has the contract's version");
-      Version least = leastVersion(jar);
+      Version minimum = minimumVersion(jar);
       assertTrue(
-          contract.compareTo(least) >= 0,
+          contract.compareTo(minimum) >= 0,
           () ->
               "the API changed since "
                   + released
-                  + ": CONTRACT_VERSION and each @Version are "
-                  + least
-                  + " at least");
+                  + ": CONTRACT_VERSION and each @Version must be "
+                  + minimum
+                  + " or higher");
     }
   }
 
   @Test
-  void aClassThatIsMissingIsAChange() throws Exception {
+  void treatsRemovedClassAsMajorChange() throws Exception {
     try (Jar jar = new Jar(released.toFile())) {
-      assertEquals(releasedVersion, leastVersion(jar));
+      assertEquals(releasedVersion, minimumVersion(jar));
       jar.remove("io/stillpoint/api/bytes/Bytes.class");
-      assertEquals(releasedVersion.getMajor() + 1, leastVersion(jar).getMajor());
+      assertEquals(releasedVersion.getMajor() + 1, minimumVersion(jar).getMajor());
     }
   }
 }

@@ -18,15 +18,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a vendor compiles against brings nothing along, and cannot grow an obligation unseen. */
+/** Checks that the SPI is self-contained, documented and closed to unnoticed extension. */
 @Tag("VEND-3")
 class VendorApiTest {
   private static final Pattern PUBLIC_TYPE =
       Pattern.compile("public .*\\b(class|interface|record|enum) .*");
 
   @Test
-  void itNeedsNoOtherBundle() throws Exception {
-    try (Jar jar = ReleasedVersionTest.built()) {
+  void importsNoOtherBundle() throws Exception {
+    try (Jar jar = ReleasedVersionTest.buildBundle()) {
       assertEquals(
           List.of(),
           Domain.domain(jar.getManifest()).getImportPackage().keySet().stream()
@@ -35,9 +35,9 @@ class VendorApiTest {
     }
   }
 
-  /** Another error, or another method to implement, is a new version of the contract. */
+  /** A new error type or abstract method must require a new contract version. */
   @Test
-  void itsErrorsAreSealedAndSnapshotsHaveNoDefault() throws Exception {
+  void sealsErrorsAndRequiresSnapshotMethod() throws Exception {
     assertTrue(StorageException.class.isSealed());
     assertFalse(
         SnapshotEngine.class
@@ -46,8 +46,8 @@ class VendorApiTest {
   }
 
   @Test
-  void everyPublicTypeIsDocumented() throws IOException {
-    List<String> bare = new ArrayList<>();
+  void documentsEveryPublicType() throws IOException {
+    List<String> undocumented = new ArrayList<>();
     int seen = 0;
     try (Stream<Path> files = Files.walk(Path.of("src", "main", "java"))) {
       for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
@@ -56,7 +56,7 @@ class VendorApiTest {
           if (PUBLIC_TYPE.matcher(line).matches()) {
             seen++;
             if (!before.endsWith("*/")) {
-              bare.add(file.getFileName() + ": " + line);
+              undocumented.add(file.getFileName() + ": " + line);
             }
           }
           before = line.startsWith("@") ? before : line;
@@ -64,6 +64,6 @@ class VendorApiTest {
       }
     }
     assertTrue(seen > 50, "public types: " + seen);
-    assertEquals(List.of(), bare);
+    assertEquals(List.of(), undocumented);
   }
 }

@@ -1,11 +1,11 @@
 package io.stillpoint.api.backend;
 
-/** Whether an instance can be called. */
+/** The availability of a backend instance. */
 public enum InstanceStatus {
-  /** Registered, its database not reached yet; calls fail as transient. */
+  /** Not connected to the database yet. Calls fail with a transient error. */
   CONNECTING,
-  /** Serving. */
+  /** Ready for calls. */
   SERVING,
-  /** Not serving until its configuration or its database is changed; the reason says which. */
+  /** Unavailable until an operator fixes the configuration or the database. */
   FAILED
 }

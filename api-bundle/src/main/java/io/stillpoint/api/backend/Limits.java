@@ -1,15 +1,14 @@
 package io.stillpoint.api.backend;
 
 /**
- * An instance's limits, as of now. Totals are service properties too; free counts change with every
- * call.
+ * An instance's limits and its currently free capacity.
  *
- * @param maxBatchEntries entries that one batch may have
- * @param maxBatchBytes keys and values of one batch, in bytes
- * @param permits snapshots that may be open at once
- * @param freePermits how many more may be opened now
- * @param slots long holders that may exist at once
- * @param freeSlots how many more may come now
+ * @param maxBatchEntries the maximum number of changes in a batch
+ * @param maxBatchBytes the maximum total size of the keys and values in a batch
+ * @param permits the maximum number of open snapshots
+ * @param freePermits the number of permits not in use
+ * @param slots the maximum number of concurrent long-running operations, such as database copies
+ * @param freeSlots the number of slots not in use
  */
 public record Limits(
     int maxBatchEntries,

@@ -6,25 +6,24 @@ import java.util.function.LongConsumer;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Copies an embedded database to a file while it serves. Optional: registered as an OSGi service
- * beside the instance's storage engine, with the same properties, by backends whose database is a
- * file (LITE-5).
+ * Copies an embedded database to a file without stopping it (LITE-5). This service is optional;
+ * register it with the same properties as the instance's storage engine.
  */
 @ProviderType
 public interface OnlineCopy {
   /**
-   * Copies the whole database as of one instant; writers go on. Holds a slot until it returns. The
-   * file appears under its name complete and synced, or not at all. Ends with an error within a
-   * second of the instance's abort.
+   * Writes a consistent copy of the whole database while writes continue. Holds a slot until it
+   * returns. The target file appears complete and synced, or not at all. If the instance is
+   * aborted, the call fails within one second.
    *
-   * @param target a file that does not exist, in a folder that does
-   * @param progress told now and then how many bytes were written; the copier's thread or another
-   * @return the file's size in bytes
-   * @throws java.nio.file.FileAlreadyExistsException if there is such a file
-   * @throws IOException if it cannot be written, or the copying thread is interrupted
-   * @throws io.stillpoint.api.error.LimitExceededException at once, if no slot is free
-   * @throws io.stillpoint.api.error.TransientException if the instance does not serve
-   * @throws io.stillpoint.api.error.SnapshotExpiredException if the instance left service
+   * @param target a new file in an existing directory
+   * @param progress periodically receives the number of bytes written, on any thread
+   * @return the file size in bytes
+   * @throws java.nio.file.FileAlreadyExistsException if the target exists
+   * @throws IOException if the file cannot be written or the thread is interrupted
+   * @throws io.stillpoint.api.error.LimitExceededException immediately, if no slot is free
+   * @throws io.stillpoint.api.error.TransientException if the instance is unavailable
+   * @throws io.stillpoint.api.error.SnapshotExpiredException if the instance stops during the copy
    */
   long copyTo(Path target, LongConsumer progress) throws IOException;
 }

@@ -1,9 +1,9 @@
 package io.stillpoint.api.backend;
 
-/** The order in which a range over a whole space arrives. */
+/** The order in which a scan of a whole space returns entries. */
 public enum ScanOrder {
-  /** By partition, then sort. */
+  /** By partition key, then by sort key. */
   KEY,
-  /** By the database's token of the partition, then sort. */
+  /** By the database's own hash of the partition key, then by sort key. */
   TOKEN
 }

@@ -1,9 +1,11 @@
 package io.stillpoint.api.backend;
 
-/** How one version of a backend may follow another on the same database. */
+/**
+ * Whether two instances may use a database at the same time, for example during a bundle update.
+ */
 public enum UpdateMode {
-  /** An embedded database: the successor opens after the last native handle has closed. */
+  /** The old instance must close before the new one opens. Typical of embedded databases. */
   EXCLUSIVE,
-  /** A database server: both may be connected at once, and so may the instances of others. */
+  /** Several instances may be connected, including those of other servers. */
   OVERLAPPING
 }

@@ -1,4 +1,4 @@
-/** What a backend instance says of itself: its service properties, its limits, its state. */
+/** Describes a backend instance to the engine: service properties, status and limits. */
 @Export
 @Version("1.0.0")
 package io.stillpoint.api.backend;

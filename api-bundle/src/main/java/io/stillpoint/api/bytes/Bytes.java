@@ -7,13 +7,12 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * An immutable byte string, ordered as unsigned bytes, a prefix before what extends it.
+ * An immutable byte string, ordered lexicographically by unsigned byte value.
  *
- * <p>{@link #wrap} and {@link #array} do not copy: storage and network code passes large values
- * through them. Whoever hands an array in, or takes one out, must not change it afterwards.
+ * <p>To keep large values cheap, {@link #wrap} and {@link #array} do not copy. Callers must not
+ * modify an array passed to or returned from those methods.
  */
 public final class Bytes implements Comparable<Bytes> {
-  /** The empty string. */
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
   private final byte[] array;
@@ -22,17 +21,17 @@ public final class Bytes implements Comparable<Bytes> {
     this.array = array;
   }
 
-  /** These bytes, not copied: the array belongs to the result from now on. */
+  /** Takes ownership of an array without copying it. */
   public static Bytes wrap(byte[] array) {
     return array.length == 0 ? EMPTY : new Bytes(array);
   }
 
-  /** The UTF-8 bytes of a text without lone surrogates. */
+  /** Encodes text as UTF-8. The text must not contain unpaired surrogates. */
   public static Bytes utf8(String text) {
     return wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The backing array, not copied: read only. */
+  /** Returns the backing array, which the caller must not modify. */
   public byte[] array() {
     return array;
   }
@@ -45,17 +44,17 @@ public final class Bytes implements Comparable<Bytes> {
     return array.length == 0;
   }
 
-  /** The byte at an index, as 0 to 255. */
+  /** Returns the byte at an index as a value from 0 to 255. */
   public int at(int index) {
     return array[index] & 0xFF;
   }
 
-  /** A copy of the bytes from {@code from} inclusive to {@code to} exclusive. */
+  /** Copies the bytes between {@code from} (inclusive) and {@code to} (exclusive). */
   public Bytes slice(int from, int to) {
     return wrap(Arrays.copyOfRange(array, from, to));
   }
 
-  /** These bytes followed by others. */
+  /** Returns these bytes followed by {@code tail}. */
   public Bytes concat(Bytes tail) {
     if (tail.isEmpty()) {
       return this;
@@ -70,14 +69,14 @@ public final class Bytes implements Comparable<Bytes> {
         && Arrays.equals(array, 0, prefix.array.length, prefix.array, 0, prefix.array.length);
   }
 
-  /** The least byte string greater than this one: itself and a zero byte. */
+  /** Returns the smallest byte string greater than this one, by appending a zero byte. */
   public Bytes next() {
     return wrap(Arrays.copyOf(array, array.length + 1));
   }
 
   /**
-   * The least byte string greater than every string that starts with this one, or null if there is
-   * none (this is empty or all 0xFF).
+   * Returns the exclusive upper bound of all byte strings with this prefix, or null if there is
+   * none because the prefix is empty or all 0xFF.
    */
   public Bytes prefixEnd() {
     int last = array.length;
@@ -101,12 +100,12 @@ public final class Bytes implements Comparable<Bytes> {
     }
   }
 
-  /** The text of UTF-8 bytes. */
+  /** Decodes these bytes as UTF-8. */
   public String utf8() {
     return new String(array, StandardCharsets.UTF_8);
   }
 
-  /** Lower-case hexadecimal digits. */
+  /** Returns these bytes in lowercase hexadecimal. */
   public String hex() {
     return HexFormat.of().formatHex(array);
   }
@@ -126,7 +125,7 @@ public final class Bytes implements Comparable<Bytes> {
     return Arrays.hashCode(array);
   }
 
-  /** At most 32 bytes in hexadecimal, and the length. */
+  /** Returns these bytes in hexadecimal, abbreviated after 32 bytes. */
   @Override
   public String toString() {
     return array.length <= 32 ? hex() : slice(0, 32).hex() + "…(" + array.length + " bytes)";

@@ -1,4 +1,4 @@
-/** Immutable byte strings, the currency of keys and stored values. */
+/** The immutable byte string used for keys and values. */
 @Export
 @Version("1.0.0")
 package io.stillpoint.api.bytes;

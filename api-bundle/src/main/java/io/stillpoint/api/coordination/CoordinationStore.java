@@ -4,45 +4,38 @@ import io.stillpoint.api.storage.Deadline;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * What the control plane stands on: small, durable, linearizable stores, each for one semantic of
- * requirements COORD-1 to COORD-10. Registered as an OSGi service beside the instance's {@link
- * io.stillpoint.api.storage.StorageEngine}, with the same instance property. Thread safe; every
- * call blocks at most until its deadline.
+ * The durable, linearizable stores in which servers keep metadata and coordinate work (COORD-1 to
+ * COORD-10).
  *
- * <p>Every change is one short transaction. Each call of each store may throw {@link
- * io.stillpoint.api.error.TransientException} (surely not applied), {@link
- * io.stillpoint.api.error.OutcomeUnknownException} (perhaps applied; the method says how the caller
- * finds out) and {@link io.stillpoint.api.error.InternalException} (the database refused a
- * statement); a refusal of the semantic is an answer of its own and has changed nothing.
+ * <p>This service is optional; register it with the same properties as the instance's storage
+ * engine. A backend without it can hold tables but cannot be the home instance. On other instances
+ * the engine reads only the {@link #epoch}, to detect a restore during an index backfill.
  *
- * <p>The engine uses the store of the home instance; of the others it asks the epoch alone, which
- * tells an index build that the database went back. A backend that registers none holds tables all
- * the same, and cannot be the home instance.
+ * <p>All stores must be thread-safe. Each call blocks no longer than its deadline, and each change
+ * is one short transaction. Any call may throw {@code TransientException} (not applied), {@code
+ * OutcomeUnknownException} (possibly applied) or {@code InternalException}.
  */
 @ProviderType
 public interface CoordinationStore {
-  /** Rows that change by compare and set (COORD-1). */
+  /** Returns the compare-and-set key-value store (COORD-1). */
   VersionedKeyValueStore keyValues();
 
-  /** Operations that are begun once and at most one at a time for each scope (COORD-3). */
+  /** Returns the log of multi-step operations (COORD-3). */
   Intents intents();
 
-  /** Work that one worker at a time does (COORD-5). */
+  /** Returns the background job queue (COORD-5). */
   JobQueue jobs();
 
-  /** Resources that have one owner at a time, and what owners did (COORD-4). */
+  /** Returns the store of resource owners and their actions (COORD-4). */
   Ownership ownership();
 
-  /** Sets of parts that appear whole or not at all (COORD-2). */
+  /** Returns the store of atomically published records (COORD-2). */
   Publications publications();
 
-  /** The epoch under which tokens are issued now (COORD-7). */
+  /** Returns the current recovery epoch (COORD-7). */
   Epoch epoch(Deadline deadline);
 
-  /**
-   * Whether other servers have the store open at this moment. Never so where a database has one
-   * owner.
-   */
+  /** Returns whether another server currently has this store open. */
   default boolean hasOtherServers(Deadline deadline) {
     return false;
   }

@@ -3,17 +3,18 @@ package io.stillpoint.api.coordination;
 import java.util.Objects;
 
 /**
- * A stretch of a store's history that no restore interrupts (COORD-7).
+ * A recovery epoch: a period in a store's history during which it was not restored (COORD-7). A new
+ * epoch starts when a server opens a store that no other server has open.
  *
- * @param number from 1; rises when a store is opened that nobody else has open. Rises above every
- *     earlier one, unless the mark that is kept outside the database was restored as well
- * @param incarnation random, never issued again
+ * @param number at least 1; greater than all earlier numbers unless the epoch file outside the
+ *     database was restored too
+ * @param incarnation a random ID that is never reused
  */
 public record Epoch(long number, String incarnation) {
   public Epoch {
     Objects.requireNonNull(incarnation, "incarnation");
     if (number < 1) {
-      throw new IllegalArgumentException("an epoch's number is from 1, not " + number);
+      throw new IllegalArgumentException("epoch number must be at least 1, but is " + number);
     }
   }
 }

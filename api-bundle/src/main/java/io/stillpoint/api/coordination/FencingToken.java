@@ -3,21 +3,19 @@ package io.stillpoint.api.coordination;
 import java.util.Objects;
 
 /**
- * Proof that somebody owned something, checked inside each write that it guards. Issued by {@link
- * Ownership} for a resource and by {@link JobQueue} for a job; never made up by a caller. It is
- * fenced, for good, once another token of the same subject was issued, once its job was released or
- * completed, and once the store's epoch is another.
+ * Proves ownership of a resource or job. Only the store issues tokens, and it validates them inside
+ * each guarded write. A token is permanently <em>fenced</em> (invalid) once a newer one is issued
+ * for its subject, its job is released or completed, or the epoch changes.
  *
- * @param kind which store issued it
- * @param subject the resource, or the job's id
- * @param owner the name that its owner chose
- * @param epoch the {@link Epoch#number} under which it was issued
- * @param generation from 1; one more than that of the token before it of the same subject
- * @param id random, never issued again, also not by a store that was restored to an earlier time
+ * @param subject the resource name or job ID
+ * @param owner the name that the owner chose
+ * @param epoch the {@link Epoch#number} in which the token was issued
+ * @param generation starts at 1 and increments with each token for the subject
+ * @param id a random ID that is never reused, even after a restore
  */
 public record FencingToken(
     Kind kind, String subject, String owner, long epoch, long generation, String id) {
-  /** What a token is about. */
+  /** The type of a token's subject. */
   public enum Kind {
     /** A resource of {@link Ownership}. */
     RESOURCE,
@@ -33,8 +31,8 @@ public record FencingToken(
   }
 
   /**
-   * A name for what its owner stores outside the database, so that no other owner's is taken for
-   * it: {@code e3-g2-} and the id. Safe in a file's name.
+   * Returns a unique name such as {@code e3-g2-<id>}, safe for use in file names. Naming external
+   * objects this way keeps a fenced owner from overwriting its successor's objects.
    */
   public String name() {
     return "e" + epoch + "-g" + generation + "-" + id;

@@ -4,14 +4,15 @@ import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
 
 /**
- * An operation that was begun.
+ * The durable record of a multi-step operation, from which any server can finish it after a crash.
  *
- * @param key its idempotency key: names this one operation for ever
- * @param scope what it has to itself while active, such as {@code table/000000000000/Music}
- * @param kind what it is, such as {@code CreateTable}
- * @param payload what is needed to finish it after a restart
+ * @param key the idempotency key, which permanently identifies the operation
+ * @param scope the resource it holds exclusively while active, such as {@code
+ *     table/000000000000/Music}
+ * @param kind the operation type, such as {@code CreateTable}
+ * @param payload the data needed to resume the operation
  * @param active false once completed
- * @param result what {@link Intents#complete} was given; empty while active
+ * @param result the value passed to {@link Intents#complete}; empty while active
  */
 public record Intent(
     String key, String scope, String kind, Bytes payload, boolean active, Bytes result) {

@@ -5,36 +5,35 @@ import io.stillpoint.api.storage.Deadline;
 import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Operations that are begun once, and of which each scope has at most one active (COORD-3). */
+/** Records multi-step operations, allowing one active {@link Intent} per scope (COORD-3). */
 @ProviderType
 public interface Intents {
   /**
-   * Begins an operation, or says why not.
+   * Creates an active intent unless its key exists or its scope is busy. Safe to retry.
    *
-   * @param key an idempotency key; one that was used before names that operation, whatever the
-   *     other arguments are now
+   * @param key the idempotency key; if it exists, the other arguments are ignored
    */
   BeginResult begin(String key, String scope, String kind, Bytes payload, Deadline deadline);
 
   /**
-   * Ends an active operation. Completing a completed one changes nothing.
+   * Completes an active intent. Has no effect on a completed one.
    *
-   * @return whether this call ended it
+   * @return whether this call completed the intent
    */
   boolean complete(String key, Bytes result, Deadline deadline);
 
-  /** Every active operation, in the order they were begun. */
+  /** Returns all active intents, oldest first. */
   List<Intent> active(Deadline deadline);
 
-  /** How {@link #begin} ended. */
+  /** The result of {@link #begin}. */
   sealed interface BeginResult {
-    /** It is active now and this call made it so. */
+    /** This call created the intent. */
     record Created(Intent intent) implements BeginResult {}
 
-    /** The key was used before; this is that operation, active or completed. */
+    /** An active or completed intent already has this key. */
     record Existing(Intent intent) implements BeginResult {}
 
-    /** Another operation is active in the scope; nothing was changed. */
+    /** Another intent is active in the scope. Nothing was changed. */
     record Busy(Intent holder) implements BeginResult {}
   }
 }

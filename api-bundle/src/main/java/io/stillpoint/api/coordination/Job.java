@@ -4,16 +4,16 @@ import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
 
 /**
- * A job as it was when it was read.
+ * The state of a background job at the time it was read.
  *
- * @param id names this job for ever
- * @param queue whose workers may claim it
- * @param payload what is needed to do it
- * @param generation how often it was claimed
- * @param owner who claimed it last; empty if nobody did
- * @param progress what {@link JobQueue#checkpoint} was given last; empty if nothing
- * @param cancelled whether somebody wants it ended early; its owner decides how
- * @param result what {@link JobQueue#complete} was given; empty until then
+ * @param id unique across all queues
+ * @param queue the queue from which workers claim the job
+ * @param payload the job's input
+ * @param generation the number of times the job has been claimed
+ * @param owner the worker that claimed it last; empty if never claimed
+ * @param progress the latest {@link JobQueue#checkpoint}; empty if there is none
+ * @param cancelled whether cancellation was requested; the owner decides how to stop
+ * @param result the value passed to {@link JobQueue#complete}; empty until then
  */
 public record Job(
     String id,
@@ -25,13 +25,13 @@ public record Job(
     Bytes progress,
     boolean cancelled,
     Bytes result) {
-  /** Where a job is. */
+  /** The lifecycle of a job. */
   public enum State {
-    /** Nobody has it; it can be claimed when its time has come. */
+    /** Unowned, and claimable once its delay has elapsed. */
     READY,
-    /** Its owner has it until its lease ends, and then until it is claimed again. */
+    /** Owned by a worker. Another worker may claim it after the lease expires. */
     CLAIMED,
-    /** For good, until it is forgotten. */
+    /** Completed, and retained until purged. */
     DONE
   }
 

@@ -9,91 +9,85 @@ import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Work that one worker at a time does (COORD-5). A claim raises the job's generation and holds a
- * lease by the database's clock. After the lease the job can be claimed by another; until that
- * happens its owner goes on as if nothing was. So a job may be done twice in part, and everything
- * that it does must be safe to repeat or be guarded by its token; it is completed once.
+ * A durable queue that leases each job to one worker at a time (COORD-5).
  *
- * <p>Durations are rounded to milliseconds. A job that was claimed under an earlier epoch can be
- * claimed at once: its owner is fenced already.
+ * <p>A claim increments the job's generation and starts a lease, measured in milliseconds by the
+ * database's clock. After the lease expires, the owner's token stays valid until another worker
+ * claims the job. A job claimed in an earlier epoch can be claimed immediately.
+ *
+ * <p>A job completes once, but its steps may run more than once. Each step must therefore be
+ * idempotent or guarded by the fencing token.
  */
 @ProviderType
 public interface JobQueue {
   /**
-   * Adds a job. An unknown outcome is settled by a repetition.
+   * Adds a job. Safe to retry.
    *
-   * @param id names the job, in all queues, until it is forgotten
-   * @param delay nobody can claim it earlier; zero for at once
-   * @return false if the id was used before; then nothing was changed
+   * @param id unique across all queues until the job is purged
+   * @param delay the time before the job can be claimed; may be zero
+   * @return false, with no change, if the ID exists
    */
   boolean add(String id, String queue, Bytes payload, Duration delay, Deadline deadline);
 
-  /** A job, done or not; empty if there never was one of the id. */
+  /** Returns the job with the given ID, in any state. */
   Optional<Job> find(String id, Deadline deadline);
 
-  /** The jobs of a queue that are not DONE, in the order in which they were added. */
+  /** Returns up to {@code limit} jobs of a queue that are not DONE, oldest first. */
   List<Job> unfinished(String queue, int limit, Deadline deadline);
 
   /**
-   * Claims the first job of a queue, as they were added, that can be claimed. Never waits for
-   * another claim. After an unknown outcome claim again: what this call may have got comes back
-   * when its lease ends.
+   * Claims the oldest claimable job without waiting for other claims. After an unknown outcome,
+   * claim again: a job claimed by the failed call becomes available when its lease expires.
    *
    * @param owner the worker's name
-   * @param lease how long the job is kept from others, from now on
-   * @return empty if there is none now
+   * @param lease how long other workers are excluded, starting now
+   * @return empty if no job is claimable
    */
   Optional<Claim> claim(String queue, String owner, Duration lease, Deadline deadline);
 
   /**
-   * Records how far a job has come and begins its lease anew. May be repeated.
+   * Saves a job's progress and renews its lease. Safe to retry.
    *
-   * @param progress what the next owner needs to go on
-   * @param lease from now on
+   * @param progress the state from which the next owner resumes
+   * @param lease the new lease, starting now
    */
   ClaimStatus checkpoint(FencingToken token, Bytes progress, Duration lease, Deadline deadline);
 
   /**
-   * Gives a job back; its progress stays.
+   * Returns a job to the queue, keeping its progress. This fences the token, so a retry returns
+   * false.
    *
-   * @param delay nobody can claim it earlier
-   * @return false if the token is fenced; then nothing was changed. A token that gave its job back
-   *     is fenced, so a repetition answers false
+   * @param delay the time before the job can be claimed again
+   * @return false, with no change, if the token is fenced
    */
   boolean release(FencingToken token, Duration delay, Deadline deadline);
 
   /**
-   * Ends a job. Completing it again with the same token changes nothing and answers true, which
-   * settles an unknown outcome.
+   * Completes a job. A retry with the same token changes nothing and returns true.
    *
-   * @return false if the token is fenced; then nothing was changed
+   * @return false, with no change, if the token is fenced
    */
   boolean complete(FencingToken token, Bytes result, Deadline deadline);
 
   /**
-   * Asks a job's owner, the present one or the next, to end it early.
+   * Requests that the job's current or next owner stop it.
    *
-   * @return false if there is no such job, or it is DONE
+   * @return false if the job does not exist or is DONE
    */
   boolean cancel(String id, Deadline deadline);
 
   /**
-   * Forgets the jobs of a queue that are DONE for a while, with the actions that were recorded
-   * under their tokens, in one short transaction. Their ids are free again, and who repeats a
-   * completion is told that its token is fenced: so the age is longer than anybody repeats one. May
-   * be repeated.
+   * Deletes completed jobs and their recorded actions, earliest completion first, and frees their
+   * IDs. Safe to retry.
    *
-   * @param age since the completion, by the database's clock
-   * @param limit at most so many, those first that were completed first
-   * @return how many
+   * @param age the minimum time since completion, by the database's clock; must outlast any retry
+   *     of {@link #complete}, which returns false for a purged job
+   * @param limit the maximum number of jobs to delete
+   * @return the number of jobs deleted
    */
   int purge(String queue, Duration age, int limit, Deadline deadline);
 
-  /**
-   * A job and the right to do it.
-   *
-   * @param job as it is with this claim
-   */
+  /** A newly claimed job and the token that authorizes changes to it. */
   record Claim(Job job, FencingToken token) {
     public Claim {
       Objects.requireNonNull(job, "job");
@@ -101,13 +95,13 @@ public interface JobQueue {
     }
   }
 
-  /** What a token was worth at {@link #checkpoint}. */
+  /** The result of {@link #checkpoint}. */
   enum ClaimStatus {
-    /** The job is its owner's, and the progress is recorded. */
+    /** The caller still owns the job, and the progress was saved. */
     HELD,
-    /** The same, and somebody wants the job ended. */
+    /** The progress was saved, but cancellation has been requested. */
     CANCELLED,
-    /** The job is another's, or done; nothing was changed. */
+    /** The caller no longer owns the job. Nothing was changed. */
     FENCED
   }
 }

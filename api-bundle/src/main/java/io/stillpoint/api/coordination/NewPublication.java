@@ -7,14 +7,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What is to be published.
+ * A request to {@link Publications#publish}.
  *
- * @param name unique among the store's publications
- * @param digest of the content; the same name and digest is the same publication
- * @param sources rows that must be at these revisions when it is committed; a repetition is left
- *     out
+ * @param name unique within the store
+ * @param digest identifies the content; a request with the same name and digest is a retry
+ * @param sources the rows that must be unchanged at commit; duplicates are removed
  * @param parts the content, in order
- * @param token the token of who publishes, if only the present owner may
+ * @param token if present, the request succeeds only while this token is valid
  */
 public record NewPublication(
     String name,
@@ -31,10 +30,10 @@ public record NewPublication(
   }
 
   /**
-   * Checks what {@link Publications#publish} promises to refuse before any look.
+   * Checks the size limits. Backends call this before accessing the database.
    *
-   * @throws LimitExceededException past {@link Publications#MAX_PARTS} or {@link
-   *     Publications#MAX_BYTES}
+   * @throws LimitExceededException if {@link Publications#MAX_PARTS} or {@link
+   *     Publications#MAX_BYTES} is exceeded
    */
   public void requireWithinLimits() {
     long bytes = parts.stream().mapToLong(Bytes::length).sum();
@@ -54,7 +53,7 @@ public record NewPublication(
               + Publications.MAX_PARTS
               + " parts and sources and "
               + Publications.MAX_BYTES
-              + " bytes are published at once: put the content into files and publish their names.");
+              + " bytes are allowed. Store the content in files and publish their names.");
     }
   }
 }

@@ -8,89 +8,85 @@ import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Resources that have one owner at a time, and the actions that owners recorded (COORD-4). A
- * resource keeps its owner until another takes over; nothing times out here.
+ * Assigns each resource to one owner and keeps a fenced log of the owner's actions (COORD-4).
+ * Ownership does not expire; it lasts until a takeover.
  *
- * <p>Owners' names are the callers' to choose. One that is fresh for each attempt lets the caller
- * of {@link #acquire} or {@link #takeOver} settle an unknown outcome: {@link #current} has its
- * name, or the attempt did not succeed, or was taken over since.
+ * <p>Callers choose owner names. With a unique name per attempt, a caller can resolve an unknown
+ * outcome by comparing that name with {@link #current}.
  */
 @ProviderType
 public interface Ownership {
-  /** The token of the present owner; empty if the resource never had one. */
+  /** Returns the current owner's token, or empty if the resource has never been owned. */
   Optional<FencingToken> current(String resource, Deadline deadline);
 
-  /** Becomes the first owner, of generation 1. */
+  /** Acquires a resource that has never been owned. The token has generation 1. */
   AcquireResult acquire(String resource, String owner, Deadline deadline);
 
   /**
-   * Becomes the next owner, unless somebody else has become it since. Waits for an action that is
-   * being recorded: after the takeover none of the former owner's is.
+   * Replaces the owner if {@code replaced} is still the latest token. Waits for an in-flight {@link
+   * #record}, so the former owner records nothing after this call returns.
    *
-   * @param replaced the token of the owner to replace, as {@link #current} or {@link
-   *     AcquireResult.Lost} showed it; of an earlier epoch too
+   * @param replaced the token from {@link #current} or {@link AcquireResult.Lost}; may be from an
+   *     earlier epoch
    */
   AcquireResult takeOver(FencingToken replaced, String owner, Deadline deadline);
 
   /**
-   * Records an action, if the token is the present owner's; the check and the record are one. Also
-   * for the token of a job: its subject's actions are those of the job. An unknown outcome is
-   * settled by a repetition.
+   * Atomically validates a resource or job token and records an action for its subject. Safe to
+   * retry.
    *
-   * @param action names this action of the subject for ever; who records it again, with whatever
-   *     value or token, adds nothing
+   * @param action a name unique within the subject; recording it again has no effect, whatever the
+   *     value or token
    */
   RecordResult record(FencingToken token, String action, Bytes value, Deadline deadline);
 
   /**
-   * A subject's actions in the order in which they were recorded.
+   * Returns up to {@code limit} actions of a subject, oldest first.
    *
-   * @param after only those whose sequence is greater; 0 for all
+   * @param after the exclusive lower bound of the sequence number; 0 starts at the beginning
    */
   List<Action> actions(
       FencingToken.Kind kind, String subject, long after, int limit, Deadline deadline);
 
   /**
-   * Forgets what the present owner needs no more of its subject's actions, in one short
-   * transaction. A forgotten action is recorded anew by who repeats it: so only those are forgotten
-   * that nobody repeats. Those of a job end with {@link JobQueue#purge} by themselves. May be
-   * repeated.
+   * Deletes the oldest actions of the token's subject. A deleted action can be recorded again, so
+   * purge only actions that will not be retried. This call is safe to retry.
    *
-   * @param upTo no action whose sequence is greater
-   * @param limit at most so many, the oldest first
-   * @return how many; 0 also if the token is fenced
+   * @param upTo the inclusive upper bound of the sequence number
+   * @param limit the maximum number of actions to delete
+   * @return the number of actions deleted; 0 if the token is fenced
    */
   int purge(FencingToken token, long upTo, int limit, Deadline deadline);
 
-  /** How {@link #acquire} or {@link #takeOver} ended. */
+  /** The result of {@link #acquire} or {@link #takeOver}. */
   sealed interface AcquireResult {
-    /** The caller is the owner now. */
+    /** The caller now owns the resource. */
     record Won(FencingToken token) implements AcquireResult {}
 
     /**
-     * Somebody else is; nothing was changed.
+     * The resource did not have the expected owner. Nothing was changed.
      *
-     * @param current empty if the resource never had an owner
+     * @param current the owner's token; empty if the resource has never been owned
      */
     record Lost(Optional<FencingToken> current) implements AcquireResult {}
   }
 
-  /** How {@link #record} ended. */
+  /** The result of {@link #record}. */
   enum RecordResult {
-    /** This call recorded it. */
+    /** This call recorded the action. */
     RECORDED,
-    /** It was recorded before, by whomever. */
+    /** The action was already recorded, possibly by another owner. */
     EXISTING,
-    /** The token is no longer the owner's; nothing was recorded. */
+    /** The token is no longer valid. Nothing was recorded. */
     FENCED
   }
 
   /**
-   * What an owner recorded.
+   * A recorded action.
    *
-   * @param sequence rises with each action of the store
-   * @param action its name
-   * @param token the token it was recorded under
+   * @param sequence increases with each action in the store
+   * @param action the action's name
+   * @param token the token that authorized the action
    */
   record Action(long sequence, String action, FencingToken token, Bytes value) {
     public Action {

@@ -3,9 +3,9 @@ package io.stillpoint.api.coordination;
 import java.util.Objects;
 
 /**
- * A row of {@link VersionedKeyValueStore} at the revision that something was made from.
+ * The revision of a {@link VersionedKeyValueStore} row from which a publication was derived.
  *
- * @param revision 0 for a row that is not there
+ * @param revision 0 if the row must be absent
  */
 public record PinnedRevision(String collection, String key, long revision) {
   public PinnedRevision {

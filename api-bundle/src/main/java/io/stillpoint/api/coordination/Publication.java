@@ -4,13 +4,13 @@ import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
 
 /**
- * A publication that is complete; there are no others to be seen.
+ * A committed publication.
  *
- * @param id random, never issued again: what leaves the database names it by this
- * @param name unique among the store's publications
- * @param digest of the content, as the publisher gave it
- * @param epoch the one that it was published under
- * @param parts how many it has
+ * @param id a random ID that is never reused; use it for references from outside the database
+ * @param name unique within the store
+ * @param digest the content digest supplied by the publisher
+ * @param epoch the recovery epoch in which it was published
+ * @param parts the number of parts
  */
 public record Publication(String id, String name, Bytes digest, long epoch, int parts) {
   public Publication {

@@ -7,65 +7,63 @@ import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Sets of parts that appear whole or not at all (COORD-2), on sources that are current when they
- * appear. Publishing is one short transaction: whatever is slow (files, network, compression) is
- * done before, and the parts say what came of it (COORD-8).
+ * Atomically publishes a multi-part record, such as a manifest, provided that the rows it was
+ * derived from are unchanged (COORD-2). Publishing is one short transaction: callers finish slow
+ * work such as writing files first, and publish only references to the results (COORD-8).
  */
 @ProviderType
 public interface Publications {
-  /** The most sources, and the most parts, of a publication. */
+  /** The maximum number of parts, and of sources, in a publication. */
   int MAX_PARTS = 1_000;
 
-  /** The most bytes of a publication's parts together. */
+  /** The maximum total size of a publication's parts. */
   long MAX_BYTES = 1 << 20;
 
   /**
-   * Publishes, or says why not. The name is looked at first, then the token, then the sources; the
-   * sources cannot change between the look and the commit. An unknown outcome is settled by a
-   * repetition with the same name and digest.
+   * Checks the name, the token and the sources, in that order, and publishes atomically with those
+   * checks. Safe to retry with the same name and digest.
    *
-   * @throws io.stillpoint.api.error.LimitExceededException past {@link #MAX_PARTS} or {@link
-   *     #MAX_BYTES}; nothing was looked at
+   * @throws io.stillpoint.api.error.LimitExceededException before any check, if {@link #MAX_PARTS}
+   *     or {@link #MAX_BYTES} is exceeded
    */
   PublishResult publish(NewPublication publication, Deadline deadline);
 
-  /** A publication of a name. */
+  /** Returns the publication with the given name. */
   Optional<Publication> find(String name, Deadline deadline);
 
-  /** The parts of a publication, all of one instant; empty if there is no such publication. */
+  /** Atomically reads a publication's parts in order. Returns an empty list for an unknown ID. */
   List<Bytes> parts(String id, Deadline deadline);
 
-  /** The sources that a publication was made from, by collection, then key. */
+  /** Returns a publication's sources, ordered by collection and key. */
   List<PinnedRevision> sources(String id, Deadline deadline);
 
   /**
-   * Forgets a publication with its sources and parts, in one short transaction; who reads its parts
-   * gets all or none. Its name is free again, so who repeats its publishing publishes it anew. May
-   * be repeated.
+   * Atomically deletes a publication with its sources and parts. This frees the name, so a late
+   * retry of {@link #publish} recreates it. This call is safe to retry.
    *
-   * @return false if there is none of the id
+   * @return false if the ID is unknown
    */
   boolean delete(String id, Deadline deadline);
 
-  /** How {@link #publish} ended. */
+  /** The result of {@link #publish}. */
   sealed interface PublishResult {
-    /** This call published it. */
+    /** This call created the publication. */
     record Created(Publication publication) implements PublishResult {}
 
-    /** It was published before: the same name and digest. */
+    /** A publication with the same name and digest already exists. */
     record Existing(Publication publication) implements PublishResult {}
 
-    /** The name is that of another content; nothing was changed. */
+    /** The name exists with a different digest. Nothing was changed. */
     record Conflict(Publication publication) implements PublishResult {}
 
     /**
-     * A source has another revision; nothing was changed.
+     * A source is not at its pinned revision. Nothing was changed.
      *
-     * @param current 0 if the row is gone
+     * @param current the source's revision, or 0 if the row is absent
      */
     record Stale(PinnedRevision source, long current) implements PublishResult {}
 
-    /** The token is no longer the owner's; nothing was changed. */
+    /** The token is no longer valid. Nothing was changed. */
     record Fenced() implements PublishResult {}
   }
 }

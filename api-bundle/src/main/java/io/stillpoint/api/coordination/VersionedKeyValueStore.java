@@ -7,41 +7,41 @@ import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Rows that change by compare and set (COORD-1). Each call is one transaction. A change whose
- * outcome cannot be known throws {@link io.stillpoint.api.error.OutcomeUnknownException}; the
- * caller reads the row and compares.
+ * A key-value store with compare-and-set updates (COORD-1). Each call is one transaction. After an
+ * {@code OutcomeUnknownException}, read the row to find out whether the change was applied.
  */
 @ProviderType
 public interface VersionedKeyValueStore {
+  /** Returns the row with the given key. */
   Optional<VersionedRow> get(String collection, String key, Deadline deadline);
 
   /**
-   * Rows in key order (UTF-8 bytes).
+   * Returns up to {@code limit} rows, ordered by the UTF-8 bytes of their keys.
    *
-   * @param after only keys greater than this one; empty for all
+   * @param after the exclusive lower bound; an empty string starts at the beginning
    */
   List<VersionedRow> list(String collection, String after, int limit, Deadline deadline);
 
   /**
-   * Adds a row.
+   * Inserts a row.
    *
-   * @throws io.stillpoint.api.error.StaleRevisionException if there is one, with its revision
+   * @throws io.stillpoint.api.error.StaleRevisionException if the row exists
    */
   VersionedRow create(String collection, String key, Bytes value, Deadline deadline);
 
   /**
-   * Replaces a row's value.
+   * Replaces a row's value and returns the row with its new revision.
    *
-   * @throws io.stillpoint.api.error.StaleRevisionException if its revision is another, or it is
-   *     gone (revision 0); nothing was changed
+   * @throws io.stillpoint.api.error.StaleRevisionException if the row is absent or has a different
+   *     revision
    */
   VersionedRow update(
       String collection, String key, long expectedRevision, Bytes value, Deadline deadline);
 
   /**
-   * Removes a row.
+   * Deletes a row.
    *
-   * @throws io.stillpoint.api.error.StaleRevisionException as {@link #update}
+   * @throws io.stillpoint.api.error.StaleRevisionException as for {@link #update}
    */
   void delete(String collection, String key, long expectedRevision, Deadline deadline);
 }

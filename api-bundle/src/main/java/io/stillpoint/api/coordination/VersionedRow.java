@@ -4,11 +4,11 @@ import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
 
 /**
- * A row of {@link VersionedKeyValueStore}.
+ * A row of the {@link VersionedKeyValueStore}.
  *
  * @param collection a namespace such as {@code table}
  * @param key unique within the collection
- * @param revision never used before for this key, also not by a deleted row of the same key
+ * @param revision never reused for this key, even after the row is deleted and recreated
  */
 public record VersionedRow(String collection, String key, long revision, Bytes value) {
   public VersionedRow {

@@ -1,6 +1,6 @@
 /**
- * The coordination contract: revisions, intents, jobs, ownership, publications and the recovery
- * epoch; what the control plane stands on (docs/internals/coordination.md).
+ * The optional metadata store: versioned rows, intents, jobs, ownership, publications and the
+ * recovery epoch. See docs/internals/coordination.md.
  */
 @Export
 @Version("1.0.0")

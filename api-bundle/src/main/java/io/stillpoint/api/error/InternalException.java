@@ -1,6 +1,6 @@
 package io.stillpoint.api.error;
 
-/** A stored value that cannot be read, or a defect of the backend. Nothing was changed. */
+/** Thrown for corrupt stored data or a defect in the backend. Nothing was changed. */
 public final class InternalException extends StorageException {
   private static final long serialVersionUID = 1L;
 
@@ -8,7 +8,6 @@ public final class InternalException extends StorageException {
     this(message, null);
   }
 
-  /** A null cause is allowed. */
   public InternalException(String message, Throwable cause) {
     super(message, cause);
   }

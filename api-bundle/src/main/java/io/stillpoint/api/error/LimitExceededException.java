@@ -1,9 +1,6 @@
 package io.stillpoint.api.error;
 
-/**
- * A limit of the instance (permits, slots, batch size) is reached. Answered at once, never after a
- * wait.
- */
+/** Thrown without waiting when no permit or slot is free, or when a request is too large. */
 public final class LimitExceededException extends StorageException {
   private static final long serialVersionUID = 1L;
 
@@ -11,7 +8,6 @@ public final class LimitExceededException extends StorageException {
     this(message, null);
   }
 
-  /** A null cause is allowed. */
   public LimitExceededException(String message, Throwable cause) {
     super(message, cause);
   }

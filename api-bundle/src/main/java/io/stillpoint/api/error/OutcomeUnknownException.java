@@ -1,7 +1,8 @@
 package io.stillpoint.api.error;
 
 /**
- * Perhaps applied. Never replayed by the server; settled only by proof (STORAGE-CONTRACT, Calls).
+ * Thrown when a change may have been applied or may still be, for example after losing the
+ * connection during a commit. Only idempotent calls may be retried.
  */
 public final class OutcomeUnknownException extends StorageException {
   private static final long serialVersionUID = 1L;
@@ -10,7 +11,6 @@ public final class OutcomeUnknownException extends StorageException {
     this(message, null);
   }
 
-  /** A null cause is allowed. */
   public OutcomeUnknownException(String message, Throwable cause) {
     super(message, cause);
   }

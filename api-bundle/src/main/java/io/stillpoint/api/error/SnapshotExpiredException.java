@@ -1,6 +1,6 @@
 package io.stillpoint.api.error;
 
-/** The database discarded a snapshot before its stream was drained. Open another. */
+/** Thrown when a snapshot ends before it was fully read. The caller may open a new one. */
 public final class SnapshotExpiredException extends StorageException {
   private static final long serialVersionUID = 1L;
 
@@ -8,7 +8,6 @@ public final class SnapshotExpiredException extends StorageException {
     this(message, null);
   }
 
-  /** A null cause is allowed. */
   public SnapshotExpiredException(String message, Throwable cause) {
     super(message, cause);
   }

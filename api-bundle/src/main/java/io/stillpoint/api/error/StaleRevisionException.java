@@ -1,14 +1,12 @@
 package io.stillpoint.api.error;
 
-/** The caller planned under a revision that is no longer the current one. Nothing was changed. */
+/** Thrown when a table or row is not at the expected revision. Nothing was changed. */
 public final class StaleRevisionException extends StorageException {
   private static final long serialVersionUID = 1L;
 
+  /** Returns the current revision, or 0 if the table or row does not exist. */
   private final long currentRevision;
 
-  /**
-   * @param currentRevision the revision that is current now; 0 if the row is gone
-   */
   public StaleRevisionException(String message, long currentRevision) {
     super(message, null);
     this.currentRevision = currentRevision;

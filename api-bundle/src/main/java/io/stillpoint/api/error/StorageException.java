@@ -3,10 +3,11 @@ package io.stillpoint.api.error;
 import java.util.Objects;
 
 /**
- * A call that a backend refused or could not complete. The family is sealed: a new error is a new
- * contract version (VEND-3), so the engine's mapping to the service's errors is complete.
+ * The base class of all errors that a backend may throw. It is sealed so that the engine can map
+ * each one to a DynamoDB error; adding a subclass requires a new contract version (VEND-3).
  *
- * <p>Messages are for people: they name the table, the instance and what to do, never a secret.
+ * <p>Operators read the messages. Name the table, the instance and the remedy, and never include a
+ * secret. The cause may be null.
  */
 public abstract sealed class StorageException extends RuntimeException
     permits TableNotFoundException,

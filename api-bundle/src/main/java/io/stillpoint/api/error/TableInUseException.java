@@ -1,6 +1,6 @@
 package io.stillpoint.api.error;
 
-/** The name is taken, or the table's state does not allow the call. Nothing was changed. */
+/** Thrown when a table name is taken or the table's state forbids the call. Nothing was changed. */
 public final class TableInUseException extends StorageException {
   private static final long serialVersionUID = 1L;
 
@@ -8,7 +8,6 @@ public final class TableInUseException extends StorageException {
     this(message, null);
   }
 
-  /** A null cause is allowed. */
   public TableInUseException(String message, Throwable cause) {
     super(message, cause);
   }

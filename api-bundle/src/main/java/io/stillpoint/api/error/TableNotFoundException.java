@@ -1,6 +1,6 @@
 package io.stillpoint.api.error;
 
-/** The instance has no such table. Nothing was changed. */
+/** Thrown when the instance has no such table. Nothing was changed. */
 public final class TableNotFoundException extends StorageException {
   private static final long serialVersionUID = 1L;
 
@@ -8,7 +8,6 @@ public final class TableNotFoundException extends StorageException {
     this(message, null);
   }
 
-  /** A null cause is allowed. */
   public TableNotFoundException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -1,8 +1,8 @@
 package io.stillpoint.api.error;
 
 /**
- * Surely not applied, and worth another try: the database is away, busy, or the deadline passed
- * before the call began.
+ * Thrown when a call was not applied and never will be, so that retrying is safe. Typical causes
+ * are an unavailable or busy database and a deadline that expired before the call started.
  */
 public final class TransientException extends StorageException {
   private static final long serialVersionUID = 1L;
@@ -11,7 +11,6 @@ public final class TransientException extends StorageException {
     this(message, null);
   }
 
-  /** A null cause is allowed. */
   public TransientException(String message, Throwable cause) {
     super(message, cause);
   }

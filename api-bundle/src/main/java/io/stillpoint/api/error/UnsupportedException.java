@@ -1,8 +1,6 @@
 package io.stillpoint.api.error;
 
-/**
- * The backend cannot do this, now or ever; the message names the backend. Nothing was looked up.
- */
+/** Thrown before any lookup when the backend lacks a feature. The message must name the backend. */
 public final class UnsupportedException extends StorageException {
   private static final long serialVersionUID = 1L;
 
@@ -10,7 +8,6 @@ public final class UnsupportedException extends StorageException {
     this(message, null);
   }
 
-  /** A null cause is allowed. */
   public UnsupportedException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -1,4 +1,4 @@
-/** The sealed family of errors that a backend may throw. */
+/** The errors that a backend may throw. */
 @Export
 @Version("1.0.0")
 package io.stillpoint.api.error;

@@ -3,33 +3,30 @@ package io.stillpoint.api.snapshot;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Opens consistent views of single tables: what backups, exports and moves between databases stand
- * on. Registered as an OSGi service beside the instance's storage engine, with the same properties,
- * permits and slots among them; how many are free now is in {@link
- * io.stillpoint.api.storage.StorageEngine#limits}. docs/operating/snapshots.md explains what holds
- * what, and when.
+ * Opens consistent, read-only views of single tables for exports and swaps. Register this service
+ * with the same properties as the instance's storage engine. Implementations must be thread-safe.
  *
- * <p>A snapshot outlives no service: {@link io.stillpoint.api.storage.StorageEngine#abort} and the
- * bundle's stop end every open one, each stream with one error.
- *
- * <p>There is no default body: every backend says which instant it can fix, or that it cannot
- * (VEND-3). Any thread.
+ * <p>Aborting or stopping the instance ends all open snapshots. See docs/operating/snapshots.md for
+ * the resources that a snapshot holds.
  */
 @ProviderType
 public interface SnapshotEngine {
   /**
-   * A table's definition and all its items as of one instant (SNAP-1). Holds a permit until the
-   * result is closed, drained or failed. Blocks for some reads, never for a permit.
+   * Opens a snapshot of a table's catalog record and entries, all as of one instant (SNAP-1). The
+   * snapshot holds a permit until it is closed, fully read or fails. This call may block on the
+   * database but never waits for a permit.
    *
-   * @throws io.stillpoint.api.error.TableNotFoundException if there is no such table
-   * @throws io.stillpoint.api.error.TableInUseException as {@link
-   *     io.stillpoint.format.table.TableSnapshots#requireReadable} has it, or if it is DELETING
-   * @throws io.stillpoint.api.error.LimitExceededException at once, if no permit is free; the
-   *     message says which kinds of holder have them
-   * @throws io.stillpoint.api.error.UnsupportedException before any look-up, if the backend cannot
-   *     fix an instant across a table
-   * @throws io.stillpoint.api.error.TransientException if the instance does not serve
-   * @throws io.stillpoint.api.error.InternalException if the definition cannot be read
+   * <p>The backend does not parse the table document. The engine reads it from the snapshot and
+   * rejects a table that is still CREATING (SNAP-6).
+   *
+   * @throws io.stillpoint.api.error.TableNotFoundException if the table does not exist
+   * @throws io.stillpoint.api.error.TableInUseException if the table is DELETING
+   * @throws io.stillpoint.api.error.LimitExceededException if no permit is free; the message says
+   *     which kinds of operation hold the permits
+   * @throws io.stillpoint.api.error.UnsupportedException before any lookup, if the backend does not
+   *     support snapshots
+   * @throws io.stillpoint.api.error.TransientException if the instance is unavailable
+   * @throws io.stillpoint.api.error.InternalException if the catalog record cannot be read
    */
   TableSnapshot openTableSnapshot(String accountId, String tableName);
 }

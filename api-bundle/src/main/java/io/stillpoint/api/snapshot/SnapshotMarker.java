@@ -3,11 +3,10 @@ package io.stillpoint.api.snapshot;
 import java.util.Objects;
 
 /**
- * Which instant a snapshot is of, in the database's own terms where it has any. For people and
- * manifests; nothing is read back from it.
+ * Identifies a snapshot's instant in the database's own terms. It is displayed but never parsed.
  *
- * @param kind what the text is, such as {@code pg_current_snapshot}
- * @param text the marker
+ * @param kind the type of marker, such as {@code pg_current_snapshot}
+ * @param text the marker's value
  */
 public record SnapshotMarker(String kind, String text) {
   public SnapshotMarker {

@@ -4,52 +4,45 @@ import io.stillpoint.api.storage.StoredTable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * One table as of one instant. Whoever opened it closes it; a drained or failed stream of items has
- * released everything already (SNAP-2). Any thread, but one at a time for its cursors.
+ * A read-only view of one table as of one instant. The caller that opened it must close it. A
+ * snapshot may be used from any thread, but only one cursor may be open at a time.
  */
 @ProviderType
 public interface TableSnapshot extends AutoCloseable {
-  /** The definition at the instant. */
+  /** Returns the catalog record as of the snapshot, omitting any space whose storage is missing. */
   StoredTable table();
 
+  /** Returns the database's identifier for the snapshot's instant. */
   SnapshotMarker marker();
 
-  /** Whether {@link #items} arrive in key order: {@link TableDescription#keyOrdered} (SNAP-5). */
+  /** Returns whether {@link #items} is guaranteed to return entries in key order (SNAP-5). */
   boolean keyOrdered();
 
   /**
-   * The stream of ITEMS, in the order that {@link #keyOrdered} declares. There is one stream of
-   * items for the snapshot's life, and its end is the snapshot's.
+   * Opens the item cursor, which can be done only once. Exhausting or closing that cursor ends the
+   * snapshot (SNAP-2).
    *
-   * @throws IllegalStateException if the items' stream was given out already, or another cursor is
-   *     open
+   * @throws IllegalStateException if the item cursor was already opened or another cursor is open
    */
   EntryCursor items();
 
-  /**
-   * The stream of ITEMS in the order that the backend reads fastest, for consumers to whom order
-   * means nothing. Takes the place of {@link #items}, which it is where no order is faster.
-   *
-   * @throws IllegalStateException as {@link #items}
-   */
+  /** Like {@link #items}, but uses the order that the backend can read fastest. */
   default EntryCursor itemsInAnyOrder() {
     return items();
   }
 
   /**
-   * A cursor over another space of the same instant, under the same permit. One cursor is open at a
-   * time. Read other spaces before the items, since the end of those ends the snapshot.
+   * Opens a cursor over a space, under the same permit. Read other spaces before the items, because
+   * the item cursor ends the snapshot.
    *
-   * @throws io.stillpoint.api.error.TableNotFoundException if the table had no such space
-   * @throws IllegalStateException if the items' stream was given out already, or another cursor is
-   *     open
+   * @throws io.stillpoint.api.error.TableNotFoundException if the snapshot has no such space
+   * @throws IllegalStateException if the item cursor was already opened or another cursor is open
    */
   EntryCursor entries(int space);
 
   /**
-   * Releases transaction, connection and permit: they are free when it returns. Harmless twice,
-   * from any thread; a fetch that it cuts short throws {@link
-   * io.stillpoint.api.error.SnapshotExpiredException}.
+   * Releases the transaction, connection and permit before returning. Idempotent and callable from
+   * any thread. An interrupted fetch throws {@code SnapshotExpiredException}.
    */
   @Override
   void close();

@@ -1,4 +1,4 @@
-/** A table's definition and all its items as of one instant. */
+/** Consistent point-in-time reads of a whole table. */
 @Export
 @Version("1.0.0")
 package io.stillpoint.api.snapshot;

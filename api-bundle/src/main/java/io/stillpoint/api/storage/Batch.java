@@ -8,11 +8,11 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Changes that are applied all or not at all.
+ * A set of changes that is applied atomically. It may span any tables of one instance.
  *
- * @param writeId fresh for each attempt, also of the same changes
- * @param tables every table that a change names, at the revision it was planned under
- * @param changes at least one; no two for the same entry
+ * @param writeId unique to this attempt; a retry uses a new ID
+ * @param tables the expected revision of every table that the changes refer to
+ * @param changes at least one change, and at most one per entry
  */
 public record Batch(WriteId writeId, List<TableRevision> tables, List<Change> changes) {
   public Batch {
@@ -20,27 +20,27 @@ public record Batch(WriteId writeId, List<TableRevision> tables, List<Change> ch
     tables = List.copyOf(tables);
     changes = List.copyOf(changes);
     if (changes.isEmpty()) {
-      throw new IllegalArgumentException("a batch has at least one change");
+      throw new IllegalArgumentException("a batch must have at least one change");
     }
     for (Change change : changes) {
       requireFenced(tables, change.table());
     }
   }
 
-  /** Keys and values, in bytes: what {@code maxBatchBytes} counts. */
+  /** Returns the total size of the keys and values, which {@code maxBatchBytes} limits. */
   public long bytes() {
     return changes.stream().mapToLong(Change::bytes).sum();
   }
 
   /**
-   * Lets a batch through that an instance can take.
+   * Checks this batch against an instance's limits.
    *
-   * @throws LimitExceededException if it cannot
+   * @throws LimitExceededException if it has too many changes or bytes
    */
   public void requireWithin(int maxEntries, long maxBytes) {
     if (changes.size() > maxEntries || bytes() > maxBytes) {
       throw new LimitExceededException(
-          "a batch of "
+          "Batch too large: "
               + changes.size()
               + " entries and "
               + bytes()
@@ -52,12 +52,12 @@ public record Batch(WriteId writeId, List<TableRevision> tables, List<Change> ch
   }
 
   /**
-   * Judges every expectation: what the batch comes to if its changes are made now, or why they may
-   * not be.
+   * Evaluates all expectations without changing anything. The backend must prevent concurrent
+   * writes to the entries until it has applied the changes.
    *
-   * @param current looks up what is there, null if nothing, in the state that the batch changes
-   * @return {@link CommitOutcome.Applied} with the old entries that are wanted, for the caller to
-   *     make true; or {@link CommitOutcome.Mismatch}
+   * @param current returns the stored entry for a change, or null if there is none
+   * @return {@link CommitOutcome.Mismatch}, or the {@link CommitOutcome.Applied} to return after
+   *     applying the changes
    */
   public CommitOutcome evaluate(Function<Change, Entry> current) {
     Map<Integer, Entry> old = new HashMap<>();
@@ -74,13 +74,14 @@ public record Batch(WriteId writeId, List<TableRevision> tables, List<Change> ch
     return failed.isEmpty() ? new CommitOutcome.Applied(old) : new CommitOutcome.Mismatch(failed);
   }
 
-  /** A change of a table that the batch does not name would escape the fence. */
+  /** Rejects a change that would bypass the revision check because its table is not listed. */
   private static void requireFenced(List<TableRevision> tables, TableId table) {
     for (TableRevision fenced : tables) {
       if (fenced.table().equals(table)) {
         return;
       }
     }
-    throw new IllegalArgumentException("a change of table " + table + ", which is not fenced");
+    throw new IllegalArgumentException(
+        "the batch changes table " + table + " but has no expected revision for it");
   }
 }

@@ -4,12 +4,11 @@ import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
 
 /**
- * One entry's part in a batch.
+ * An operation on one entry within a {@link Batch}.
  *
  * @param table one of the batch's tables
- * @param kind what happens to the entry
- * @param value the new value of a put, else null
- * @param wantOld whether {@link CommitOutcome.Applied#old} must have what was there before
+ * @param value the new value for a put; otherwise null
+ * @param wantOld whether to return the previous entry in {@link CommitOutcome.Applied#old}
  */
 public record Change(
     TableId table,
@@ -19,13 +18,13 @@ public record Change(
     Kind kind,
     Bytes value,
     boolean wantOld) {
-  /** What happens to the entry. */
+  /** The type of operation. */
   public enum Kind {
-    /** Write the value, whether or not there was one. */
+    /** Inserts or replaces the entry. */
     PUT,
-    /** Remove it; no entry is no error. */
+    /** Removes the entry if it exists. */
     DELETE,
-    /** Nothing: the expectation alone counts. */
+    /** Checks the expectation without writing. */
     CHECK
   }
 
@@ -35,7 +34,7 @@ public record Change(
     Objects.requireNonNull(expectation, "expectation");
     Objects.requireNonNull(kind, "kind");
     if ((value != null) != (kind == Kind.PUT)) {
-      throw new IllegalArgumentException("a put has a value, nothing else has");
+      throw new IllegalArgumentException("a value is required for PUT and forbidden otherwise");
     }
   }
 
@@ -52,13 +51,13 @@ public record Change(
     return new Change(table, space, key, expectation, Kind.CHECK, null, false);
   }
 
-  /** Key and value, in bytes. */
+  /** Returns the size of the key and value in bytes. */
   public long bytes() {
     long keyBytes = (long) key.partition().length() + key.sort().length();
     return value == null ? keyBytes : keyBytes + value.length();
   }
 
-  /** This change, with the old entry wanted. */
+  /** Returns a copy that requests the previous entry. */
   public Change wantingOld() {
     return new Change(table, space, key, expectation, kind, value, true);
   }

@@ -9,14 +9,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** How a commit ended. Only {@link Applied} changed anything, and {@link Unknown} may have. */
+/**
+ * The result of a commit. {@link Applied} changed data, {@link Unknown} may have, and no other
+ * outcome did.
+ */
 public sealed interface CommitOutcome {
   /**
-   * Makes a commit in the caller's thread, for backends that block: what {@link
-   * StorageEngine#commit} answers with, whether it ends in an outcome or in an error.
+   * Runs a blocking commit on the calling thread and returns a completed stage, as {@link
+   * StorageEngine#commit} requires.
    *
-   * @param commit throws {@code TransientException} only if nothing was, nor will be, applied
-   * @return a stage that is complete
+   * @param commit may throw {@code TransientException} only if the batch was not and never will be
+   *     applied
    */
   static CompletionStage<CommitOutcome> of(Supplier<CommitOutcome> commit) {
     try {
@@ -29,10 +32,9 @@ public sealed interface CommitOutcome {
   }
 
   /**
-   * Applied, durably if the instance is durable, and seen by every read that begins from now on.
+   * The batch was applied, durably if the instance is durable. Later consistent reads see it.
    *
-   * @param old the entries that were there before, by the index of their change, for those changes
-   *     that wanted it and had one
+   * @param old the previous entries by change index, for changes that requested one and had one
    */
   record Applied(Map<Integer, Entry> old) implements CommitOutcome {
     public static final Applied WITHOUT_OLD = new Applied(Map.of());
@@ -43,9 +45,9 @@ public sealed interface CommitOutcome {
   }
 
   /**
-   * Not applied: an expectation was not met.
+   * The batch was not applied because an expectation failed.
    *
-   * @param failed every change whose expectation failed, by index, with what is there now
+   * @param failed the current entry for every failed expectation, by change index
    */
   record Mismatch(Map<Integer, Current> failed) implements CommitOutcome {
     public Mismatch {
@@ -54,37 +56,37 @@ public sealed interface CommitOutcome {
   }
 
   /**
-   * What is there now.
+   * The stored state of an entry whose expectation failed.
    *
-   * @param entry null if there is none
+   * @param entry null if the entry is absent
    */
   record Current(Entry entry) {}
 
   /**
-   * Not applied: a table's definition is not the one that the batch was planned under.
+   * The batch was not applied because a table was altered or deleted.
    *
-   * @param revision the current one; 0 if the instance has no such table
-   * @param state the fence's state, null if the instance has no such table
+   * @param revision the current revision, or 0 if the table does not exist
+   * @param state the current state, or null if the table does not exist
    */
   record Stale(TableId table, long revision, TableState state) implements CommitOutcome {
     public Stale {
       Objects.requireNonNull(table, "table");
     }
 
-    /** What a call other than a commit throws for the same reason. */
+    /** Returns the equivalent exception, for calls other than commit. */
     public StaleRevisionException exception() {
-      return new StaleRevisionException("table " + table + " has another definition", revision);
+      return new StaleRevisionException("table " + table + " was altered or deleted", revision);
     }
   }
 
-  /** Surely not applied, and never will be; another attempt may succeed. */
+  /** The batch was not applied and never will be. A retry may succeed. */
   record Transient(String reason) implements CommitOutcome {
     public Transient {
       Objects.requireNonNull(reason, "reason");
     }
   }
 
-  /** Perhaps applied, now or later. */
+  /** The batch may have been applied, or may still be. */
   record Unknown(String reason) implements CommitOutcome {
     public Unknown {
       Objects.requireNonNull(reason, "reason");

@@ -3,18 +3,17 @@ package io.stillpoint.api.storage;
 import java.time.Duration;
 
 /**
- * The moment by which a call must have returned, or a commit's stage be completed. A backend that
- * cannot begin by then throws {@link io.stillpoint.api.error.TransientException}; one that has
- * begun a commit and cannot tell its end by then answers that the outcome is unknown.
+ * The time by which a call must finish. When it expires, a backend reports a transient failure if
+ * the change can no longer be applied, and an unknown outcome otherwise.
  *
- * @param nanoTime a {@link System#nanoTime} of this process
+ * @param nanoTime a {@link System#nanoTime} value, meaningful only in this process
  */
 public record Deadline(long nanoTime) {
   public static Deadline after(Duration duration) {
     return new Deadline(System.nanoTime() + duration.toNanos());
   }
 
-  /** Nanoseconds left; zero or less when it has passed. */
+  /** Returns the time remaining, which is zero or negative once the deadline has passed. */
   public long remainingNanos() {
     return nanoTime - System.nanoTime();
   }

@@ -4,10 +4,11 @@ import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
 
 /**
- * One entry of a space.
+ * A key and value stored in a space.
  *
- * @param writeId the attempt that last wrote it
- * @param value opaque to the backend; cut or empty where the call's {@link Fetch} says so
+ * @param writeId the ID of the last write, which serves as the entry's version
+ * @param value opaque apart from the {@link EntryHeader}; a range read may truncate it according to
+ *     {@link Fetch}
  */
 public record Entry(EntryKey key, WriteId writeId, Bytes value) {
   public Entry {

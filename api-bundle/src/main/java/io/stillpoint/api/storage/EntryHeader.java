@@ -4,24 +4,23 @@ import io.stillpoint.api.bytes.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * The fixed beginning of every value in ITEMS and in index spaces: a format byte, the DynamoDB size
- * as four bytes, and the {@link KeyCodec#segmentHash} of the partition as four bytes. It lets pages
- * be cut, counted and segmented without reading the rest.
+ * The nine-byte prefix of every value in item and index spaces: a format byte and two big-endian
+ * integers. It lets a backend measure a space and filter scan segments without parsing items.
  *
- * @param format {@value #FORMAT}
- * @param size the DynamoDB size of what the entry shows, in bytes
- * @param hash the segment hash of the entry's partition
+ * @param format always {@value #FORMAT}
+ * @param size the DynamoDB size of the entry's attributes, in bytes
+ * @param hash the {@link #segmentHash} of the entry's partition key
  */
 public record EntryHeader(int format, int size, int hash) {
   public static final int FORMAT = 1;
 
-  /** Bytes that a header has. */
+  /** The length of a header in bytes. */
   public static final int LENGTH = 9;
 
-  /** Where the size begins. */
+  /** The byte offset of the size. */
   public static final int SIZE_OFFSET = 1;
 
-  /** Where the hash begins. */
+  /** The byte offset of the hash. */
   public static final int HASH_OFFSET = 5;
 
   public static EntryHeader of(int size, Bytes partition) {
@@ -34,9 +33,9 @@ public record EntryHeader(int format, int size, int hash) {
   }
 
   /**
-   * The header of a value.
+   * Decodes the header of a value.
    *
-   * @throws IllegalArgumentException if the value is shorter than a header or of another format
+   * @throws IllegalArgumentException if the value is too short or has an unknown format
    */
   public static EntryHeader read(Bytes value) {
     if (value.length() < LENGTH || value.at(0) != FORMAT) {
@@ -46,7 +45,7 @@ public record EntryHeader(int format, int size, int hash) {
     return new EntryHeader(FORMAT, buffer.getInt(SIZE_OFFSET), buffer.getInt(HASH_OFFSET));
   }
 
-  /** The size that a value's header has; 0 of a value without one, in a space that has none. */
+  /** Returns the size in a value's header, or 0 if the value is too short to have one. */
   public static int sizeIn(Bytes value) {
     return value.length() < LENGTH ? 0 : read(value).size();
   }

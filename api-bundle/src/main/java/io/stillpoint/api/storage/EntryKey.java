@@ -5,14 +5,14 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * The key of an entry within a space: a partition and a sort part, both encoded by {@link
- * KeyCodec}. Ordered by partition, then by sort, as unsigned bytes.
+ * The key of an entry within a space, ordered by partition key and then by sort key as unsigned
+ * bytes. The engine encodes both parts so that this order matches DynamoDB's.
  *
- * @param partition what a backend with {@code atomicity=partition} keeps together; never empty
+ * @param partition never empty in a stored entry
  * @param sort may be empty
  */
 public record EntryKey(Bytes partition, Bytes sort) implements Comparable<EntryKey> {
-  /** Less than the key of any entry, and of none. */
+  /** A lower bound that sorts before every stored key. */
   public static final EntryKey LEAST = new EntryKey(Bytes.EMPTY, Bytes.EMPTY);
 
   private static final byte ESCAPED = (byte) 0xFF;
@@ -22,23 +22,23 @@ public record EntryKey(Bytes partition, Bytes sort) implements Comparable<EntryK
     Objects.requireNonNull(sort, "sort");
   }
 
-  /** The least key greater than this one. */
+  /** Returns the smallest key greater than this one. */
   public EntryKey next() {
     return new EntryKey(partition, sort.next());
   }
 
   /**
-   * Both parts in one byte string with the same order, for backends whose index has one column: the
-   * partition escaped and terminated ({@link KeyCodec#terminated}), then the sort part as it is.
+   * Encodes both parts as one byte string with the same order, for single-column indexes: the
+   * {@link #terminated} partition key followed by the sort key.
    */
   public Bytes joined() {
     return terminated(partition).concat(sort);
   }
 
   /**
-   * The key whose {@link #joined} form this is.
+   * Decodes the result of {@link #joined()}.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the encoding is malformed
    */
   public static EntryKey split(Bytes joined) {
     byte[] bytes = joined.array();

@@ -2,19 +2,19 @@ package io.stillpoint.api.storage;
 
 import java.util.Objects;
 
-/** What must be true of an entry for its batch to be applied. */
+/** A precondition on an entry. A batch is applied only if all of its expectations hold. */
 public sealed interface Expectation {
-  /** Nothing. */
+  /** Always holds. */
   enum Any implements Expectation {
     INSTANCE
   }
 
-  /** There is no such entry. */
+  /** Holds if the entry does not exist. */
   enum Absent implements Expectation {
     INSTANCE
   }
 
-  /** There is one, and this attempt wrote it last. */
+  /** Holds if the entry exists and has the given write ID. */
   record WrittenBy(WriteId writeId) implements Expectation {
     public WrittenBy {
       Objects.requireNonNull(writeId, "writeId");
@@ -33,12 +33,12 @@ public sealed interface Expectation {
     return new WrittenBy(writeId);
   }
 
-  /** That the entry is as it was when read: absent if it was null, else of the same write. */
+  /** Expects an entry to be unchanged since it was read. Pass null if it was absent. */
   static Expectation unchanged(Entry read) {
     return read == null ? absent() : writtenBy(read.writeId());
   }
 
-  /** Whether a current entry, null if there is none, meets it. */
+  /** Tests this expectation against the stored entry, which is null if absent. */
   default boolean isMetBy(Entry current) {
     if (this instanceof WrittenBy written) {
       return current != null && current.writeId().equals(written.writeId());

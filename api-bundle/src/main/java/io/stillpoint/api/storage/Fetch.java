@@ -2,16 +2,16 @@ package io.stillpoint.api.storage;
 
 import io.stillpoint.api.bytes.Bytes;
 
-/** How much of each entry's value a range returns. */
+/** Selects how much of each value a range read returns. */
 public enum Fetch {
-  /** Nothing: {@link Entry#value} is empty. */
+  /** An empty value. */
   KEYS,
-  /** The first {@link io.stillpoint.api.storage.EntryHeader#LENGTH} bytes, or all if shorter. */
+  /** At most the first {@link EntryHeader#LENGTH} bytes. */
   HEADERS,
-  /** All. */
+  /** The whole value. */
   VALUES;
 
-  /** What it returns of a whole value. */
+  /** Returns the selected part of a value. */
   public Bytes of(Bytes value) {
     return switch (this) {
       case KEYS -> Bytes.EMPTY;

@@ -3,22 +3,23 @@ package io.stillpoint.api.storage;
 import java.util.List;
 
 /**
- * Keys that nobody else's commit changes until {@link #commit} or {@link #close}, so that a batch
- * planned from {@link #entries} does not lose another race. Used by one thread, which closes it.
+ * An exclusive lock on a set of keys, obtained from {@link StorageEngine#lock}. Not thread-safe;
+ * the caller must close it.
  */
 public interface KeyLock extends AutoCloseable {
-  /** What is there: an element for each key, in their order; null where there is no entry. */
+  /** Returns the current entry for each locked key in request order, with null for absent ones. */
   List<Entry> entries();
 
   /**
-   * Applies a batch, which may have other keys too, and lets go of the keys whatever comes of it.
-   * Once. Blocks until a little after the deadline of {@link StorageEngine#lock} at the latest.
+   * Commits a batch, which may include other keys, and releases the lock whatever the outcome. May
+   * be called once. Blocks at most until shortly after the lock's deadline.
    *
-   * @throws io.stillpoint.api.error.StorageException as the stage of {@link StorageEngine#commit}
+   * @throws io.stillpoint.api.error.StorageException where {@link StorageEngine#commit} would fail
+   *     its stage
    */
   CommitOutcome commit(Batch batch);
 
-  /** Lets go of the keys, if they are held still; nothing is written then. */
+  /** Releases the lock without writing, if it is still held. */
   @Override
   void close();
 }

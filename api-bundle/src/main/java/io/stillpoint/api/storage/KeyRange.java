@@ -3,34 +3,30 @@ package io.stillpoint.api.storage;
 import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
 
-/** Which entries of a space a range call walks over. */
+/** Selects the entries of a range read: part of one partition, or a scan of the whole space. */
 public sealed interface KeyRange {
-  /** What no key in it is less than. */
+  /** Returns the inclusive lower bound. */
   EntryKey first();
 
-  /** What every key in it is less than; null if that is every key of the space. */
+  /** Returns the exclusive upper bound, or null if there is none. */
   EntryKey end();
 
-  /** Whether no key can be in it. */
+  /** Returns whether the bounds exclude every key. */
   default boolean isEmpty() {
     return end() != null && first().compareTo(end()) >= 0;
   }
 
-  /** Whether it is walked from the greatest key to the least. */
+  /** Returns whether entries are read in descending key order. */
   default boolean backwards() {
     return false;
   }
 
-  /** Only entries whose stored hash is in it; null for all. */
+  /** Returns the segment to filter by, or null for no filter. */
   default Segment segment() {
     return null;
   }
 
-  /**
-   * Part of one partition, in sort order or backwards.
-   *
-   * @param backwards from the greatest sort part to the least
-   */
+  /** A range of sort keys within one partition, as used by Query. */
   record OfPartition(Bytes partition, SortRange sorts, boolean backwards) implements KeyRange {
     public OfPartition {
       Objects.requireNonNull(partition, "partition");
@@ -51,11 +47,11 @@ public sealed interface KeyRange {
   }
 
   /**
-   * The whole space in the instance's {@link io.stillpoint.api.backend.ScanOrder}.
+   * A scan in the instance's {@link io.stillpoint.api.backend.ScanOrder}.
    *
-   * @param from the least key, inclusive; null to begin at the beginning. A key need not exist. To
-   *     go on after an entry, use {@link EntryKey#next}.
-   * @param segment only entries whose stored hash is in it; null for all
+   * @param from the inclusive start, which need not exist, or null for the beginning; use {@link
+   *     EntryKey#next} to resume after an entry
+   * @param segment the segment to filter by, or null for no filter
    */
   record OfSpace(EntryKey from, Segment segment) implements KeyRange {
     @Override
@@ -70,9 +66,8 @@ public sealed interface KeyRange {
   }
 
   /**
-   * A part of a parallel scan: the entries whose stored hash h has {@code (h * total) >> 32 ==
-   * number}. Valid for spaces whose values begin with an {@link
-   * io.stillpoint.api.storage.EntryHeader}.
+   * One segment of a parallel scan: the entries whose unsigned {@link EntryHeader#hash} satisfies
+   * {@code (hash * total) >> 32 == number}. Applies only to item and index spaces.
    *
    * @param number 0 to total - 1
    * @param total 1 to 1,000,000
@@ -80,16 +75,16 @@ public sealed interface KeyRange {
   record Segment(int number, int total) {
     public Segment {
       if (total < 1 || number < 0 || number >= total) {
-        throw new IllegalArgumentException("segment " + number + " of " + total);
+        throw new IllegalArgumentException("invalid segment " + number + " of " + total);
       }
     }
 
-    /** The least unsigned 32-bit hash in it. */
+    /** Returns the inclusive lower bound of the unsigned hash. */
     public long firstHash() {
       return ceiling(number);
     }
 
-    /** The least unsigned 32-bit hash above it, at most 2^32. */
+    /** Returns the exclusive upper bound of the unsigned hash, at most 2^32. */
     public long endHash() {
       return ceiling(number + 1);
     }
@@ -98,7 +93,7 @@ public sealed interface KeyRange {
       return (((long) part << 32) + total - 1) / total;
     }
 
-    /** Whether an entry of a space with headers is in it. */
+    /** Returns whether the key's partition hashes into this segment. */
     public boolean contains(EntryKey key) {
       return contains(EntryHeader.segmentHash(key.partition()));
     }

@@ -5,12 +5,12 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * A table to create.
+ * A request to create a table.
  *
- * @param id chosen by the caller: a create that is repeated with the same id is the same create
- * @param revision the table's first, from 1 on. Only a greater one than any that a deleted table of
- *     the same id had may bring the id back: a create that stalled until after the deletion must
- *     not
+ * @param id chosen by the caller; a request with the same ID is a retry
+ * @param document the table definition, opaque to the backend
+ * @param revision the initial revision, at least 1. Reusing a deleted table's ID requires a higher
+ *     revision than that table ever had, so that a delayed retry cannot resurrect it
  */
 public record NewTable(
     TableId id, String account, String name, Set<Integer> spaces, Bytes document, long revision) {
@@ -22,7 +22,7 @@ public record NewTable(
     spaces = Set.copyOf(spaces);
   }
 
-  /** A table whose id is new. */
+  /** Creates a request with revision 1, for an ID that has never been used. */
   public NewTable(TableId id, String account, String name, Set<Integer> spaces, Bytes document) {
     this(id, account, name, spaces, document, 1);
   }

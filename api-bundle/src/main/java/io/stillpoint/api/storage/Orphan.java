@@ -5,8 +5,8 @@ import java.util.Objects;
 /**
  * Data in an instance's database that belongs to no table.
  *
- * @param name as the database calls it; what {@link StorageEngine#reclaim} takes
- * @param bytes how much space it takes there, about
+ * @param name the database's name for the data, as accepted by {@link Diagnostics#reclaim}
+ * @param bytes the approximate storage size
  */
 public record Orphan(String name, long bytes) {
   public Orphan {

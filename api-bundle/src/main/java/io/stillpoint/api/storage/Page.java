@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The entries of a range, in its order.
+ * The result of a range read.
  *
- * @param entries ends after the entry that reached either bound
- * @param more whether entries of the range may follow; false is certain, true may turn out empty
+ * @param entries in range order, ending with the entry that reached the count or byte limit
+ * @param more false if the range is exhausted; if true, the next page may still be empty
  */
 public record Page(List<Entry> entries, boolean more) {
   public Page {
@@ -16,9 +16,9 @@ public record Page(List<Entry> entries, boolean more) {
   }
 
   /**
-   * The page that a request asks for, for backends that have a range as whole entries.
+   * Builds a page by applying a request's limits and fetch mode.
    *
-   * @param range in its order; no more of it is taken than the page has, and one
+   * @param range the complete entries in range order; at most one entry beyond the page is consumed
    */
   public static Page of(Iterable<Entry> range, RangeRequest request) {
     List<Entry> entries = new ArrayList<>();

@@ -3,11 +3,12 @@ package io.stillpoint.api.storage;
 import java.util.Objects;
 
 /**
- * One page of a range.
+ * A request for one page of a range.
  *
  * @param maxEntries at least 1
- * @param maxBytes at least 1; counts the fetched bytes of the values and their keys
- * @param consistent whether it must see every commit that was acknowledged before it began
+ * @param maxBytes at least 1; counts keys and the fetched part of values. The last entry may exceed
+ *     it
+ * @param consistent whether the read must see every commit acknowledged before it started
  */
 public record RangeRequest(
     TableRevision table,
@@ -22,7 +23,7 @@ public record RangeRequest(
     Objects.requireNonNull(range, "range");
     Objects.requireNonNull(fetch, "fetch");
     if (maxEntries < 1 || maxBytes < 1) {
-      throw new IllegalArgumentException("bounds are at least 1");
+      throw new IllegalArgumentException("maxEntries and maxBytes must be at least 1");
     }
   }
 }

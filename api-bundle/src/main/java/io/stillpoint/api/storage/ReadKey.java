@@ -2,7 +2,7 @@ package io.stillpoint.api.storage;
 
 import java.util.Objects;
 
-/** The address of an entry on an instance. */
+/** The full address of an entry within an instance. */
 public record ReadKey(TableId table, int space, EntryKey key) {
   public ReadKey {
     Objects.requireNonNull(table, "table");

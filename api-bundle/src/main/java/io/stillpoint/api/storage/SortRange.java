@@ -4,14 +4,10 @@ import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
 
 /**
- * A half-open range of sort parts within one partition: what a Query's range condition becomes.
+ * A half-open range of sort keys within one partition.
  *
- * <p>A table's sort part is the bare encoded range key. An index entry's is the terminated range
- * component and a digest after it, so there a single value is itself a range. Both kinds offer the
- * same conditions; {@link Kind} says which.
- *
- * @param from inclusive; empty is the partition's beginning
- * @param to exclusive; null is the partition's end
+ * @param from the inclusive lower bound; empty for the start of the partition
+ * @param to the exclusive upper bound; null for the end of the partition
  */
 public record SortRange(Bytes from, Bytes to) {
   /** The whole partition. */
@@ -25,18 +21,18 @@ public record SortRange(Bytes from, Bytes to) {
     return from.compareTo(sort) <= 0 && (to == null || sort.compareTo(to) < 0);
   }
 
-  /** Whether no sort part can be in it. */
+  /** Returns whether the bounds exclude every sort key. */
   public boolean isEmpty() {
     return to != null && from.compareTo(to) >= 0;
   }
 
-  /** What of this range lies after a sort part. */
+  /** Returns the part of this range strictly after a sort key. */
   public SortRange after(Bytes sort) {
     Bytes next = sort.next();
     return next.compareTo(from) > 0 ? new SortRange(next, to) : this;
   }
 
-  /** What of this range lies before a sort part. */
+  /** Returns the part of this range strictly before a sort key. */
   public SortRange before(Bytes sort) {
     return to == null || sort.compareTo(to) < 0 ? new SortRange(from, sort) : this;
   }

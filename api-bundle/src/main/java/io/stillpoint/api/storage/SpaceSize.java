@@ -3,13 +3,13 @@ package io.stillpoint.api.storage;
 import java.util.Collection;
 
 /**
- * How much a space holds, perhaps not exactly.
+ * The size of a space, which may be an estimate.
  *
- * @param entries how many
- * @param bytes the sum of the sizes in their {@link io.stillpoint.api.storage.EntryHeader}s
+ * @param entries the number of entries
+ * @param bytes the sum of their {@link EntryHeader#size} values
  */
 public record SpaceSize(long entries, long bytes) {
-  /** The size of ITEMS or of an index's space, for backends that have it as whole entries. */
+  /** Computes the exact size of an item or index space from all of its entries. */
   public static SpaceSize of(Collection<Entry> space) {
     long bytes = space.stream().mapToLong(entry -> EntryHeader.sizeIn(entry.value())).sum();
     return new SpaceSize(space.size(), bytes);

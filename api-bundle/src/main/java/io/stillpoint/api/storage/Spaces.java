@@ -3,35 +3,35 @@ package io.stillpoint.api.storage;
 import java.util.Set;
 
 /**
- * The numbers of a table's spaces. A number never changes its meaning; what is kept in each is in
- * docs/internals/format.md.
+ * The numbers of a table's spaces. Each space is an independent ordered map of entries. The numbers
+ * are stored and must not change.
  */
 public final class Spaces {
-  /** The items, by base key. */
+  /** Items, by primary key. */
   public static final int ITEMS = 0;
 
-  /** Times to live, by bucket and time. */
+  /** Reserved for time-to-live entries. */
   public static final int TTL = 1;
 
-  /** Keys that changed since a copy of the table began. */
+  /** Keys written during a swap that have yet to be replicated. */
   public static final int DIRTY = 2;
 
-  /** Stream records that no sequencer has moved yet. */
+  /** Reserved for stream records that await sequencing. */
   public static final int PENDING = 3;
 
   /** Client request tokens of TransactWriteItems. */
   public static final int TOKENS = 4;
 
-  /** Counts, by stripe. */
+  /** Reserved for statistics. */
   public static final int STATS = 5;
 
-  /** Stream records in their final order. */
+  /** Reserved for sequenced stream records. */
   public static final int STREAM = 6;
 
-  /** The space of a table's first index. */
+  /** The first index space. Each further index takes the next number. */
   public static final int FIRST_INDEX = 16;
 
-  /** The spaces that every table has from the start. */
+  /** The spaces that every table has. */
   public static final Set<Integer> FIXED =
       Set.of(ITEMS, TTL, DIRTY, PENDING, TOKENS, STATS, STREAM);
 

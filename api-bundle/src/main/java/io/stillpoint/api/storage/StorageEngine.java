@@ -11,70 +11,68 @@ import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * One instance's storage: per table, numbered spaces of entries ordered by key. A backend knows
- * nothing of expressions, indexes or streams; it keeps bytes, reads them at one instant and changes
- * them in conditional batches under the revision of the table's definition
- * (docs/writing-a-backend/storage-contract.md).
+ * Stores the tables of one backend instance. A table consists of an opaque definition document and
+ * numbered {@link Spaces} of entries ordered by key. The engine builds expressions, indexes and
+ * transactions on top of atomic reads and conditional batches. See
+ * docs/writing-a-backend/storage-contract.md.
  *
- * <p>Registered as an OSGi service with the properties of {@link
- * io.stillpoint.api.backend.BackendProperties}. Every method but {@link #commit} and {@link
- * #beginRead} blocks; all may be called from any thread and return by their deadline, or within a
- * second of {@link #abort}. The errors are those of {@link
- * io.stillpoint.api.error.StorageException}: {@code TransientException} (also while connecting) and
- * {@code InternalException} may come from any method; the others are named where they may come.
+ * <p>Register an implementation as an OSGi service with the {@link
+ * io.stillpoint.api.backend.BackendProperties}. It must be thread-safe. Methods may block unless
+ * stated otherwise, but must return by their deadline and within one second of {@link #abort}.
  *
- * <p>Implemented by backends: a method added here is a new contract version (RT-7).
+ * <p>Any method may fail with {@code TransientException}, including while the instance is
+ * connecting, or with {@code InternalException}. Other errors are listed per method.
  */
 @ProviderType
 public interface StorageEngine {
   /**
-   * Binds the instance to a cluster of servers, once for its life.
+   * Permanently binds the instance to a cluster of servers, unless it is already bound.
    *
-   * @param cluster the cluster's id
-   * @return the cluster that the instance belongs to: the argument, unless it already had another
+   * @param cluster the caller's cluster ID
+   * @return the ID of the cluster that the instance is bound to
    */
   String join(String cluster, Deadline deadline);
 
   /**
-   * Creates a table, LIVE and empty. Repeating it with the same id returns the table as it is now.
+   * Creates an empty LIVE table. A retry with the same ID returns the table's current record.
    *
-   * @throws io.stillpoint.api.error.TableInUseException if another table has the account and name
-   * @throws io.stillpoint.api.error.OutcomeUnknownException if it may have been created
+   * @throws io.stillpoint.api.error.TableInUseException if another table has this account and name
+   * @throws io.stillpoint.api.error.OutcomeUnknownException if the table may have been created
    */
   StoredTable create(NewTable table, Deadline deadline);
 
-  /** A table by id, DELETING ones included; empty if the instance has none. */
+  /** Returns a table's catalog record, even while the table is DELETING. */
   Optional<StoredTable> describe(TableId table, Deadline deadline);
 
-  /** Every table of the instance, DELETING ones included, ordered by account, then name. */
+  /** Returns all tables, including DELETING ones, ordered by account and name. */
   List<StoredTable> tables(Deadline deadline);
 
   /**
-   * Replaces a table's document and its set of spaces, and raises its revision: when this returns,
-   * no call planned under an older revision can take effect. New spaces are empty. A space that is
-   * no longer named is unreachable at once; its storage is reclaimed in the background.
+   * Replaces a table's document and set of spaces, and raises its revision. Once this method
+   * returns, no call with an older revision can take effect, even one already in flight. New spaces
+   * are empty. Removed spaces become unreachable immediately and may be dropped in the background.
    *
-   * @throws io.stillpoint.api.error.TableNotFoundException if the instance has no such table
-   * @throws io.stillpoint.api.error.TableInUseException if it is DELETING
-   * @throws io.stillpoint.api.error.StaleRevisionException if its revision is not the expected one
-   * @throws io.stillpoint.api.error.OutcomeUnknownException if it may have been changed
+   * @throws TableNotFoundException if the table does not exist
+   * @throws io.stillpoint.api.error.TableInUseException if the table is DELETING
+   * @throws StaleRevisionException if the table is not at the expected revision
+   * @throws io.stillpoint.api.error.OutcomeUnknownException if the table may have been altered
    */
   StoredTable alter(
       TableId table, long expectedRevision, Bytes document, Set<Integer> spaces, Deadline deadline);
 
   /**
-   * Deletes a table and all its entries, if nobody has changed its definition since. Once this has
-   * returned, the table is gone or DELETING and goes away by itself, also after a restart; no order
-   * of failures leaves entries without their table. Deleting a DELETING table changes nothing.
+   * Deletes a table and its entries. The backend may mark the table DELETING and finish in the
+   * background, resuming after a restart. A failure must never leave entries without their table.
+   * Deleting a DELETING table has no effect.
    *
-   * @return the table as it is now; empty if it is gone already
-   * @throws io.stillpoint.api.error.TableNotFoundException if the instance has no such table
-   * @throws io.stillpoint.api.error.StaleRevisionException if it is LIVE at another revision
-   * @throws io.stillpoint.api.error.OutcomeUnknownException if deletion may have begun
+   * @return the DELETING table, or empty if deletion is complete
+   * @throws TableNotFoundException if the table does not exist
+   * @throws StaleRevisionException if the table is LIVE at a different revision
+   * @throws io.stillpoint.api.error.OutcomeUnknownException if deletion may have started
    */
   Optional<StoredTable> delete(TableRevision table, Deadline deadline);
 
-  /** Deletes a table whatever its definition is; otherwise as the other. */
+  /** Like {@link #delete(TableRevision, Deadline)}, but deletes the table at any revision. */
   default Optional<StoredTable> delete(TableId table, Deadline deadline) {
     while (true) {
       StoredTable current =
@@ -83,30 +81,28 @@ public interface StorageEngine {
       try {
         return delete(current.at(), deadline);
       } catch (StaleRevisionException e) {
-        // It was changed since; whoever goes on changing it is outlasted, or the deadline passes.
+        // The table was altered concurrently. Retry; the deadline bounds this loop.
       }
     }
   }
 
   /**
-   * Entries of one instant, of one or more tables of the instance.
+   * Reads entries from one or more tables, all as of one instant.
    *
-   * @param tables every table that a key names, at the revision the read was planned under
-   * @param consistent whether it must see every commit that was acknowledged before it began
-   * @return an element for each key, in their order; null where there is no entry
-   * @throws io.stillpoint.api.error.StaleRevisionException if a revision is not the current one,
-   *     the table is DELETING or there is none
+   * @param tables the expected revision of every table that the keys refer to
+   * @param consistent whether the read must see every commit acknowledged before it started
+   * @return one element per key in request order, with null for an absent entry
+   * @throws StaleRevisionException if a table is missing, DELETING or at a different revision
    */
   List<Entry> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline);
 
   /**
-   * Begins a {@link #read} without waiting for anything, so that it can be called on threads that
-   * must not block, such as those of the network: that saves a read two changes of threads.
+   * Starts an asynchronous {@link #read}. This optional method must not block: the engine calls it
+   * on network threads to avoid two thread handoffs.
    *
-   * @return a stage of the answer, under the rules of {@link #commit}'s and with the errors of
-   *     {@link #read}; empty if the backend would have to wait for this read, which is not begun
-   *     then
+   * @return a stage that follows the rules of {@link #commit} and has the errors of {@link #read};
+   *     or empty, with nothing started, if starting the read would block
    */
   default Optional<CompletionStage<List<Entry>>> beginRead(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
@@ -114,49 +110,47 @@ public interface StorageEngine {
   }
 
   /**
-   * A page of a range, of one instant; at least one entry if there is any.
+   * Reads one page of a range as of one instant. The page is empty only if the range is.
    *
-   * @throws io.stillpoint.api.error.StaleRevisionException as {@link #read}
+   * @throws StaleRevisionException as for {@link #read}
    */
   Page range(RangeRequest request, Deadline deadline);
 
   /**
-   * Applies a batch, all or nothing, in one place in the order of all commits to its tables: each
-   * expectation is checked against the state that the batch changes.
+   * Applies a batch atomically, across any tables of this instance. Commits are serializable:
+   * checking the revisions and expectations and applying the changes is one indivisible step.
    *
-   * <p>Need not wait for the end, so that the caller's thread is free meanwhile; a backend that
-   * does wait returns a completed stage. The stage completes once, on a thread of the backend's,
-   * soon after the deadline at the latest, or within a second of {@link #abort}. Whatever depends
-   * on it may run on the thread that completes it, so it must neither block nor take long.
+   * <p>The commit may run asynchronously; a blocking backend can use {@link CommitOutcome#of}. The
+   * stage must complete no later than shortly after the deadline, and within one second of {@link
+   * #abort}. Dependent actions may run on a backend thread, so they must be short and must not
+   * block.
    *
-   * <p>Every failure comes through the stage, which then completes with a {@code StorageException},
-   * alone or as the cause of a {@code CompletionException}; only misuse, such as a null, is thrown.
+   * <p>Report every failure through the stage as a {@code StorageException}, optionally wrapped in
+   * a {@code CompletionException}. Throw only for programming errors such as a null argument.
    *
-   * @return a stage of the outcome. Its errors: {@code LimitExceededException} if the batch is over
-   *     {@link #limits}, {@code UnsupportedException} if it spans more than the instance's {@link
-   *     io.stillpoint.api.backend.Atomicity} allows; for both, nothing was looked up
+   * @return the outcome. The stage fails with {@code LimitExceededException}, before any lookup, if
+   *     the batch exceeds the {@link #limits}
    */
   CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline);
 
   /**
-   * Whether {@link #commit} may wait for anything: a connection, a full queue, the end. One that
-   * never does is also called on threads that must not block, such as those of the network, which
-   * saves a change of threads for each write. Always the same; never blocks.
+   * Returns whether {@link #commit} may block, for example on a connection or a full queue. If
+   * false, the engine also commits on network threads. Must return a constant without blocking.
    */
   default boolean commitMayBlock() {
     return true;
   }
 
   /**
-   * Keeps others from changing some keys, there or absent, while a batch is planned for them. For a
-   * writer whose batches others have overtaken again and again; costs everybody else a wait.
+   * Locks present or absent keys against other writers. The engine uses this optional method after
+   * an optimistic write has repeatedly lost to concurrent writers.
    *
-   * @param tables every table that a key names, at the revision that was planned under
-   * @param keys no two the same
-   * @param deadline when they are let go of at the latest; the engine asks for a second
-   * @return empty if the backend cannot do that
-   * @throws io.stillpoint.api.error.TransientException also if others have them until the deadline
-   * @throws io.stillpoint.api.error.StaleRevisionException as {@link #read}
+   * @param tables the expected revision of every table that the keys refer to
+   * @param keys distinct keys
+   * @param deadline when the lock expires; the engine requests one second
+   * @return empty if the backend does not support locks
+   * @throws io.stillpoint.api.error.TransientException if the keys stay locked until the deadline
+   * @throws StaleRevisionException as for {@link #read}
    */
   default Optional<KeyLock> lock(
       List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
@@ -164,24 +158,23 @@ public interface StorageEngine {
   }
 
   /**
-   * Writes many entries without expectation, for loads whose owner can repeat them; they keep the
-   * write ids that they carry. Entries already there are replaced. Atomic only entry by entry:
-   * after any error a part may have been written, and the owner repeats the call or gives the table
-   * up. No client may write to the table until its definition was altered after the last load.
+   * Bulk-loads entries, keeping their write IDs and replacing existing entries. The load is not
+   * atomic: after any error, the caller must retry it or discard the table. The caller must also
+   * {@link #alter} the table before admitting client writes, which fences any delayed load.
    *
-   * @throws io.stillpoint.api.error.StaleRevisionException as {@link #read}
-   * @throws io.stillpoint.api.error.OutcomeUnknownException if some may have been written
+   * @throws StaleRevisionException as for {@link #read}
+   * @throws io.stillpoint.api.error.OutcomeUnknownException if some entries may have been written
    */
   void load(TableRevision table, int space, List<Entry> entries, Deadline deadline);
 
   /**
-   * Counts a space. May be approximate, may be slow; callers keep the answer for a while.
+   * Returns the size of a space. May be slow or approximate; the engine caches the result.
    *
-   * @throws io.stillpoint.api.error.StaleRevisionException as {@link #read}
+   * @throws StaleRevisionException as for {@link #read}
    */
   SpaceSize measure(TableRevision table, int space, Deadline deadline);
 
-  /** The limits as they are now. Never blocks. */
+  /** Returns the limits and the currently free capacity. Must not block. */
   Limits limits();
 
   /** Returns the optional diagnostics facet, never null. Must not block. */
@@ -190,10 +183,9 @@ public interface StorageEngine {
   }
 
   /**
-   * Makes every blocked call return within a second with {@code TransientException}, and every
-   * commit's stage complete as transient, or as unknown where it was under way; ends every open
-   * snapshot, and refuses later calls. Called once, when the instance leaves service; never blocks
-   * itself.
+   * Takes the instance out of service. Called once; must not block. Within one second, blocked
+   * calls must throw {@code TransientException}, and pending commits must complete as transient or,
+   * if they may have been applied, as unknown. Open snapshots end, and later calls are rejected.
    */
   void abort();
 }

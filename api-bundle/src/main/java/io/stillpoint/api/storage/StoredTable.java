@@ -32,7 +32,7 @@ public record StoredTable(
     spaces = Set.copyOf(spaces);
   }
 
-  /** A table as its creation leaves it: LIVE, with the fixed spaces among its own. */
+  /** Returns the record of a new table: LIVE, with the requested spaces and the fixed ones. */
   public static StoredTable created(NewTable table) {
     return new StoredTable(
         table.id(),
@@ -51,31 +51,29 @@ public record StoredTable(
   }
 
   /**
-   * This table as {@link StorageEngine#alter} leaves it.
+   * Returns the record that {@link StorageEngine#alter} should store.
    *
-   * @param expectedRevision the revision that the change was made from
-   * @throws TableInUseException if it is DELETING
-   * @throws StaleRevisionException if it is at another revision
+   * @throws TableInUseException if the table is DELETING
+   * @throws StaleRevisionException if the table is not at the expected revision
    */
   public StoredTable altered(long expectedRevision, Bytes document, Set<Integer> spaces) {
     if (state != TableState.LIVE) {
       throw new TableInUseException("table " + name + " is DELETING");
     }
-    requireAt(expectedRevision);
+    requireRevision(expectedRevision);
     return new StoredTable(id, account, name, revision + 1, state, withFixed(spaces), document);
   }
 
   /**
-   * This table as the beginning of its deletion leaves it; one that is DELETING stays as it is.
+   * Returns the record to store when deletion starts, or this record if it is already DELETING.
    *
-   * @param expectedRevision the revision that the deletion was decided at
-   * @throws StaleRevisionException if it is LIVE at another revision
+   * @throws StaleRevisionException if the table is LIVE at a different revision
    */
   public StoredTable deleting(long expectedRevision) {
     if (state == TableState.DELETING) {
       return this;
     }
-    requireAt(expectedRevision);
+    requireRevision(expectedRevision);
     return new StoredTable(id, account, name, revision + 1, TableState.DELETING, spaces, document);
   }
 
@@ -84,14 +82,14 @@ public record StoredTable(
     return new StoredTable(id, account, name, revision, state, spaces, document);
   }
 
-  private void requireAt(long expectedRevision) {
+  private void requireRevision(long expectedRevision) {
     if (revision != expectedRevision) {
       throw new StaleRevisionException(
           "table " + name + " is not at revision " + expectedRevision, revision);
     }
   }
 
-  /** What calls on the table are planned under. */
+  /** Returns this table's ID and revision, for use in reads and batches. */
   public TableRevision at() {
     return new TableRevision(id, revision);
   }

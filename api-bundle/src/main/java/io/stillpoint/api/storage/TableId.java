@@ -3,7 +3,7 @@ package io.stillpoint.api.storage;
 import java.util.Objects;
 import java.util.UUID;
 
-/** A table's identity: unique for ever, unlike its name. DescribeTable shows it as TableId. */
+/** Identifies a table. A table recreated under the same name has a different ID. */
 public record TableId(UUID value) {
   public TableId {
     Objects.requireNonNull(value, "value");

@@ -2,17 +2,17 @@ package io.stillpoint.api.storage;
 
 import java.util.Objects;
 
-/** A table, and the revision of its definition that a call was planned under. */
+/** A table and the revision that the caller expects it to have. */
 public record TableRevision(TableId table, long revision) {
   public TableRevision {
     Objects.requireNonNull(table, "table");
   }
 
   /**
-   * The fence: why a call that was planned under this revision may not take effect.
+   * Applies the revision fence: a call may proceed only if the table is LIVE at this revision.
    *
-   * @param current the table as it is now; null if the instance has none of its id
-   * @return null if it may
+   * @param current the table's catalog record, or null if it does not exist
+   * @return null if the call may proceed; otherwise the outcome to report
    */
   public CommitOutcome.Stale fence(StoredTable current) {
     if (current == null) {

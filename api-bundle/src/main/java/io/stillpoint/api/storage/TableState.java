@@ -1,9 +1,9 @@
 package io.stillpoint.api.storage;
 
-/** The state of a table's fence. */
+/** A table's state in the backend. Its DynamoDB status is stored separately, in the document. */
 public enum TableState {
-  /** Readable and writable under its current revision. */
+  /** Accepts reads and writes at the current revision. */
   LIVE,
-  /** Being deleted: refuses every read and write; goes away by itself. */
+  /** Rejects reads and writes while the backend removes the data. */
   DELETING
 }

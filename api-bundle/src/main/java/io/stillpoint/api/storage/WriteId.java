@@ -6,11 +6,11 @@ import java.security.SecureRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The 128-bit id of one commit attempt, and so the version of every entry that it wrote. Never a
- * counter of the entry: delete and recreate must not look unchanged.
+ * The 128-bit ID of a commit attempt, which becomes the version of every entry it writes. Unlike a
+ * per-entry counter, it does not repeat when an entry is deleted and recreated.
  *
- * @param high random for each process
- * @param low counts the process's attempts
+ * @param high random per process
+ * @param low a per-process counter with a random start
  */
 public record WriteId(long high, long low) {
   public static final int LENGTH = 16;
@@ -18,19 +18,19 @@ public record WriteId(long high, long low) {
   private static final long PROCESS = new SecureRandom().nextLong();
   private static final AtomicLong NEXT = new AtomicLong(new SecureRandom().nextLong());
 
-  /** An id that no other attempt of any process has. */
+  /** Generates a unique ID. Thread-safe. */
   public static WriteId fresh() {
     return new WriteId(PROCESS, NEXT.getAndIncrement());
   }
 
   /**
-   * The id of its 16 bytes.
+   * Decodes the result of {@link #bytes()}.
    *
-   * @throws IllegalArgumentException if there are not 16
+   * @throws IllegalArgumentException if the array is not 16 bytes long
    */
   public static WriteId of(byte[] bytes) {
     if (bytes.length != LENGTH) {
-      throw new IllegalArgumentException("a write id has 16 bytes, not " + bytes.length);
+      throw new IllegalArgumentException("a write ID must have 16 bytes, not " + bytes.length);
     }
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     return new WriteId(buffer.getLong(), buffer.getLong());

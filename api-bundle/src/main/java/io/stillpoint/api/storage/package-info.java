@@ -1,6 +1,6 @@
 /**
- * The storage contract: ordered spaces, reads of one instant, conditional batches, definitions
- * under a fence.
+ * The storage contract that every backend implements: ordered spaces, atomic reads and conditional
+ * batches. Start with {@link io.stillpoint.api.storage.StorageEngine}.
  */
 @Export
 @Version("1.0.0")

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 @Tag("DDB-3")
 class SegmentTest {
   @Test
-  void segmentsPartTheHashesAndTheirBoundsAgree() {
+  void boundsMatchHashMembership() {
     long seed = Long.getLong("stillpoint.seed", System.nanoTime());
     System.out.println("SegmentTest: -Dstillpoint.seed=" + seed);
     Random random = new Random(seed);

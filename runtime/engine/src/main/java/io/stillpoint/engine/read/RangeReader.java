@@ -129,7 +129,7 @@ public final class RangeReader {
     if (condition == null) {
       return SortRange.ALL;
     }
-    SortKeyLayout kind = source.isIndex() ? SortKeyLayout.FOLLOWED : SortKeyLayout.BARE;
+    SortKeyLayout kind = source.isIndex() ? SortKeyLayout.INDEX : SortKeyLayout.TABLE;
     List<AttributeValue> operands = condition.operands();
     Bytes value = KeyCodec.encode(operands.get(0));
     return switch (condition.operator()) {

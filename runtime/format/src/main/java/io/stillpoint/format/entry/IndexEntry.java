@@ -14,15 +14,17 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Keys and values of index spaces. The sort part ends in a digest of the base key, so that entries
- * with one index key do not meet and no index key grows by a base key.
+ * Encodes and decodes secondary index entries.
  *
- * <p>Value: the header, the base entry's write id, the base key's partition and sort part, each
- * after its length as two bytes, then the canonical JSON of the projected attributes.
+ * <p>The sort key ends with a digest of the item's primary key. This distinguishes items that share
+ * an index key while adding only a fixed number of bytes.
  *
- * @param baseKey the key of the item
- * @param baseWriteId the write that the entry was made from
- * @param json the canonical JSON of the projected attributes
+ * <p>The value consists of the header, the item's write ID, its partition and sort keys (each with
+ * a two-byte length prefix), and the projected attributes.
+ *
+ * @param baseKey the item's primary key
+ * @param baseWriteId the version of the item from which the entry was derived
+ * @param json the projected attributes in canonical JSON
  */
 public record IndexEntry(EntryKey baseKey, WriteId baseWriteId, Bytes json) {
   public IndexEntry {
@@ -32,9 +34,9 @@ public record IndexEntry(EntryKey baseKey, WriteId baseWriteId, Bytes json) {
   }
 
   /**
-   * The key of an item's entry in an index.
+   * Returns the key of an item's entry in an index.
    *
-   * @param item must hold proper attributes for the index's key
+   * @param item must contain valid values for the index's key attributes
    */
   public static EntryKey key(
       IndexDefinition index, EntryKey baseKey, Map<String, AttributeValue> item) {
@@ -48,9 +50,9 @@ public record IndexEntry(EntryKey baseKey, WriteId baseWriteId, Bytes json) {
   }
 
   /**
-   * The value of an entry with this key.
+   * Encodes this entry as the value to store under {@code key}.
    *
-   * @param size the DynamoDB size of the projected attributes
+   * @param size the DynamoDB size of the projected attributes, in bytes
    */
   public Bytes value(EntryKey key, int size) {
     byte[] partition = baseKey.partition().array();
@@ -72,25 +74,25 @@ public record IndexEntry(EntryKey baseKey, WriteId baseWriteId, Bytes json) {
   }
 
   /**
-   * The entry that a value holds.
+   * Decodes a stored value.
    *
-   * @throws IllegalArgumentException if it holds none
+   * @throws IllegalArgumentException if the value is malformed
    */
   public static IndexEntry read(Bytes value) {
     EntryHeader.read(value);
     try {
       ByteBuffer buffer = ByteBuffer.wrap(value.array()).position(EntryHeader.LENGTH);
       WriteId writeId = new WriteId(buffer.getLong(), buffer.getLong());
-      Bytes partition = part(buffer);
-      Bytes sort = part(buffer);
+      Bytes partition = readKeyPart(buffer);
+      Bytes sort = readKeyPart(buffer);
       byte[] json = Arrays.copyOfRange(value.array(), buffer.position(), value.length());
       return new IndexEntry(new EntryKey(partition, sort), writeId, Bytes.wrap(json));
     } catch (java.nio.BufferUnderflowException e) {
-      throw new IllegalArgumentException("a cut index entry: " + value, e);
+      throw new IllegalArgumentException("truncated index entry: " + value, e);
     }
   }
 
-  private static Bytes part(ByteBuffer buffer) {
+  private static Bytes readKeyPart(ByteBuffer buffer) {
     byte[] part = new byte[Short.toUnsignedInt(buffer.getShort())];
     buffer.get(part);
     return Bytes.wrap(part);

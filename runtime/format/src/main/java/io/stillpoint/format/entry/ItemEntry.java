@@ -10,11 +10,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 
-/** Keys and values of ITEMS: the header, then the item's canonical JSON. */
+/** Encodes items as entries. A value is an {@link EntryHeader} followed by canonical JSON. */
 public final class ItemEntry {
   private ItemEntry() {}
 
-  /** The key of an item, or of a key alone, which must hold proper key attributes. */
+  /** Encodes the primary key of an item or key map, which must contain valid key attributes. */
   public static EntryKey key(KeySchema schema, Map<String, AttributeValue> item) {
     return new EntryKey(
         KeyCodec.encode(item.get(schema.hash().name())),
@@ -22,10 +22,10 @@ public final class ItemEntry {
   }
 
   /**
-   * An item's value.
+   * Encodes the value to store for an item.
    *
-   * @param size its DynamoDB size
-   * @param json its canonical JSON
+   * @param size the item's DynamoDB size in bytes
+   * @param json the item in canonical JSON
    */
   public static Bytes value(EntryKey key, int size, Bytes json) {
     ByteBuffer value = ByteBuffer.allocate(EntryHeader.LENGTH + json.length());
@@ -33,12 +33,12 @@ public final class ItemEntry {
     return Bytes.wrap(value.put(json.array()).array());
   }
 
-  /** The canonical JSON in a value, as a view to read from. */
+  /** Returns a view of a stored value's JSON, which the caller must not modify. */
   public static ByteBuffer json(Bytes value) {
     return ByteBuffer.wrap(value.array(), EntryHeader.LENGTH, value.length() - EntryHeader.LENGTH);
   }
 
-  /** The canonical JSON in a value, copied. */
+  /** Returns a copy of a stored value's JSON. */
   public static Bytes jsonBytes(Bytes value) {
     return Bytes.wrap(Arrays.copyOfRange(value.array(), EntryHeader.LENGTH, value.length()));
   }

@@ -1,7 +1,4 @@
-/**
- * What the engine keeps in a table's spaces: the keys and values of items, index entries and
- * tokens.
- */
+/** Encodes items and index entries as the keys and values that backends store. */
 @Export
 @Version("0.1.0")
 package io.stillpoint.format.entry;

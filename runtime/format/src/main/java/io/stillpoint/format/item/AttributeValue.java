@@ -9,16 +9,16 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * One DynamoDB attribute value, of exactly one of the ten types of the DynamoDB data model (Amazon
- * DynamoDB API Reference, {@code AttributeValue}).
+ * An immutable value of one of DynamoDB's ten attribute types (Amazon DynamoDB API Reference,
+ * {@code AttributeValue}).
  *
- * <p>Values are immutable and safe to share between threads. Collections keep the order in which
- * they were given; {@link CanonicalJson} sorts sets and map names when it writes. Two values are
- * equal when DynamoDB's {@code =} would say so: numbers by value, sets whatever their order.
+ * <p>Equality follows DynamoDB's {@code =} operator: numbers compare by value, and sets ignore
+ * order. Collections keep insertion order; {@link CanonicalJson} sorts sets and map keys when
+ * encoding.
  */
 public sealed interface AttributeValue {
 
-  /** The type's descriptor in DynamoDB JSON: {@code "S"}, {@code "N"}, … */
+  /** Returns the attribute type. */
   Type type();
 
   /** The ten types, named as in DynamoDB JSON. */
@@ -35,7 +35,7 @@ public sealed interface AttributeValue {
     L
   }
 
-  /** A string. May be empty, may hold U+0000, never holds a lone surrogate. */
+  /** A string. It may be empty or contain U+0000, but must not contain unpaired surrogates. */
   record S(String value) implements AttributeValue {
     public S {
       Objects.requireNonNull(value, "value");
@@ -47,10 +47,7 @@ public sealed interface AttributeValue {
     }
   }
 
-  /**
-   * A number of at most 38 significant digits, zero or of magnitude 1E-130 to 9.99…E125, held
-   * without trailing zeros; build it with {@link Numbers#parse} so that the bounds are checked.
-   */
+  /** A number, range-checked and stripped of trailing zeros by {@link Numbers#normalize}. */
   record N(BigDecimal value) implements AttributeValue {
     public N {
       value = Numbers.normalize(value);
@@ -62,7 +59,7 @@ public sealed interface AttributeValue {
     }
   }
 
-  /** Bytes, ordered unsigned. May be empty. */
+  /** A binary value, which may be empty. */
   record B(Bytes value) implements AttributeValue {
     public B {
       Objects.requireNonNull(value, "value");
@@ -74,7 +71,7 @@ public sealed interface AttributeValue {
     }
   }
 
-  /** A truth value. */
+  /** A Boolean value. */
   record Bool(boolean value) implements AttributeValue {
     @Override
     public Type type() {
@@ -82,7 +79,7 @@ public sealed interface AttributeValue {
     }
   }
 
-  /** The null value. There is one. */
+  /** The null value. */
   enum Null implements AttributeValue {
     INSTANCE;
 
@@ -158,7 +155,7 @@ public sealed interface AttributeValue {
     }
   }
 
-  /** A map. Keeps the given order; names may be empty strings. */
+  /** A map that keeps insertion order. Keys may be empty strings. */
   record M(Map<String, AttributeValue> values) implements AttributeValue {
     public M {
       values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
@@ -186,7 +183,7 @@ public sealed interface AttributeValue {
     return new S(value);
   }
 
-  /** A number from DynamoDB's text form; see {@link Numbers#parse} for what it refuses. */
+  /** Parses a number with {@link Numbers#parse}. */
   static AttributeValue n(String text) {
     return new N(Numbers.parse(text));
   }

@@ -3,10 +3,7 @@ package io.stillpoint.format.item;
 import io.stillpoint.api.bytes.Bytes;
 import java.util.Arrays;
 
-/**
- * A growing byte buffer. Not thread-safe; holds no resource. Unlike {@code ByteArrayOutputStream}
- * it takes no lock.
- */
+/** A growable byte buffer. Unlike {@code ByteArrayOutputStream}, it is not synchronized. */
 public final class BytesBuilder {
   private byte[] array;
   private int length;
@@ -15,15 +12,13 @@ public final class BytesBuilder {
     this(256);
   }
 
-  /**
-   * @param capacity bytes to reserve, at least 0
-   */
+  /** Creates a buffer with at least the given initial capacity in bytes. */
   public BytesBuilder(int capacity) {
     array = new byte[Math.max(16, capacity)];
   }
 
   public BytesBuilder append(int b) {
-    ensure(1);
+    ensureCapacity(1);
     array[length++] = (byte) b;
     return this;
   }
@@ -33,7 +28,7 @@ public final class BytesBuilder {
   }
 
   public BytesBuilder append(byte[] bytes, int from, int count) {
-    ensure(count);
+    ensureCapacity(count);
     System.arraycopy(bytes, from, array, length, count);
     length += count;
     return this;
@@ -44,32 +39,32 @@ public final class BytesBuilder {
   }
 
   /**
-   * Appends a text of which every character is below U+0080.
+   * Appends ASCII text.
    *
-   * @throws IllegalArgumentException if one is not; the buffer's content is then undefined
+   * @throws IllegalArgumentException if a character is not ASCII; the buffer's content is then
+   *     undefined
    */
   public BytesBuilder appendAscii(String text) {
     int count = text.length();
-    ensure(count);
-    byte[] to = array;
-    int at = length;
+    ensureCapacity(count);
+    byte[] target = array;
+    int position = length;
     for (int i = 0; i < count; i++) {
       char c = text.charAt(i);
       if (c >= 0x80) {
-        throw new IllegalArgumentException("not ASCII: character " + i);
+        throw new IllegalArgumentException("non-ASCII character at index " + i);
       }
-      to[at++] = (byte) c;
+      target[position++] = (byte) c;
     }
-    length = at;
+    length = position;
     return this;
   }
 
-  /** Bytes so far. */
   public int length() {
     return length;
   }
 
-  /** Forgets what follows the first {@code newLength} bytes. */
+  /** Discards everything after the first {@code newLength} bytes. */
   public void truncate(int newLength) {
     if (newLength < 0 || newLength > length) {
       throw new IndexOutOfBoundsException(newLength);
@@ -77,13 +72,13 @@ public final class BytesBuilder {
     length = newLength;
   }
 
-  /** The bytes so far. The builder may be used further; the result does not change with it. */
+  /** Returns a copy of the content. The builder remains usable. */
   public Bytes toBytes() {
     return Bytes.wrap(Arrays.copyOf(array, length));
   }
 
-  private void ensure(int more) {
-    int needed = Math.addExact(length, more);
+  private void ensureCapacity(int additional) {
+    int needed = Math.addExact(length, additional);
     if (needed > array.length) {
       int doubled = array.length > Integer.MAX_VALUE / 2 ? Integer.MAX_VALUE - 8 : array.length * 2;
       array = Arrays.copyOf(array, Math.max(needed, doubled));

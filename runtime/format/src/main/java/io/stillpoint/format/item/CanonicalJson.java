@@ -4,40 +4,36 @@ import io.stillpoint.api.bytes.Bytes;
 import java.util.Map;
 
 /**
- * The one byte form of an item: DynamoDB JSON in UTF-8, as it is stored, backed up and sent. Equal
- * items have equal bytes and unequal items unequal bytes, so that a checksum of bytes is a checksum
- * of content.
+ * Encodes and decodes canonical DynamoDB JSON, the UTF-8 form in which items are stored, exported
+ * and returned. Two items are equal exactly when their encodings are, so checksums can be computed
+ * without parsing.
  *
  * <ul>
- *   <li>No white space. The names of an item and of every map ascend by their UTF-8 bytes; each
- *       value is an object of one member, named by its type.
- *   <li>Numbers in the service's plain form, without exponent, plus sign or needless zeros; −0 as
- *       {@code 0}.
- *   <li>Sets ascend: strings by UTF-8 bytes, numbers by value, binary as unsigned bytes.
- *   <li>In strings, {@code "} and {@code \} are escaped by {@code \}; U+0008, U+0009, U+000A,
- *       U+000C and U+000D are {@code \b \t \n \f \r}; other characters below U+0020 are {@code
- *       \}{@code u00xx} in lower-case digits; everything else is itself.
- *   <li>Binary is Base64 of the standard alphabet, padded.
+ *   <li>There is no whitespace. Attribute names and map keys are sorted by UTF-8 bytes.
+ *   <li>Numbers have no exponent, plus sign or redundant zeros. Negative zero is {@code 0}.
+ *   <li>Sets are sorted: strings by UTF-8 bytes, numbers by value, binary values as unsigned bytes.
+ *   <li>Strings escape only quotes, backslashes and characters below U+0020. They use JSON's short
+ *       escape where one exists, and lowercase hexadecimal otherwise.
+ *   <li>Binary values use standard Base64 with padding.
  * </ul>
  *
- * <p>The reader takes exactly that, with the members of an object in any order. Values nest at most
- * {@value #MAX_DEPTH} deep, both ways. All methods are pure and safe from any thread.
+ * <p>The decoder accepts only this form, except that object members may be in any order. Nesting is
+ * limited to {@value #MAX_DEPTH} levels. All methods are thread-safe.
  */
 public final class CanonicalJson {
   /**
-   * The most lists and maps that may enclose a value. More than the 32 levels that the service
-   * allows, so that a stored value is readable whatever check let it in, and little enough for any
-   * thread's stack.
+   * The maximum nesting depth of lists and maps. It exceeds DynamoDB's limit of 32 so that every
+   * accepted item stays readable, and is low enough to prevent stack overflow.
    */
   public static final int MAX_DEPTH = 64;
 
   private CanonicalJson() {}
 
   /**
-   * Writes an item.
+   * Encodes an item.
    *
-   * @throws IllegalArgumentException if a text has a lone surrogate, a set is empty or has
-   *     duplicates, or values nest too deep
+   * @throws IllegalArgumentException if a string has an unpaired surrogate, a set is empty or has
+   *     duplicates, or nesting is too deep
    */
   public static Bytes encode(Map<String, AttributeValue> item) {
     BytesBuilder out = new BytesBuilder(512);
@@ -46,9 +42,9 @@ public final class CanonicalJson {
   }
 
   /**
-   * Writes one value: {@code {"S":"text"}}.
+   * Encodes one value, such as {@code {"S":"text"}}.
    *
-   * @throws IllegalArgumentException as {@link #encode(Map)}
+   * @throws IllegalArgumentException as for {@link #encode(Map)}
    */
   public static Bytes encode(AttributeValue value) {
     BytesBuilder out = new BytesBuilder(64);
@@ -57,65 +53,65 @@ public final class CanonicalJson {
   }
 
   /**
-   * Writes an item at the end of a buffer.
+   * Appends an encoded item to a buffer.
    *
-   * @throws IllegalArgumentException as {@link #encode(Map)}; the buffer then holds a part
+   * @throws IllegalArgumentException as for {@link #encode(Map)}, leaving partial output
    */
   public static void append(BytesBuilder out, Map<String, AttributeValue> item) {
-    new CanonicalWriter(out).members(item, 0);
+    new CanonicalWriter(out).writeMembers(item, 0);
   }
 
   /**
-   * Writes a value at the end of a buffer.
+   * Appends an encoded value to a buffer.
    *
-   * @throws IllegalArgumentException as {@link #encode(Map)}; the buffer then holds a part
+   * @throws IllegalArgumentException as for {@link #encode(Map)}, leaving partial output
    */
   public static void append(BytesBuilder out, AttributeValue value) {
-    new CanonicalWriter(out).value(value, 0);
+    new CanonicalWriter(out).writeValue(value, 0);
   }
 
   /**
-   * Writes a text as a JSON string, with its quotes, by the same rules.
+   * Appends a quoted and escaped JSON string.
    *
-   * @throws IllegalArgumentException if the text has a lone surrogate
+   * @throws IllegalArgumentException if the text has an unpaired surrogate
    */
   public static void appendString(BytesBuilder out, String text) {
-    new CanonicalWriter(out).string(text);
+    new CanonicalWriter(out).writeString(text);
   }
 
   /**
-   * Reads an item.
+   * Decodes an item.
    *
-   * @return an unmodifiable map in the order of the bytes
-   * @throws IllegalArgumentException if the bytes are anything but what {@link #encode(Map)}
-   *     writes, whatever the order of members; the message says what is wrong and at which byte
+   * @return an unmodifiable map in input order
+   * @throws IllegalArgumentException if the input is not canonical; the message gives the byte
+   *     offset
    */
   public static Map<String, AttributeValue> decodeItem(Bytes json) {
     CanonicalReader reader = new CanonicalReader(json.array());
-    Map<String, AttributeValue> item = reader.members(0);
-    reader.end();
+    Map<String, AttributeValue> item = reader.readMembers(0);
+    reader.expectEnd();
     return item;
   }
 
   /**
-   * Reads one value.
+   * Decodes one value.
    *
-   * @throws IllegalArgumentException as {@link #decodeItem}
+   * @throws IllegalArgumentException as for {@link #decodeItem}
    */
   public static AttributeValue decodeValue(Bytes json) {
     CanonicalReader reader = new CanonicalReader(json.array());
-    AttributeValue value = reader.value(0);
-    reader.end();
+    AttributeValue value = reader.readValue(0);
+    reader.expectEnd();
     return value;
   }
 
   /**
-   * Reads one attribute of an item and skips the others, which are not checked.
+   * Decodes one attribute of an item, skipping the others without validating them.
    *
    * @return null if the item has no such attribute
-   * @throws IllegalArgumentException if the bytes up to the end of the attribute are no item
+   * @throws IllegalArgumentException if the input is malformed up to the end of that attribute
    */
   public static AttributeValue attribute(Bytes item, String name) {
-    return new CanonicalReader(item.array()).member(name);
+    return new CanonicalReader(item.array()).findMember(name);
   }
 }

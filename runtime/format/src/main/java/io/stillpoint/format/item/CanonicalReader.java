@@ -15,60 +15,60 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Reads the form that {@link CanonicalJson} describes, and nothing else. */
+/** A strict recursive-descent parser for {@link CanonicalJson}. */
 final class CanonicalReader {
   private final byte[] in;
-  private int at;
+  private int position;
 
   CanonicalReader(byte[] in) {
     this.in = in;
   }
 
-  void end() {
-    if (at != in.length) {
-      throw refused("bytes after the end");
+  void expectEnd() {
+    if (position != in.length) {
+      throw syntaxError("trailing bytes");
     }
   }
 
-  Map<String, AttributeValue> members(int depth) {
+  Map<String, AttributeValue> readMembers(int depth) {
     Map<String, AttributeValue> members = new LinkedHashMap<>();
     expect('{');
-    if (!take('}')) {
+    if (!accept('}')) {
       do {
-        String name = string();
+        String name = readString();
         expect(':');
-        if (members.put(name, value(depth)) != null) {
-          throw refused("a name twice");
+        if (members.put(name, readValue(depth)) != null) {
+          throw syntaxError("duplicate name");
         }
-      } while (take(','));
+      } while (accept(','));
       expect('}');
     }
     return Collections.unmodifiableMap(members);
   }
 
-  /** One member of the object that starts here, or null. */
-  AttributeValue member(String name) {
+  /** Returns the named member of the object at the current position, or null if it is absent. */
+  AttributeValue findMember(String name) {
     expect('{');
-    if (take('}')) {
+    if (accept('}')) {
       return null;
     }
     do {
-      boolean wanted = string().equals(name);
+      boolean wanted = readString().equals(name);
       expect(':');
       if (wanted) {
-        return value(0);
+        return readValue(0);
       }
-      skip();
-    } while (take(','));
+      skipObject();
+    } while (accept(','));
     expect('}');
     return null;
   }
 
-  /** Passes over one object: braces outside strings balance. */
-  private void skip() {
+  /** Skips one object by counting the braces outside strings. */
+  private void skipObject() {
     int open = 0;
-    while (at < in.length) {
-      switch (in[at++]) {
+    while (position < in.length) {
+      switch (in[position++]) {
         case '{' -> open++;
         case '}' -> {
           if (--open == 0) {
@@ -77,95 +77,95 @@ final class CanonicalReader {
         }
         case '"' -> skipString();
         default -> {
-          // Whatever stands between strings and braces does not decide where the value ends.
+          // Other bytes do not affect where the object ends.
         }
       }
     }
-    throw refused("an end where a value should be");
+    throw syntaxError("unexpected end of input");
   }
 
   private void skipString() {
-    while (at < in.length) {
-      byte b = in[at++];
+    while (position < in.length) {
+      byte b = in[position++];
       if (b == '"') {
         return;
       }
       if (b == '\\') {
-        at++;
+        position++;
       }
     }
   }
 
-  AttributeValue value(int depth) {
+  AttributeValue readValue(int depth) {
     expect('{');
     expect('"');
-    int start = at;
-    while (at < in.length && in[at] != '"') {
-      at++;
+    int start = position;
+    while (position < in.length && in[position] != '"') {
+      position++;
     }
-    String type = new String(in, start, at - start, StandardCharsets.ISO_8859_1);
+    String type = new String(in, start, position - start, StandardCharsets.ISO_8859_1);
     expect('"');
     expect(':');
     AttributeValue value =
         switch (type) {
-          case "S" -> new AttributeValue.S(string());
-          case "N" -> new AttributeValue.N(number());
-          case "B" -> new AttributeValue.B(binary());
-          case "BOOL" -> new AttributeValue.Bool(bool());
+          case "S" -> new AttributeValue.S(readString());
+          case "N" -> new AttributeValue.N(readNumber());
+          case "B" -> new AttributeValue.B(readBinary());
+          case "BOOL" -> new AttributeValue.Bool(readBoolean());
           case "NULL" -> {
-            if (!bool()) {
-              throw refused("a false NULL");
+            if (!readBoolean()) {
+              throw syntaxError("NULL must be true");
             }
             yield AttributeValue.Null.INSTANCE;
           }
-          case "M" -> new AttributeValue.M(members(deeper(depth)));
-          case "L" -> list(deeper(depth));
-          case "SS" -> new AttributeValue.SS(set(this::string, Strings.UTF8_ORDER));
-          case "NS" -> new AttributeValue.NS(set(this::number, Comparator.naturalOrder()));
-          case "BS" -> new AttributeValue.BS(set(this::binary, Comparator.naturalOrder()));
-          default -> throw refused("an unknown type");
+          case "M" -> new AttributeValue.M(readMembers(descend(depth)));
+          case "L" -> readList(descend(depth));
+          case "SS" -> new AttributeValue.SS(readSet(this::readString, Strings.UTF8_ORDER));
+          case "NS" -> new AttributeValue.NS(readSet(this::readNumber, Comparator.naturalOrder()));
+          case "BS" -> new AttributeValue.BS(readSet(this::readBinary, Comparator.naturalOrder()));
+          default -> throw syntaxError("unknown attribute type");
         };
     expect('}');
     return value;
   }
 
-  private AttributeValue list(int depth) {
+  private AttributeValue readList(int depth) {
     List<AttributeValue> elements = new ArrayList<>();
     expect('[');
-    if (!take(']')) {
+    if (!accept(']')) {
       do {
-        elements.add(value(depth));
-      } while (take(','));
+        elements.add(readValue(depth));
+      } while (accept(','));
       expect(']');
     }
     return new AttributeValue.L(elements);
   }
 
-  private <T> List<T> set(Supplier<T> element, Comparator<T> order) {
+  private <T> List<T> readSet(Supplier<T> element, Comparator<T> order) {
     List<T> elements = new ArrayList<>();
     expect('[');
     T last = null;
     do {
       T next = element.get();
       if (last != null && order.compare(last, next) >= 0) {
-        throw refused("a set out of order");
+        throw syntaxError("unsorted or duplicate set element");
       }
       elements.add(next);
       last = next;
-    } while (take(','));
+    } while (accept(','));
     expect(']');
     return elements;
   }
 
-  private int deeper(int depth) {
+  private int descend(int depth) {
     if (depth == CanonicalJson.MAX_DEPTH) {
-      throw refused("more than " + CanonicalJson.MAX_DEPTH + " levels");
+      throw syntaxError("more than " + CanonicalJson.MAX_DEPTH + " levels");
     }
     return depth + 1;
   }
 
-  private boolean bool() {
-    if (take('t')) {
+  private boolean readBoolean() {
+    if (accept('t')) {
       expect('r');
       expect('u');
       expect('e');
@@ -179,98 +179,101 @@ final class CanonicalReader {
     return false;
   }
 
-  private BigDecimal number() {
-    String text = plain();
+  private BigDecimal readNumber() {
+    String text = readAscii();
     BigDecimal number;
     try {
       number = Numbers.parse(text);
     } catch (NumberFormatException | NumberRangeException e) {
-      throw refused("a number that is none");
+      throw syntaxError("invalid number");
     }
     if (!Numbers.format(number).equals(text)) {
-      throw refused("a number that is not in plain form");
+      throw syntaxError("non-canonical number");
     }
     return number;
   }
 
-  private Bytes binary() {
-    String text = plain();
+  private Bytes readBinary() {
+    String text = readAscii();
     byte[] bytes;
     try {
       bytes = Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      throw refused("Base64 that is none");
+      throw syntaxError("invalid Base64");
     }
-    // The decoder forgives missing padding and stray bits in the last quantum; the form does not.
+    // The JDK decoder accepts missing padding and stray bits in the last group; reject both.
     int lastGroup = Math.max(0, (bytes.length - 1) / 3);
     String end =
         Base64.getEncoder().encodeToString(Arrays.copyOfRange(bytes, lastGroup * 3, bytes.length));
     if (text.length() != (bytes.length + 2) / 3 * 4 || !text.endsWith(end)) {
-      throw refused("Base64 that is not in canonical form");
+      throw syntaxError("non-canonical Base64");
     }
     return Bytes.wrap(bytes);
   }
 
-  /** A quoted text of visible ASCII without escapes. */
-  private String plain() {
+  /** Reads a quoted string of printable ASCII without escapes. */
+  private String readAscii() {
     expect('"');
-    int start = at;
-    while (at < in.length && in[at] > 0x20 && in[at] != '"' && in[at] != '\\') {
-      at++;
+    int start = position;
+    while (position < in.length
+        && in[position] > 0x20
+        && in[position] != '"'
+        && in[position] != '\\') {
+      position++;
     }
-    String text = new String(in, start, at - start, StandardCharsets.ISO_8859_1);
+    String text = new String(in, start, position - start, StandardCharsets.ISO_8859_1);
     expect('"');
     return text;
   }
 
-  private String string() {
+  private String readString() {
     expect('"');
-    int start = at;
+    int start = position;
     boolean ascii = true;
-    while (at < in.length) {
-      byte b = in[at];
+    while (position < in.length) {
+      byte b = in[position];
       if (b == '"') {
-        String text = text(start, at, ascii);
-        at++;
+        String text = decodeText(start, position, ascii);
+        position++;
         return text;
       }
       if (b == '\\') {
-        return escaped(start);
+        return readEscapedString(start);
       }
       if (b >= 0 && b < 0x20) {
-        throw refused("a bare control character");
+        throw syntaxError("unescaped control character");
       }
       ascii &= b >= 0;
-      at++;
+      position++;
     }
-    throw refused("an end within a string");
+    throw syntaxError("unterminated string");
   }
 
-  /** The rest of a string from its first escape on, which is where {@code at} stands. */
-  private String escaped(int from) {
+  /** Finishes a string that starts at {@code from}. The current position is at its first escape. */
+  private String readEscapedString(int from) {
     StringBuilder text = new StringBuilder();
     int start = from;
-    while (at < in.length) {
-      byte b = in[at];
+    while (position < in.length) {
+      byte b = in[position];
       if (b == '"' || b == '\\') {
-        text.append(text(start, at, false));
-        at++;
+        text.append(decodeText(start, position, false));
+        position++;
         if (b == '"') {
           return text.toString();
         }
-        text.append(escape());
-        start = at;
+        text.append(readEscape());
+        start = position;
       } else if (b >= 0 && b < 0x20) {
-        throw refused("a bare control character");
+        throw syntaxError("unescaped control character");
       } else {
-        at++;
+        position++;
       }
     }
-    throw refused("an end within a string");
+    throw syntaxError("unterminated string");
   }
 
-  private char escape() {
-    int code = at < in.length ? in[at++] : -1;
+  private char readEscape() {
+    int code = position < in.length ? in[position++] : -1;
     return switch (code) {
       case '"', '\\' -> (char) code;
       case 'b' -> '\b';
@@ -278,65 +281,65 @@ final class CanonicalReader {
       case 'n' -> '\n';
       case 'f' -> '\f';
       case 'r' -> '\r';
-      case 'u' -> longEscape();
-      default -> throw refused("an unknown escape");
+      case 'u' -> readUnicodeEscape();
+      default -> throw syntaxError("unknown escape");
     };
   }
 
-  private char longEscape() {
+  private char readUnicodeEscape() {
     expect('0');
     expect('0');
-    int c = (hex() << 4) | hex();
+    int c = (readHexDigit() << 4) | readHexDigit();
     if (c >= 0x20 || c == '\b' || c == '\t' || c == '\n' || c == '\f' || c == '\r') {
-      throw refused("a needless escape");
+      throw syntaxError("non-canonical escape");
     }
     return (char) c;
   }
 
-  private int hex() {
-    int c = at < in.length ? in[at++] : -1;
+  private int readHexDigit() {
+    int c = position < in.length ? in[position++] : -1;
     if (c >= '0' && c <= '9') {
       return c - '0';
     }
     if (c >= 'a' && c <= 'f') {
       return c - 'a' + 10;
     }
-    throw refused("an escape without lower-case digits");
+    throw syntaxError("expected a lowercase hexadecimal digit");
   }
 
-  private String text(int from, int to, boolean ascii) {
+  private String decodeText(int from, int to, boolean ascii) {
     if (ascii) {
       return new String(in, from, to - from, StandardCharsets.ISO_8859_1);
     }
     String text = new String(in, from, to - from, StandardCharsets.UTF_8);
-    // The fast decoder puts U+FFFD for malformed bytes: only a text that has it needs the strict
-    // one.
+    // The String constructor replaces malformed bytes with U+FFFD, so the slower strict decoder is
+    // needed only if that character appears.
     if (text.indexOf('\uFFFD') >= 0) {
       try {
         StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(in, from, to - from));
       } catch (CharacterCodingException e) {
-        throw refused("malformed UTF-8");
+        throw syntaxError("malformed UTF-8");
       }
     }
     return text;
   }
 
-  private boolean take(char c) {
-    if (at < in.length && in[at] == c) {
-      at++;
+  private boolean accept(char c) {
+    if (position < in.length && in[position] == c) {
+      position++;
       return true;
     }
     return false;
   }
 
   private void expect(char c) {
-    if (at >= in.length || in[at] != c) {
-      throw refused("no " + c);
+    if (position >= in.length || in[position] != c) {
+      throw syntaxError("expected " + c);
     }
-    at++;
+    position++;
   }
 
-  private IllegalArgumentException refused(String what) {
-    return new IllegalArgumentException("canonical JSON: " + what + " at byte " + at);
+  private IllegalArgumentException syntaxError(String problem) {
+    return new IllegalArgumentException("canonical JSON: " + problem + " at byte " + position);
   }
 }

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** Writes the form that {@link CanonicalJson} describes. */
+/** Serializes attribute values as {@link CanonicalJson}. */
 final class CanonicalWriter {
   private static final byte[] NULL = ascii("{\"NULL\":true}");
   private static final byte[] TRUE = ascii("{\"BOOL\":true}");
@@ -36,37 +36,37 @@ final class CanonicalWriter {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  void members(Map<String, AttributeValue> members, int depth) {
+  void writeMembers(Map<String, AttributeValue> members, int depth) {
     out.append('{');
     boolean first = true;
-    for (String name : names(members)) {
+    for (String name : sortedNames(members)) {
       if (!first) {
         out.append(',');
       }
       first = false;
-      string(name);
+      writeString(name);
       out.append(':');
-      value(members.get(name), depth);
+      writeValue(members.get(name), depth);
     }
     out.append('}');
   }
 
-  private static Iterable<String> names(Map<String, AttributeValue> members) {
+  private static Iterable<String> sortedNames(Map<String, AttributeValue> members) {
     String[] names = members.keySet().toArray(new String[0]);
     Arrays.sort(names, Strings.UTF8_ORDER);
     return Arrays.asList(names);
   }
 
-  void value(AttributeValue value, int depth) {
+  void writeValue(AttributeValue value, int depth) {
     if (value instanceof AttributeValue.S s) {
       out.append(S);
-      string(s.value());
+      writeString(s.value());
       out.append('}');
     } else if (value instanceof AttributeValue.N n) {
       out.append(N).appendAscii(Numbers.format(n.value())).append('"').append('}');
     } else if (value instanceof AttributeValue.B b) {
       out.append(B);
-      base64(b.value());
+      writeBase64(b.value());
       out.append('"').append('}');
     } else if (value instanceof AttributeValue.Bool b) {
       out.append(b.value() ? TRUE : FALSE);
@@ -74,60 +74,60 @@ final class CanonicalWriter {
       out.append(NULL);
     } else if (value instanceof AttributeValue.M m) {
       out.append(M);
-      members(m.values(), deeper(depth));
+      writeMembers(m.values(), descend(depth));
       out.append('}');
     } else if (value instanceof AttributeValue.L l) {
       out.append(L);
-      int inner = deeper(depth);
+      int inner = descend(depth);
       for (int i = 0; i < l.values().size(); i++) {
-        comma(i);
-        value(l.values().get(i), inner);
+        writeSeparator(i);
+        writeValue(l.values().get(i), inner);
       }
       closeList();
     } else if (value instanceof AttributeValue.SS ss) {
-      strings(ss);
+      writeStringSet(ss);
     } else if (value instanceof AttributeValue.NS ns) {
-      numbers(ns);
+      writeNumberSet(ns);
     } else if (value instanceof AttributeValue.BS bs) {
-      binaries(bs);
+      writeBinarySet(bs);
     } else {
-      throw new IllegalArgumentException("no attribute value: " + value);
+      throw new IllegalArgumentException("unsupported attribute value: " + value);
     }
   }
 
-  private void strings(AttributeValue.SS set) {
+  private void writeStringSet(AttributeValue.SS set) {
     out.append(SS);
-    List<String> sorted = ascending(set.values(), Strings.UTF8_ORDER);
+    List<String> sorted = sortSet(set.values(), Strings.UTF8_ORDER);
     for (int i = 0; i < sorted.size(); i++) {
-      comma(i);
-      string(sorted.get(i));
+      writeSeparator(i);
+      writeString(sorted.get(i));
     }
     closeList();
   }
 
-  private void numbers(AttributeValue.NS set) {
+  private void writeNumberSet(AttributeValue.NS set) {
     out.append(NS);
-    List<BigDecimal> sorted = ascending(set.values(), Comparator.naturalOrder());
+    List<BigDecimal> sorted = sortSet(set.values(), Comparator.naturalOrder());
     for (int i = 0; i < sorted.size(); i++) {
-      comma(i);
+      writeSeparator(i);
       out.append('"').appendAscii(Numbers.format(sorted.get(i))).append('"');
     }
     closeList();
   }
 
-  private void binaries(AttributeValue.BS set) {
+  private void writeBinarySet(AttributeValue.BS set) {
     out.append(BS);
-    List<Bytes> sorted = ascending(set.values(), Comparator.naturalOrder());
+    List<Bytes> sorted = sortSet(set.values(), Comparator.naturalOrder());
     for (int i = 0; i < sorted.size(); i++) {
-      comma(i);
+      writeSeparator(i);
       out.append('"');
-      base64(sorted.get(i));
+      writeBase64(sorted.get(i));
       out.append('"');
     }
     closeList();
   }
 
-  private void comma(int index) {
+  private void writeSeparator(int index) {
     if (index > 0) {
       out.append(',');
     }
@@ -137,11 +137,11 @@ final class CanonicalWriter {
     out.append(']').append('}');
   }
 
-  private void base64(Bytes value) {
+  private void writeBase64(Bytes value) {
     out.append(Base64.getEncoder().encode(value.array()));
   }
 
-  private static int deeper(int depth) {
+  private static int descend(int depth) {
     if (depth == CanonicalJson.MAX_DEPTH) {
       throw new IllegalArgumentException(
           "values nest deeper than " + CanonicalJson.MAX_DEPTH + " levels");
@@ -149,7 +149,7 @@ final class CanonicalWriter {
     return depth + 1;
   }
 
-  private static <T> List<T> ascending(List<T> set, Comparator<? super T> order) {
+  private static <T> List<T> sortSet(List<T> set, Comparator<? super T> order) {
     if (set.isEmpty()) {
       throw new IllegalArgumentException("a set is empty");
     }
@@ -164,13 +164,13 @@ final class CanonicalWriter {
     Collections.sort(copy, order);
     for (int i = 1; i < copy.size(); i++) {
       if (order.compare(copy.get(i - 1), copy.get(i)) == 0) {
-        throw new IllegalArgumentException("a set holds a value twice");
+        throw new IllegalArgumentException("a set contains duplicates");
       }
     }
     return copy;
   }
 
-  void string(String text) {
+  void writeString(String text) {
     out.append('"');
     int length = text.length();
     for (int i = 0; i < length; i++) {
@@ -179,7 +179,7 @@ final class CanonicalWriter {
         if (c >= 0x20 && c != '"' && c != '\\') {
           out.append(c);
         } else {
-          escape(c);
+          writeEscape(c);
         }
       } else if (c < 0x800) {
         out.append(0xC0 | (c >> 6)).append(0x80 | (c & 0x3F));
@@ -190,19 +190,19 @@ final class CanonicalWriter {
         if (Character.isLowSurrogate(c)
             || i == length
             || !Character.isLowSurrogate(text.charAt(i))) {
-          throw new IllegalArgumentException("a text has a lone surrogate");
+          throw new IllegalArgumentException("a string contains an unpaired surrogate");
         }
-        int point = Character.toCodePoint(c, text.charAt(i));
-        out.append(0xF0 | (point >> 18))
-            .append(0x80 | ((point >> 12) & 0x3F))
-            .append(0x80 | ((point >> 6) & 0x3F))
-            .append(0x80 | (point & 0x3F));
+        int codePoint = Character.toCodePoint(c, text.charAt(i));
+        out.append(0xF0 | (codePoint >> 18))
+            .append(0x80 | ((codePoint >> 12) & 0x3F))
+            .append(0x80 | ((codePoint >> 6) & 0x3F))
+            .append(0x80 | (codePoint & 0x3F));
       }
     }
     out.append('"');
   }
 
-  private void escape(char c) {
+  private void writeEscape(char c) {
     out.append('\\');
     switch (c) {
       case '"', '\\' -> out.append(c);

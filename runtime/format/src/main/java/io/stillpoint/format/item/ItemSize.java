@@ -5,21 +5,19 @@ import java.math.BigDecimal;
 import java.util.Map;
 
 /**
- * Sizes in bytes by DynamoDB's rules, which limits, pages and consumed capacity count by (Amazon
+ * Computes the sizes in bytes that DynamoDB uses for limits, paging and consumed capacity (Amazon
  * DynamoDB Developer Guide, "DynamoDB item sizes and formats").
  *
- * <p>An item is the sum of its attributes: the name's UTF-8 length and the value. Strings count
- * their UTF-8 length, binary its raw length, null and truth values 1, lists and maps 3 and 1 more
- * for each element beside its content, sets their elements. Numbers are documented as
- * "approximately" one byte for two significant digits and one more; measured to the byte at the
- * service's 400 KB limit (the capture record of the public dynamodb-conformance suite, eu-west-2,
- * 2026-08-18) the digits before and after the point are halved and rounded up apart, so that 1.5
- * costs a byte more than 15, and a negative sign costs one.
+ * <p>Names and strings count their UTF-8 length, and binary values their raw length. Null and
+ * Boolean values count 1. A set counts its elements. A list or map adds 3 bytes plus 1 per element
+ * to its content.
  *
- * <p>Sums are {@code long}: no content overflows them.
+ * <p>The guide only approximates the size of a number. The exact rule in {@link #of(BigDecimal)}
+ * comes from measurements at the 400 KB limit, recorded by the public dynamodb-conformance suite
+ * (eu-west-2, 2026-08-18).
  */
 public final class ItemSize {
-  /** The most bytes that an item may have: 400 KB. */
+  /** The maximum item size in bytes. */
   public static final int MAX_ITEM_SIZE = 400 * 1024;
 
   private static final int CONTAINER_OVERHEAD = 3;
@@ -27,7 +25,7 @@ public final class ItemSize {
 
   private ItemSize() {}
 
-  /** An item's size: all names and values. */
+  /** Returns the total size of an item's attribute names and values. */
   public static long of(Map<String, AttributeValue> item) {
     long size = 0;
     for (Map.Entry<String, AttributeValue> attribute : item.entrySet()) {
@@ -36,7 +34,7 @@ public final class ItemSize {
     return size;
   }
 
-  /** A value's size, without its name. */
+  /** Returns the size of a value, excluding its attribute name. */
   public static long of(AttributeValue value) {
     if (value instanceof AttributeValue.S s) {
       return Strings.utf8Length(s.value());
@@ -75,8 +73,9 @@ public final class ItemSize {
   }
 
   /**
-   * A number's size: 1 for zero, else 1, half the significant digits before the point, half of
-   * those after it, each half rounded up, and 1 if negative.
+   * Returns the size of a number: 1 byte, plus 1 per two significant digits, plus 1 if negative.
+   * Digits before and after the decimal point are rounded up separately, so 1.5 is one byte larger
+   * than 15.
    */
   public static int of(BigDecimal number) {
     if (number.signum() == 0) {

@@ -1,16 +1,16 @@
 package io.stillpoint.format.item;
 
-/** A number outside DynamoDB's precision or magnitude. Nothing was stored. */
+/** Thrown when a number exceeds DynamoDB's precision or range. */
 public final class NumberRangeException extends ArithmeticException {
   private static final long serialVersionUID = 1L;
 
-  /** Which bound the number broke. */
+  /** The limit that was exceeded. */
   public enum Reason {
     /** More than 38 significant digits. */
     PRECISION,
     /** Magnitude of 1E126 or more. */
     OVERFLOW,
-    /** Not zero, and of a magnitude below 1E-130. */
+    /** Nonzero magnitude below 1E-130. */
     UNDERFLOW
   }
 

@@ -3,32 +3,31 @@ package io.stillpoint.format.item;
 import java.math.BigDecimal;
 
 /**
- * DynamoDB numbers: up to 38 significant digits, zero or of magnitude 1E-130 to 9.99…E125 (Amazon
- * DynamoDB Developer Guide, "Data types: Number"; DDB-8).
+ * Parses, validates and formats DynamoDB numbers. A number has up to 38 significant digits and is
+ * zero or has a magnitude from 1E-130 to 9.99…E125 (Amazon DynamoDB Developer Guide, "Data types:
+ * Number"; DDB-8).
  */
 public final class Numbers {
-  /** The most significant digits that a number may have. */
+  /** The maximum number of significant digits. */
   public static final int MAX_PRECISION = 38;
 
-  /** The largest adjusted exponent, of 9.99…E125. */
+  /** The largest exponent in scientific notation. */
   public static final int MAX_EXPONENT = 125;
 
-  /** The smallest adjusted exponent, of 1E-130. */
+  /** The smallest exponent in scientific notation. */
   public static final int MIN_EXPONENT = -130;
 
-  /** A text with more digits than this is looked through before any arithmetic. */
-  private static final int MAX_DIGITS_READ = 512;
+  /** Longer mantissas are trimmed as text first, because parsing a huge BigDecimal is slow. */
+  private static final int MAX_DIRECT_PARSE_DIGITS = 512;
 
   private Numbers() {}
 
   /**
-   * Reads a number's text.
+   * Parses and normalizes a number. Takes time linear in the text's length, however large the
+   * exponent.
    *
-   * <p>Work is bounded by the text's length: an exponent of any size is refused by its own value
-   * and never expanded.
-   *
-   * @throws NumberFormatException if the text is no number
-   * @throws NumberRangeException if it has too many digits or is too large or too small
+   * @throws NumberFormatException if the text is not a number
+   * @throws NumberRangeException if the number exceeds DynamoDB's precision or range
    */
   public static BigDecimal parse(String text) {
     int length = text.length();
@@ -57,16 +56,16 @@ public final class Numbers {
       if (Character.toLowerCase(text.charAt(mantissaEnd)) != 'e') {
         throw new NumberFormatException("unexpected character");
       }
-      exponent = exponent(text, mantissaEnd + 1);
+      exponent = parseExponent(text, mantissaEnd + 1);
     }
     String mantissa = text.substring(0, mantissaEnd);
-    return digits <= MAX_DIGITS_READ
-        ? check(new BigDecimal(mantissa), exponent)
-        : checkLong(mantissa, exponent);
+    return digits <= MAX_DIRECT_PARSE_DIGITS
+        ? checkAndScale(new BigDecimal(mantissa), exponent)
+        : parseLongMantissa(mantissa, exponent);
   }
 
-  /** As {@link #check}, in time linear in the digits: no big number is built from them. */
-  private static BigDecimal checkLong(String mantissa, int exponent) {
+  /** Checks the range on the text, then converts only the significant digits. */
+  private static BigDecimal parseLongMantissa(String mantissa, int exponent) {
     int point = mantissa.indexOf('.');
     String digits = mantissa.replaceAll("[^0-9]", "");
     int whole = point < 0 ? digits.length() : point - (mantissa.length() - 1 - digits.length());
@@ -101,8 +100,8 @@ public final class Numbers {
     }
   }
 
-  /** An exponent's value, held to ±1,000,000 so that nothing large is ever computed with. */
-  private static int exponent(String text, int start) {
+  /** Parses an exponent, clamping it to ±1,000,000 to prevent overflow. */
+  private static int parseExponent(String text, int start) {
     int i = start;
     boolean negative = false;
     if (i < text.length() && (text.charAt(i) == '-' || text.charAt(i) == '+')) {
@@ -123,7 +122,7 @@ public final class Numbers {
     return negative ? -value : value;
   }
 
-  private static BigDecimal check(BigDecimal mantissa, int exponent) {
+  private static BigDecimal checkAndScale(BigDecimal mantissa, int exponent) {
     if (mantissa.signum() == 0) {
       return BigDecimal.ZERO;
     }
@@ -133,18 +132,18 @@ public final class Numbers {
   }
 
   /**
-   * The one form of a value that Stillpoint holds: no trailing zeros, zero as {@code 0}.
+   * Checks a number's range and strips its trailing zeros.
    *
-   * @throws NumberRangeException as {@link #parse}
+   * @throws NumberRangeException as for {@link #parse}
    */
   public static BigDecimal normalize(BigDecimal value) {
-    return check(value, 0);
+    return checkAndScale(value, 0);
   }
 
   /**
-   * The service's plain text of a number: digits without exponent, as GetItem returns them.
+   * Formats a number without an exponent, as GetItem returns it.
    *
-   * @param value a value within DynamoDB's bounds
+   * @param value a number within DynamoDB's range
    */
   public static String format(BigDecimal value) {
     return value.signum() == 0 ? "0" : value.stripTrailingZeros().toPlainString();

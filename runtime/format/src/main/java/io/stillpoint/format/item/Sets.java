@@ -3,7 +3,7 @@ package io.stillpoint.format.item;
 import java.util.Collection;
 import java.util.HashSet;
 
-/** Equality of DynamoDB sets, which ignores order. */
+/** Implements order-independent equality and hashing for DynamoDB sets. */
 final class Sets {
   private Sets() {}
 

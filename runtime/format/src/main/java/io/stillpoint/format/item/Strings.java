@@ -3,8 +3,8 @@ package io.stillpoint.format.item;
 import java.util.Comparator;
 
 /**
- * DynamoDB's view of a text: its UTF-8 bytes decide order and length (Amazon DynamoDB Developer
- * Guide, "Data types: String"; DDB-8), while Java compares UTF-16 units, which puts supplementary
+ * Compares and measures strings by their UTF-8 bytes, as DynamoDB does (Amazon DynamoDB Developer
+ * Guide, "Data types: String"; DDB-8). Java's UTF-16 order differs: it puts supplementary
  * characters before U+E000.
  */
 public final class Strings {
@@ -13,17 +13,16 @@ public final class Strings {
 
   private Strings() {}
 
-  /** Compares as the unsigned UTF-8 bytes of both texts would, without encoding them. */
+  /** Compares two strings by their unsigned UTF-8 bytes without encoding them. */
   public static int compare(String a, String b) {
     int common = Math.min(a.length(), b.length());
     for (int i = 0; i < common; i++) {
       char x = a.charAt(i);
       char y = b.charAt(i);
       if (x != y) {
-        // Where both units are at or above the surrogates, the surrogates stand for the greater
-        // code points: turn the order of the two blocks round.
+        // Surrogates encode code points above U+FFFF, so they must sort after U+E000 to U+FFFF.
         if (x >= Character.MIN_SURROGATE && y >= Character.MIN_SURROGATE) {
-          return rotate(x) - rotate(y);
+          return codePointRank(x) - codePointRank(y);
         }
         return x - y;
       }
@@ -31,25 +30,25 @@ public final class Strings {
     return a.length() - b.length();
   }
 
-  private static int rotate(char unit) {
+  private static int codePointRank(char unit) {
     return unit <= Character.MAX_SURROGATE ? unit + 0x2000 : unit - 0x800;
   }
 
-  /** The length of the text's UTF-8 form in bytes; the text holds no lone surrogate. */
+  /** Returns the UTF-8 length in bytes of a string without unpaired surrogates. */
   public static int utf8Length(String text) {
     int units = text.length();
     int bytes = units;
     for (int i = 0; i < units; i++) {
       char c = text.charAt(i);
       if (c >= 0x80) {
-        // A surrogate pair has 2 units and 4 bytes: one more for each of the two.
+        // A surrogate pair takes 4 bytes, which is one extra byte per char.
         bytes += c < 0x800 || Character.isSurrogate(c) ? 1 : 2;
       }
     }
     return bytes;
   }
 
-  /** Whether every surrogate has its partner, so that the text has a UTF-8 form. */
+  /** Returns whether all surrogates are paired, so that the string can be encoded as UTF-8. */
   public static boolean wellFormed(String text) {
     int units = text.length();
     for (int i = 0; i < units; i++) {

@@ -1,6 +1,5 @@
 /**
- * Items and attribute values: DynamoDB's data model, its numbers and sizes, and the canonical JSON
- * in which an item is stored, backed up and sent.
+ * DynamoDB's data model: attribute values, numbers, item sizes and their canonical JSON encoding.
  */
 @Export
 @Version("0.1.0")

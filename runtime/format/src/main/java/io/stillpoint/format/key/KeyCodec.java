@@ -8,15 +8,14 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 
 /**
- * Encodes key attributes as bytes whose unsigned order is DynamoDB's: strings by UTF-8 bytes,
- * numbers by value at 38 digits, binary as unsigned bytes (DDB-8, SNAP-5). docs/internals/format.md
- * has the layout and golden vectors; it never changes without a new format number.
+ * Encodes key attributes so that unsigned byte order matches DynamoDB's key order: strings by UTF-8
+ * bytes, numbers by value and binary values as unsigned bytes (DDB-8, SNAP-5).
  *
- * <p>A component that something follows is escaped and terminated, so that it can be cut off again
- * and so that no value's encoding is the beginning of another's.
+ * <p>The encoding is stored, so changing it requires a new format number. See
+ * docs/internals/format.md for the layout and test vectors.
  */
 public final class KeyCodec {
-  /** The bytes of {@link #digest}: a truncated SHA-256. */
+  /** The length of a {@link #digest} in bytes. */
   public static final int DIGEST_LENGTH = 16;
 
   private static final int NEGATIVE = 1;
@@ -26,9 +25,9 @@ public final class KeyCodec {
   private KeyCodec() {}
 
   /**
-   * A key attribute's bytes.
+   * Encodes a key attribute.
    *
-   * @throws IllegalArgumentException if the value is no string, number or binary
+   * @throws IllegalArgumentException if its type is not S, N or B
    */
   public static Bytes encode(AttributeValue value) {
     if (value instanceof AttributeValue.S s) {
@@ -44,9 +43,9 @@ public final class KeyCodec {
   }
 
   /**
-   * The key attribute that {@link #encode} made bytes of.
+   * Decodes the result of {@link #encode}.
    *
-   * @throws IllegalArgumentException if the type is none of a key, or the bytes are no encoding
+   * @throws IllegalArgumentException if the type is not S, N or B, or the bytes are malformed
    */
   public static AttributeValue decode(AttributeValue.Type type, Bytes bytes) {
     return switch (type) {
@@ -57,17 +56,15 @@ public final class KeyCodec {
     };
   }
 
-  /**
-   * The first 16 bytes of SHA-256 over {@link EntryKey#joined}: stands for a base key in indexes.
-   */
+  /** Returns the truncated SHA-256 digest that represents a primary key within index keys. */
   public static Bytes digest(EntryKey key) {
     return key.joined().sha256().slice(0, DIGEST_LENGTH);
   }
 
   /**
-   * A sign byte, the decimal exponent as one byte (there are exactly 256 of them), then two digits
-   * a byte. A negative number's bytes are complemented and closed by 0xFF, so that the longer of
-   * two that share their beginning is the smaller.
+   * Writes a sign byte, an exponent byte (DynamoDB allows exactly 256 exponents) and two digits per
+   * byte. A negative number is complemented and terminated with 0xFF, so that -1.05 sorts before
+   * -1.
    */
   private static Bytes encodeNumber(BigDecimal number) {
     if (number.signum() == 0) {

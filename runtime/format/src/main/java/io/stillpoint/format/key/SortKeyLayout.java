@@ -4,10 +4,14 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.SortRange;
 
-/** How a range component is laid out in the sort part. */
+/**
+ * Translates a Query's sort key condition into a {@link SortRange}. Tables and indexes lay out
+ * their sort keys differently, so each has a constant. All operands are encoded by {@link
+ * KeyCodec}.
+ */
 public enum SortKeyLayout {
-  /** The component alone, as in ITEMS. */
-  BARE {
+  /** The sort key is the encoded value alone. */
+  TABLE {
     @Override
     Bytes first(Bytes value) {
       return value;
@@ -23,8 +27,10 @@ public enum SortKeyLayout {
       return value;
     }
   },
-  /** The component terminated, a digest after it, as in index spaces. */
-  FOLLOWED {
+  /**
+   * The sort key is the terminated value followed by a digest, so one value spans a range of keys.
+   */
+  INDEX {
     @Override
     Bytes first(Bytes value) {
       return EntryKey.terminated(value);
@@ -43,13 +49,13 @@ public enum SortKeyLayout {
     }
   };
 
-  /** The least sort part with this value. */
+  /** Returns the inclusive lower bound of the sort keys with this value. */
   abstract Bytes first(Bytes value);
 
-  /** The least sort part greater than all with this value; never null. */
+  /** Returns the exclusive upper bound of the sort keys with this value, never null. */
   abstract Bytes after(Bytes value);
 
-  /** What the sort parts of all values that begin with this one begin with. */
+  /** Returns the prefix shared by the sort keys of all values that begin with this value. */
   abstract Bytes prefix(Bytes value);
 
   public SortRange equalTo(Bytes value) {
@@ -72,7 +78,7 @@ public enum SortKeyLayout {
     return new SortRange(first(value), null);
   }
 
-  /** Both bounds inclusive; empty if {@code low} is above {@code high}. */
+  /** Includes both bounds. The range is empty if {@code low} is greater than {@code high}. */
   public SortRange between(Bytes low, Bytes high) {
     return new SortRange(first(low), after(high));
   }

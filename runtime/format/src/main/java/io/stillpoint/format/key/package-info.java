@@ -1,4 +1,4 @@
-/** The key codec: bytes whose unsigned order is DynamoDB's order, one form for every backend. */
+/** Order-preserving encoding of key attributes and sort key conditions. */
 @Export
 @Version("0.1.0")
 package io.stillpoint.format.key;

@@ -3,11 +3,11 @@ package io.stillpoint.format.table;
 import java.util.Objects;
 
 /**
- * A secondary index.
+ * The definition of a secondary index.
  *
- * @param space the number of its space; never used before by the table
- * @param backfilling whether entries of items that are older than the index are still being added
- * @param throughput for a global index; {@link Throughput#NONE} for a local one
+ * @param space the space that holds the index entries; a table never reuses a space number
+ * @param backfilling whether entries for existing items are still being added
+ * @param throughput {@link Throughput#NONE} for a local index
  */
 public record IndexDefinition(
     String name,
@@ -18,7 +18,7 @@ public record IndexDefinition(
     IndexStatus status,
     boolean backfilling,
     Throughput throughput) {
-  /** Local indexes share the table's partition; global ones have their own. */
+  /** A local index shares the table's partition key; a global index has its own. */
   public enum Kind {
     LOCAL,
     GLOBAL
@@ -33,7 +33,7 @@ public record IndexDefinition(
     Objects.requireNonNull(throughput, "throughput");
   }
 
-  /** Whether writers keep it up to date: in every state but DELETING. */
+  /** Returns whether writes must update this index, which they do unless it is DELETING. */
   public boolean isMaintained() {
     return status != IndexStatus.DELETING;
   }

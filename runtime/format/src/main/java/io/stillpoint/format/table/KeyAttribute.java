@@ -4,7 +4,7 @@ import io.stillpoint.format.item.AttributeValue;
 import java.util.Objects;
 
 /**
- * A key attribute.
+ * The name and type of a key attribute.
  *
  * @param type S, N or B
  */

@@ -18,7 +18,7 @@ public record KeySchema(KeyAttribute hash, KeyAttribute range) {
     return range != null;
   }
 
-  /** The hash attribute, and the range attribute if there is one. */
+  /** Returns the partition key attribute, followed by the sort key attribute if there is one. */
   public List<KeyAttribute> attributes() {
     return range == null ? List.of(hash) : List.of(hash, range);
   }

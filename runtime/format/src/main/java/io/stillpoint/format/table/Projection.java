@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Which attributes an index has beside the keys of table and index.
+ * Selects the attributes that an index stores in addition to the table and index keys.
  *
- * @param nonKeyAttributes for {@link Type#INCLUDE}, in the order that they were given; else empty
+ * @param nonKeyAttributes the names for {@link Type#INCLUDE}, in request order; otherwise empty
  */
 public record Projection(Type type, List<String> nonKeyAttributes) {
   /** The projection types of the DynamoDB API. */

@@ -10,16 +10,18 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Everything that a table is beside its data: the content of the catalog's document. Immutable.
+ * A table's immutable schema, settings and status. Backends store it as an opaque {@link
+ * TableDocument}.
  *
- * @param status CREATING, ACTIVE or UPDATING; DELETING is the fence's state, not the document's
- * @param created when CreateTable was answered
+ * @param status CREATING, ACTIVE or UPDATING; the backend tracks DELETING outside the document
+ * @param created the creation time
  * @param billingMode PROVISIONED or PAY_PER_REQUEST
  * @param tableClass STANDARD or STANDARD_INFREQUENT_ACCESS
- * @param indexes in the order that they were created
- * @param nextSpace the number that the next index gets
- * @param dueAt when the transition that is under way may end, or null if none is
- * @param swap the instance's part in the swap that is under way, or null if none is
+ * @param indexes in creation order
+ * @param nextSpace the space number for the next index
+ * @param dueAt the earliest time at which the pending status transition may finish, or null if
+ *     there is none
+ * @param swap this instance's role in the table's swap, or null if there is none
  */
 public record TableDefinition(
     TableId id,
@@ -52,7 +54,7 @@ public record TableDefinition(
     indexes = List.copyOf(indexes);
   }
 
-  /** A definition without a swap. */
+  /** Creates a definition for a table that is not being swapped. */
   public TableDefinition(
       TableId id,
       String account,
@@ -88,14 +90,14 @@ public record TableDefinition(
     return indexes.stream().filter(index -> index.name().equals(indexName)).findFirst();
   }
 
-  /** The indexes that writers keep up to date. */
+  /** Returns the indexes that writes must update. */
   public List<IndexDefinition> maintainedIndexes() {
     return indexes.isEmpty()
         ? indexes
         : indexes.stream().filter(IndexDefinition::isMaintained).toList();
   }
 
-  /** The spaces that the table must have: the fixed ones and one for each index. */
+  /** Returns the fixed spaces and the space of each index. */
   public Set<Integer> spaces() {
     Set<Integer> spaces = new TreeSet<>(Spaces.FIXED);
     indexes.forEach(index -> spaces.add(index.space()));
@@ -160,7 +162,7 @@ public record TableDefinition(
         swap);
   }
 
-  /** The same table in a swap; in none if null. */
+  /** Returns a copy with the given swap state. Null clears it. */
   public TableDefinition withSwap(TableSwap newSwap) {
     return new TableDefinition(
         id,
@@ -179,12 +181,12 @@ public record TableDefinition(
         newSwap);
   }
 
-  /** Whether writes add the keys that they change to the space of dirty keys. */
+  /** Returns whether writes must record dirty keys for a swap. */
   public boolean capturesDirtyKeys() {
     return swap != null && swap.serves();
   }
 
-  /** Whether writes wait, for the table is just changing sides. */
+  /** Returns whether writes are paused for a cutover. */
   public boolean isPaused() {
     return swap != null && swap.role() == TableSwap.Role.PAUSED;
   }

@@ -11,16 +11,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Stores a definition as one DynamoDB item in canonical JSON, so that the catalog has no second
- * format. docs/internals/format.md lists the attributes.
+ * Converts a {@link TableDefinition} to and from the document that backends store. The document is
+ * a DynamoDB item in canonical JSON, which avoids a second serialization format. See
+ * docs/internals/format.md for its attributes.
  */
 public final class TableDocument {
-  /** The format that {@link #encode} writes. */
+  /** The format number of a table that is not being swapped. */
   public static final int FORMAT = 1;
 
   /**
-   * The format of a table in a swap: a version that knows nothing of swaps must refuse it, or it
-   * would serve a side that does not serve.
+   * The format number during a swap. Versions without swap support reject it, which keeps them from
+   * serving an inactive copy.
    */
   public static final int SWAP_FORMAT = 2;
 
@@ -70,16 +71,16 @@ public final class TableDocument {
   }
 
   /**
-   * The definition that a document holds.
+   * Decodes a stored document.
    *
-   * @throws IllegalArgumentException if it is none, or of a newer format
+   * @throws IllegalArgumentException if it is malformed or has an unsupported format
    */
   public static TableDefinition decode(Bytes document) {
     Fields item = new Fields(CanonicalJson.decodeItem(document));
     long format = item.number("format");
     if (format != FORMAT && format != SWAP_FORMAT) {
       throw new IllegalArgumentException(
-          "a table document of format "
+          "the table document has format "
               + format
               + "; this version reads formats "
               + FORMAT
@@ -100,7 +101,7 @@ public final class TableDocument {
         item.text("billingMode"),
         throughput(item.map("throughput")),
         item.text("tableClass"),
-        item.truth("deletionProtection"),
+        item.bool("deletionProtection"),
         indexes,
         Math.toIntExact(item.number("nextSpace")),
         item.has("dueAt") ? Instant.ofEpochMilli(item.number("dueAt")) : null,
@@ -136,7 +137,7 @@ public final class TableDocument {
         key(item.map("key")),
         new Projection(Projection.Type.valueOf(item.text("projection")), nonKey),
         IndexStatus.valueOf(item.text("status")),
-        item.truth("backfilling"),
+        item.bool("backfilling"),
         throughput(item.map("throughput")));
   }
 
@@ -171,13 +172,14 @@ public final class TableDocument {
     return new Throughput(item.number("read"), item.number("write"));
   }
 
-  /** Reads typed fields, and names the one that is missing or of another type. */
+  /** Reads typed fields and reports a missing or mistyped one by name. */
   private record Fields(Map<String, AttributeValue> values) {
     static Fields of(AttributeValue value) {
       if (value instanceof AttributeValue.M map) {
         return new Fields(map.values());
       }
-      throw new IllegalArgumentException("not a map in a table document: " + value.type());
+      throw new IllegalArgumentException(
+          "expected a map in the table document, found " + value.type());
     }
 
     boolean has(String name) {
@@ -192,7 +194,7 @@ public final class TableDocument {
       return field(name, AttributeValue.N.class).value().longValueExact();
     }
 
-    boolean truth(String name) {
+    boolean bool(String name) {
       return field(name, AttributeValue.Bool.class).value();
     }
 
@@ -208,7 +210,7 @@ public final class TableDocument {
       AttributeValue value = values.get(name);
       if (!type.isInstance(value)) {
         throw new IllegalArgumentException(
-            "a table document without a proper '" + name + "': " + value);
+            "the table document has a missing or invalid field '" + name + "': " + value);
       }
       return type.cast(value);
     }

@@ -1,6 +1,6 @@
 package io.stillpoint.format.table;
 
-/** The table states of the DynamoDB API that Stillpoint's tables pass through. */
+/** The DynamoDB table statuses that Stillpoint uses. */
 public enum TableStatus {
   CREATING,
   ACTIVE,

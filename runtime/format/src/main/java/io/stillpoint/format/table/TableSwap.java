@@ -3,26 +3,25 @@ package io.stillpoint.format.table;
 import java.util.Objects;
 
 /**
- * What one instance's definition of a table says of a swap: the move of the table to another
- * instance while it serves (docs/operating/swap.md). Both instances have the table under one id,
- * and each says which part it has in the swap.
+ * The swap state stored in a table's definition. During a swap, both instances hold the table under
+ * the same ID, and each copy records its own role. See docs/operating/swap.md.
  *
- * @param id the swap's
- * @param generation the last change of sides that this one knows of; a later one has a greater
- *     number. A copy says for which one it is whole, and is served after no other; 0 if it never
- *     was
- * @param peer the other instance
+ * @param id the swap ID
+ * @param generation the latest cutover known to this copy; increases with each cutover. In role
+ *     COPY, the only cutover for which the copy is complete and may be served, or 0 if it has never
+ *     been complete
+ * @param peer the name of the other instance
  */
 public record TableSwap(String id, Role role, long generation, String peer) {
-  /** An instance's part. */
+  /** The role of one copy. The constant names are stored. */
   public enum Role {
-    /** Has the table; every write adds the keys that it changed to the space of dirty keys. */
+    /** Serves reads and writes. Each write also records dirty keys. */
     SERVES,
-    /** Has the table, is read, and takes no writes: the last dirty keys are carried over. */
+    /** Serves reads only, while the last dirty keys are replicated before cutover. */
     PAUSED,
-    /** Had the table: the peer has it. */
+    /** Has cut over to the peer and no longer serves requests. */
     MOVED,
-    /** Is being filled from the peer, and serves nobody. */
+    /** Receives data from the peer and serves no requests. */
     COPY
   }
 
@@ -32,7 +31,7 @@ public record TableSwap(String id, Role role, long generation, String peer) {
     Objects.requireNonNull(peer, "peer");
   }
 
-  /** Whether this side is the one that is read. */
+  /** Returns whether this copy serves reads. */
   public boolean serves() {
     return role == Role.SERVES || role == Role.PAUSED;
   }

@@ -1,6 +1,8 @@
 package io.stillpoint.format.table;
 
-/** Provisioned capacity units, kept and shown, never enforced; 0 and 0 when paid per request. */
+/**
+ * Provisioned capacity, which is stored and reported but not enforced. Zero for on-demand tables.
+ */
 public record Throughput(long readCapacityUnits, long writeCapacityUnits) {
   public static final Throughput NONE = new Throughput(0, 0);
 }

@@ -1,4 +1,4 @@
-/** Table definitions: keys, indexes, projections, states, and the document that stores them. */
+/** Table and index definitions, and the document format in which they are stored. */
 @Export
 @Version("0.1.0")
 package io.stillpoint.format.table;

@@ -23,7 +23,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The vectors of docs/internals/format.md: a change here is a new format. */
+/**
+ * Checks the test vectors in docs/internals/format.md. Changing one requires a new format number.
+ */
 @Tag("RT-12")
 class EntryFormatTest {
   private static final KeyAttribute ARTIST = new KeyAttribute("Artist", AttributeValue.Type.S);
@@ -47,7 +49,7 @@ class EntryFormatTest {
   private final int size = Math.toIntExact(ItemSize.of(ITEM));
 
   @Test
-  void anItemsKeyAndValue() {
+  void encodesItemKeyAndValue() {
     assertEquals("610062", key.partition().hex());
     assertEquals("0385" + "1450", key.sort().hex());
     assertEquals("6100ff6200000385" + "1450", key.joined().hex());
@@ -60,7 +62,7 @@ class EntryFormatTest {
   }
 
   @Test
-  void anIndexEntrysKeyAndValue() {
+  void encodesIndexKeyAndValue() {
     EntryKey indexKey = IndexEntry.key(BY_YEAR, key, ITEM);
     assertEquals("03851450", indexKey.partition().hex());
     assertEquals("6100ff620000" + KeyCodec.digest(key).hex(), indexKey.sort().hex());
@@ -80,7 +82,7 @@ class EntryFormatTest {
   }
 
   @Test
-  void whatIsNoEntryIsRefused() {
+  void rejectsMalformedEntry() {
     Bytes whole = new IndexEntry(key, new WriteId(1, 2), json).value(key, size);
     assertThrows(IllegalArgumentException.class, () -> IndexEntry.read(whole.slice(0, 27)));
     assertThrows(IllegalArgumentException.class, () -> EntryHeader.read(Bytes.EMPTY));

@@ -21,7 +21,7 @@ class CanonicalJsonTest {
   private static final int ROUNDS = 3000 * Integer.getInteger("stillpoint.rounds", 1);
 
   @Test
-  void everyItemComesBackAsItWas() {
+  void roundTripsRandomItems() {
     RandomValues values = new RandomValues();
     for (int i = 0; i < ROUNDS; i++) {
       Map<String, AttributeValue> item = values.item();
@@ -36,7 +36,7 @@ class CanonicalJsonTest {
     RandomValues values = new RandomValues();
     for (int i = 0; i < ROUNDS; i++) {
       Map<String, AttributeValue> item = values.item();
-      Map<String, AttributeValue> other = values.respelled(item);
+      Map<String, AttributeValue> other = values.equivalent(item);
       assertEquals(
           CanonicalJson.encode(item).utf8(), CanonicalJson.encode(other).utf8(), values.replay());
     }
@@ -57,7 +57,7 @@ class CanonicalJsonTest {
   }
 
   @Test
-  void oneAttributeIsFoundWithoutTheOthers() {
+  void decodesSingleAttribute() {
     RandomValues values = new RandomValues();
     for (int i = 0; i < ROUNDS; i++) {
       Map<String, AttributeValue> item = values.item();
@@ -70,7 +70,7 @@ class CanonicalJsonTest {
   }
 
   @Test
-  void theFormIsFixed() {
+  void matchesTestVector() {
     Map<String, AttributeValue> item = new LinkedHashMap<>();
     item.put("\uD83D\uDE00", AttributeValue.Null.INSTANCE);
     item.put("\uFFFD", AttributeValue.bool(false));
@@ -108,7 +108,7 @@ class CanonicalJsonTest {
   }
 
   @Test
-  void membersMayStandInAnyOrder() {
+  void acceptsMembersInAnyOrder() {
     assertEquals(
         Map.of("a", AttributeValue.s("1"), "b", AttributeValue.s("2")),
         CanonicalJson.decodeItem(Bytes.utf8("{\"b\":{\"S\":\"2\"},\"a\":{\"S\":\"1\"}}")));
@@ -155,13 +155,13 @@ class CanonicalJsonTest {
         "{\"a\":{\"NS\":[\"10\",\"9\"]}}",
         "{\"a\":{\"L\":[{\"S\":\"x\"},]}}",
       })
-  void anyOtherFormIsRefused(String json) {
+  void rejectsNonCanonicalInput(String json) {
     assertThrows(
         IllegalArgumentException.class, () -> CanonicalJson.decodeItem(Bytes.utf8(json)), json);
   }
 
   @Test
-  void malformedUtf8IsRefused() {
+  void rejectsMalformedUtf8() {
     byte[][] malformed = {
       {(byte) 0x80},
       {(byte) 0xC3},
@@ -176,13 +176,13 @@ class CanonicalJsonTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"\uD800", "a\uDC00", "\uDC00\uD800", "\uD800\uD800\uDC00"})
-  void loneSurrogatesAreRefused(String text) {
+  void rejectsUnpairedSurrogates(String text) {
     assertThrows(
         IllegalArgumentException.class, () -> CanonicalJson.encode(AttributeValue.s(text)));
   }
 
   @Test
-  void badSetsAreRefused() {
+  void rejectsEmptyAndDuplicateSets() {
     assertThrows(
         IllegalArgumentException.class,
         () -> CanonicalJson.encode(new AttributeValue.SS(List.of())));
@@ -192,7 +192,7 @@ class CanonicalJsonTest {
   }
 
   @Test
-  void nestingIsBounded() {
+  void limitsNestingDepth() {
     AttributeValue deep = AttributeValue.s("x");
     for (int i = 0; i < CanonicalJson.MAX_DEPTH; i++) {
       deep =
@@ -210,7 +210,7 @@ class CanonicalJsonTest {
   }
 
   @Test
-  void damagedBytesNeverDoWorseThanARefusal() {
+  void decodesOrRejectsCorruptedInput() {
     RandomValues values = new RandomValues();
     for (int i = 0; i < ROUNDS; i++) {
       Map<String, AttributeValue> item = values.item();
@@ -219,7 +219,7 @@ class CanonicalJsonTest {
       Map<String, AttributeValue> read;
       try {
         read = CanonicalJson.decodeItem(Bytes.wrap(damaged));
-      } catch (IllegalArgumentException refused) {
+      } catch (IllegalArgumentException expected) {
         continue;
       }
       assertEquals(read, CanonicalJson.decodeItem(CanonicalJson.encode(read)), values.replay());

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("DDB-2")
 class ItemSizeTest {
-  /** What the service was measured to charge; see {@link ItemSize} for the source. */
+  /** Sizes measured on DynamoDB; see {@link ItemSize} for the source. */
   @ParameterizedTest
   @CsvSource({
     "0, 1",
@@ -41,12 +41,12 @@ class ItemSizeTest {
     "-1234567890123456789012345678901234567.8, 22",
     "1E-130, 2",
   })
-  void numbersCostTheirDigitsOnBothSidesOfThePoint(String number, int size) {
+  void countsIntegerAndFractionDigitsSeparately(String number, int size) {
     assertEquals(size, ItemSize.of(Numbers.parse(number)));
   }
 
   @Test
-  void scalars() {
+  void measuresScalars() {
     assertEquals(0, ItemSize.of(AttributeValue.s("")));
     assertEquals(1 + 2 + 3 + 4, ItemSize.of(AttributeValue.s("aé\uFFFD\uD83D\uDE00")));
     assertEquals(3, ItemSize.of(AttributeValue.b(Bytes.wrap(new byte[3]))));
@@ -55,7 +55,7 @@ class ItemSizeTest {
   }
 
   @Test
-  void collections() {
+  void measuresCollections() {
     assertEquals(3, ItemSize.of(new AttributeValue.L(List.of())));
     assertEquals(3, ItemSize.of(new AttributeValue.M(Map.of())));
     assertEquals(
@@ -76,7 +76,7 @@ class ItemSizeTest {
 
   /** The example of the developer guide ("DynamoDB item sizes and formats"): 23 bytes. */
   @Test
-  void itemsAreNamesAndValues() {
+  void sumsNamesAndValues() {
     assertEquals(
         23,
         ItemSize.of(

@@ -31,13 +31,13 @@ class NumbersTest {
     "12345678901234567890123456789012345678, 12345678901234567890123456789012345678",
     "123456789012345678901234567890123456780000e-4, 12345678901234567890123456789012345678",
   })
-  void oneNumberHowEverItIsSpelled(String text, String plain) {
+  void normalizesEquivalentNotations(String text, String plain) {
     assertEquals(plain, Numbers.format(Numbers.parse(text)));
     assertEquals(Numbers.parse(plain), Numbers.parse(text));
   }
 
   @Test
-  void theBoundsAreIncluded() {
+  void acceptsBoundaryValues() {
     assertEquals("1" + "0".repeat(125), Numbers.format(Numbers.parse("1E125")));
     assertEquals(
         "9".repeat(38) + "0".repeat(88),
@@ -59,24 +59,24 @@ class NumbersTest {
     "123456789012345678901234567890123456789, PRECISION",
     "1.00000000000000000000000000000000000001, PRECISION",
   })
-  void whatLiesOutsideIsRefused(String text, NumberRangeException.Reason reason) {
+  void rejectsOutOfRangeNumbers(String text, NumberRangeException.Reason reason) {
     assertEquals(
         reason, assertThrows(NumberRangeException.class, () -> Numbers.parse(text)).reason());
   }
 
   @Test
-  void longTextsAreReadByTheirSignificantDigits() {
+  void parsesLongInputBySignificantDigits() {
     String zeros = "0".repeat(1000);
     assertEquals("-12.5", Numbers.format(Numbers.parse("-" + zeros + "12.5" + zeros)));
     assertEquals("1", Numbers.format(Numbers.parse("1" + zeros + "E-1000")));
     assertEquals("0.25", Numbers.format(Numbers.parse("+." + zeros + "25E1000")));
     assertEquals("0", Numbers.format(Numbers.parse("-" + zeros + "." + zeros)));
-    reason(NumberRangeException.Reason.OVERFLOW, "9".repeat(1000));
-    reason(NumberRangeException.Reason.UNDERFLOW, "0." + zeros + "1");
-    reason(NumberRangeException.Reason.PRECISION, "0." + "1".repeat(1000));
+    assertOutOfRange(NumberRangeException.Reason.OVERFLOW, "9".repeat(1000));
+    assertOutOfRange(NumberRangeException.Reason.UNDERFLOW, "0." + zeros + "1");
+    assertOutOfRange(NumberRangeException.Reason.PRECISION, "0." + "1".repeat(1000));
   }
 
-  private static void reason(NumberRangeException.Reason reason, String text) {
+  private static void assertOutOfRange(NumberRangeException.Reason reason, String text) {
     assertEquals(
         reason, assertThrows(NumberRangeException.class, () -> Numbers.parse(text)).reason());
   }
@@ -105,12 +105,12 @@ class NumbersTest {
         "1f",
         "\u0661"
       })
-  void whatIsNoNumberIsRefused(String text) {
+  void rejectsMalformedNumbers(String text) {
     assertThrows(NumberFormatException.class, () -> Numbers.parse(text));
   }
 
   @Test
-  void workIsBoundedByTheText() {
+  void rejectsHugeNumbersQuickly() {
     assertTimeoutPreemptively(
         Duration.ofSeconds(5),
         () -> {

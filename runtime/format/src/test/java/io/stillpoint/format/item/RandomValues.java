@@ -14,7 +14,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Random items that prefer the edges: U+0000, supplementary characters, 38 digits, deep nesting.
+ * Generates random items biased toward edge cases: U+0000, supplementary characters, 38 digits and
+ * deep nesting.
  */
 final class RandomValues {
   private static final int[] CODE_POINTS = {
@@ -31,7 +32,7 @@ final class RandomValues {
     System.out.println("RandomValues: -Dstillpoint.seed=" + seed);
   }
 
-  /** Says how to repeat a failed run. */
+  /** Returns a message with the seed needed to reproduce a failure. */
   String replay() {
     return "replay with -Dstillpoint.seed=" + seed;
   }
@@ -77,9 +78,9 @@ final class RandomValues {
     return List.copyOf(elements);
   }
 
-  String text(int most) {
+  String text(int maxLength) {
     StringBuilder text = new StringBuilder();
-    for (int i = random.nextInt(most + 1); i > 0; i--) {
+    for (int i = random.nextInt(maxLength + 1); i > 0; i--) {
       text.appendCodePoint(CODE_POINTS[random.nextInt(CODE_POINTS.length)]);
     }
     return text.toString();
@@ -105,26 +106,26 @@ final class RandomValues {
     return random.nextBoolean() ? number.negate() : number;
   }
 
-  /** An equal value in another spelling: members and set elements shuffled, numbers rescaled. */
-  Map<String, AttributeValue> respelled(Map<String, AttributeValue> members) {
+  /** Returns an equal item with members and set elements shuffled and numbers reparsed. */
+  Map<String, AttributeValue> equivalent(Map<String, AttributeValue> members) {
     List<String> names = new ArrayList<>(members.keySet());
     Collections.shuffle(names, random);
     Map<String, AttributeValue> other = new LinkedHashMap<>();
     for (String name : names) {
-      other.put(name, respelled(members.get(name)));
+      other.put(name, equivalent(members.get(name)));
     }
     return other;
   }
 
-  private AttributeValue respelled(AttributeValue value) {
+  private AttributeValue equivalent(AttributeValue value) {
     if (value instanceof AttributeValue.N n) {
       return AttributeValue.n(n.value().toString());
     }
     if (value instanceof AttributeValue.M m) {
-      return new AttributeValue.M(respelled(m.values()));
+      return new AttributeValue.M(equivalent(m.values()));
     }
     if (value instanceof AttributeValue.L l) {
-      return new AttributeValue.L(l.values().stream().map(this::respelled).toList());
+      return new AttributeValue.L(l.values().stream().map(this::equivalent).toList());
     }
     if (value instanceof AttributeValue.SS s) {
       return new AttributeValue.SS(shuffled(s.values()));

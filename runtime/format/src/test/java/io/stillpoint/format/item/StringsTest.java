@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("DDB-8")
 class StringsTest {
   @Test
-  void orderAndLengthAreThoseOfTheUtf8Bytes() {
+  void matchesUtf8OrderAndLength() {
     RandomValues values = new RandomValues();
     for (int i = 0; i < 20_000; i++) {
       String a = values.text(4);
@@ -26,7 +26,7 @@ class StringsTest {
   }
 
   @Test
-  void loneSurrogatesAreNotWellFormed() {
+  void detectsUnpairedSurrogates() {
     assertFalse(Strings.wellFormed("\uD800"));
     assertFalse(Strings.wellFormed("\uDC00"));
     assertFalse(Strings.wellFormed("\uDC00\uD800"));

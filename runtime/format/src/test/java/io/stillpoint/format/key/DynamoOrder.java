@@ -2,7 +2,7 @@ package io.stillpoint.format.key;
 
 import io.stillpoint.format.item.AttributeValue;
 
-/** DynamoDB's order of two keys of one type, stated without the codec. */
+/** Compares two key values in DynamoDB order, independently of the codec. */
 final class DynamoOrder {
   private DynamoOrder() {}
 
@@ -16,7 +16,7 @@ final class DynamoOrder {
     return ((AttributeValue.B) a).value().compareTo(((AttributeValue.B) b).value());
   }
 
-  /** UTF-8 byte order is code point order, which UTF-16's is not. */
+  /** UTF-8 byte order equals code point order; UTF-16 order does not. */
   private static int codePointOrder(String a, String b) {
     int[] x = a.codePoints().toArray();
     int[] y = b.codePoints().toArray();

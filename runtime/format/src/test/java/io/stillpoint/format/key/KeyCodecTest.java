@@ -23,7 +23,7 @@ class KeyCodecTest {
   private final RandomKeys keys = new RandomKeys();
 
   @Test
-  void theBytesHaveTheOrderOfTheValues() {
+  void preservesValueOrder() {
     for (int i = 0; i < ROUNDS; i++) {
       AttributeValue.Type type = keys.type();
       AttributeValue a = keys.value(type);
@@ -40,7 +40,7 @@ class KeyCodecTest {
   }
 
   @Test
-  void everyValueComesBack() {
+  void roundTripsRandomValues() {
     for (int i = 0; i < ROUNDS; i++) {
       AttributeValue.Type type = keys.type();
       AttributeValue value = keys.value(type);
@@ -49,7 +49,7 @@ class KeyCodecTest {
   }
 
   @Test
-  void noTwoKeysShareAJoinedForm() {
+  void joinedKeysPreserveOrderAndRoundTrip() {
     for (int i = 0; i < ROUNDS; i++) {
       EntryKey a = new EntryKey(keys.bytes(), keys.bytes());
       EntryKey b = new EntryKey(keys.bytes(), keys.bytes());
@@ -62,7 +62,7 @@ class KeyCodecTest {
   }
 
   @Test
-  void noTerminatedComponentBeginsAnother() {
+  void terminatedEncodingIsPrefixFree() {
     for (int i = 0; i < ROUNDS; i++) {
       Bytes a = keys.bytes();
       Bytes b = keys.bytes();
@@ -83,12 +83,12 @@ class KeyCodecTest {
     "0, -0E100",
     "-1.5, -15e-1"
   })
-  void aNumberHasOneKeyHoweverItIsSpelled(String one, String other) {
+  void encodesEqualNumbersIdentically(String one, String other) {
     assertEquals(KeyCodec.encode(AttributeValue.n(one)), KeyCodec.encode(AttributeValue.n(other)));
   }
 
   @Test
-  void theExtremesAreInOrder() {
+  void ordersExtremeNumbers() {
     String[] ascending = {
       "-9.9999999999999999999999999999999999999E125",
       "-9.9E125",
@@ -120,7 +120,9 @@ class KeyCodecTest {
     }
   }
 
-  /** The vectors of docs/internals/format.md: a change here is a new format. */
+  /**
+   * Checks the test vectors in docs/internals/format.md. Changing one requires a new format number.
+   */
   @ParameterizedTest
   @CsvSource({
     "0, 02",
@@ -133,20 +135,20 @@ class KeyCodecTest {
     "-1E-130, 01fff4ff",
     "9.9E125, 03ff64"
   })
-  void numbersHaveTheirGoldenBytes(String number, String hex) {
+  void matchesNumberTestVectors(String number, String hex) {
     assertEquals(hex, KeyCodec.encode(AttributeValue.n(number)).hex());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "00", "03", "0382", "01ff", "018202", "0382ff", "03826600"})
-  void whatIsNoNumberIsRefused(String hex) {
+  void rejectsMalformedNumberEncoding(String hex) {
     Bytes bytes = Bytes.wrap(java.util.HexFormat.of().parseHex(hex));
     assertThrows(
         IllegalArgumentException.class, () -> KeyCodec.decode(AttributeValue.Type.N, bytes));
   }
 
   @Test
-  void theLargestKeysKeepTheirOrder() {
+  void ordersLargestKeys() {
     byte[] zeros = new byte[2048];
     byte[] ones = new byte[2048];
     Arrays.fill(ones, (byte) 0xFF);

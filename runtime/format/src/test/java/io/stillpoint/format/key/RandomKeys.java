@@ -7,7 +7,10 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Random;
 
-/** Random key attributes that crowd the edges, so that pairs often differ in one place only. */
+/**
+ * Generates random key attributes from a few boundary values, so that pairs often differ in only
+ * one position.
+ */
 final class RandomKeys {
   private static final int[] CODE_POINTS = {
     0, 1, 'a', 'b', 0x7F, 0x80, 0x7FF, 0x800, 0xD7FF, 0xE000, 0xFFFF, 0x10000, 0x10FFFF
@@ -56,7 +59,9 @@ final class RandomKeys {
     return text.toString();
   }
 
-  /** Few digits, 38 digits that differ in the last, and every exponent. */
+  /**
+   * Returns a short number or one of several adjacent 38-digit numbers, with any valid exponent.
+   */
   private BigDecimal number() {
     BigInteger digits =
         switch (random.nextInt(3)) {

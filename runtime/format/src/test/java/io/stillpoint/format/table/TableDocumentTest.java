@@ -57,15 +57,15 @@ class TableDocumentTest {
   }
 
   @Test
-  void aDefinitionComesBackAsItWas() {
+  void roundTripsDefinition() {
     assertEquals(table, TableDocument.decode(TableDocument.encode(table)));
     TableDefinition settled = table.withStatus(TableStatus.ACTIVE, null);
     assertEquals(settled, TableDocument.decode(TableDocument.encode(settled)));
   }
 
-  /** A version that knows nothing of swaps must not serve a side that does not serve. */
+  /** A version without swap support must not serve an inactive copy. */
   @Test
-  void aTableInASwapHasTheFormatThatOlderVersionsRefuse() {
+  void usesNewerFormatDuringSwap() {
     for (TableSwap.Role role : TableSwap.Role.values()) {
       TableDefinition swapped = table.withSwap(new TableSwap("7d1c", role, 3, "pg"));
       Bytes document = TableDocument.encode(swapped);
@@ -85,19 +85,19 @@ class TableDocumentTest {
   }
 
   @Test
-  void aNewerFormatIsRefusedByNumber() {
+  void rejectsUnknownFormat() {
     Bytes newer =
         Bytes.utf8(
             TableDocument.encode(table)
                 .utf8()
                 .replace("\"format\":{\"N\":\"1\"}", "\"format\":{\"N\":\"3\"}"));
-    Exception refusal =
+    Exception thrown =
         assertThrows(IllegalArgumentException.class, () -> TableDocument.decode(newer));
-    assertTrue(refusal.getMessage().contains("format 3"), refusal.getMessage());
+    assertTrue(thrown.getMessage().contains("format 3"), thrown.getMessage());
   }
 
   @Test
-  void aDescriptionLeavesOutWhatIsGoingOrHasNoSpace() {
+  void omitsDeletingAndMissingIndexesFromSnapshot() {
     StoredTable stored =
         StoredTable.created(
             new NewTable(

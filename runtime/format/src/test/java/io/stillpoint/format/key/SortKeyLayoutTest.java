@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("properties")
 @Tag("DDB-3")
-class SortRangeTest {
+class SortKeyLayoutTest {
   private static final int ROUNDS = 20_000 * Integer.getInteger("stillpoint.rounds", 1);
   private static final Bytes DIGEST_LOW = Bytes.wrap(new byte[KeyCodec.DIGEST_LENGTH]);
   private static final Bytes DIGEST_HIGH =
@@ -24,41 +24,41 @@ class SortRangeTest {
   private final RandomKeys keys = new RandomKeys();
 
   @Test
-  void eachConditionIsItsRange() {
-    check((kind, a) -> kind.equalTo(a), (v, a) -> v.equals(a));
-    check((kind, a) -> kind.lessThan(a), (v, a) -> v.compareTo(a) < 0);
-    check((kind, a) -> kind.atMost(a), (v, a) -> v.compareTo(a) <= 0);
-    check((kind, a) -> kind.greaterThan(a), (v, a) -> v.compareTo(a) > 0);
-    check((kind, a) -> kind.atLeast(a), (v, a) -> v.compareTo(a) >= 0);
-    check((kind, a) -> kind.beginsWith(a), Bytes::startsWith);
+  void translatesEachConditionToRange() {
+    check((layout, a) -> layout.equalTo(a), (v, a) -> v.equals(a));
+    check((layout, a) -> layout.lessThan(a), (v, a) -> v.compareTo(a) < 0);
+    check((layout, a) -> layout.atMost(a), (v, a) -> v.compareTo(a) <= 0);
+    check((layout, a) -> layout.greaterThan(a), (v, a) -> v.compareTo(a) > 0);
+    check((layout, a) -> layout.atLeast(a), (v, a) -> v.compareTo(a) >= 0);
+    check((layout, a) -> layout.beginsWith(a), Bytes::startsWith);
   }
 
   @Test
-  void betweenHasBothItsBounds() {
+  void betweenIncludesBothBounds() {
     for (int i = 0; i < ROUNDS; i++) {
       Bytes low = keys.bytes();
       Bytes high = keys.bytes();
       Bytes value = keys.bytes();
       boolean expected = value.compareTo(low) >= 0 && value.compareTo(high) <= 0;
-      for (SortKeyLayout kind : SortKeyLayout.values()) {
-        assertHolds(kind, kind.between(low, high), value, expected);
+      for (SortKeyLayout layout : SortKeyLayout.values()) {
+        assertHolds(layout, layout.between(low, high), value, expected);
       }
     }
   }
 
   @Test
-  void aPrefixOfAllOnesGoesToTheEnd() {
+  void leavesMaximalPrefixUnbounded() {
     Bytes ones = Bytes.wrap(new byte[] {(byte) 0xFF, (byte) 0xFF});
-    for (SortKeyLayout kind : SortKeyLayout.values()) {
-      assertNull(kind.beginsWith(ones).to(), kind.name());
-      assertHolds(kind, kind.beginsWith(ones), ones.next(), true);
+    for (SortKeyLayout layout : SortKeyLayout.values()) {
+      assertNull(layout.beginsWith(ones).to(), layout.name());
+      assertHolds(layout, layout.beginsWith(ones), ones.next(), true);
     }
   }
 
   @Test
-  void pagesMeetAndDoNotOverlap() {
+  void resumesWithoutGapOrOverlap() {
     for (int i = 0; i < ROUNDS; i++) {
-      SortRange range = SortKeyLayout.BARE.between(keys.bytes(), keys.bytes());
+      SortRange range = SortKeyLayout.TABLE.between(keys.bytes(), keys.bytes());
       Bytes last = keys.bytes();
       Bytes value = keys.bytes();
       assertEquals(
@@ -73,11 +73,11 @@ class SortRangeTest {
   }
 
   @Test
-  void anEmptyRangeSaysSo() {
+  void detectsEmptyRange() {
     Bytes a = Bytes.utf8("a");
     Bytes b = Bytes.utf8("b");
-    assertTrue(SortKeyLayout.BARE.between(b, a).isEmpty());
-    assertFalse(SortKeyLayout.BARE.between(a, a).isEmpty());
+    assertTrue(SortKeyLayout.TABLE.between(b, a).isEmpty());
+    assertFalse(SortKeyLayout.TABLE.between(a, a).isEmpty());
     assertFalse(SortRange.ALL.isEmpty());
   }
 
@@ -87,16 +87,16 @@ class SortRangeTest {
     for (int i = 0; i < ROUNDS; i++) {
       Bytes operand = keys.bytes();
       Bytes value = keys.bytes();
-      for (SortKeyLayout kind : SortKeyLayout.values()) {
-        assertHolds(kind, condition.apply(kind, operand), value, meaning.test(value, operand));
+      for (SortKeyLayout layout : SortKeyLayout.values()) {
+        assertHolds(layout, condition.apply(layout, operand), value, meaning.test(value, operand));
       }
     }
   }
 
-  /** In an index, a value's entries are in the range whatever their digest. */
-  private void assertHolds(SortKeyLayout kind, SortRange range, Bytes value, boolean expected) {
-    Function<Bytes, String> message = sort -> kind + " " + range + " " + sort + keys.replay();
-    if (kind == SortKeyLayout.BARE) {
+  /** For an index, checks both the lowest and the highest possible digest. */
+  private void assertHolds(SortKeyLayout layout, SortRange range, Bytes value, boolean expected) {
+    Function<Bytes, String> message = sort -> layout + " " + range + " " + sort + keys.replay();
+    if (layout == SortKeyLayout.TABLE) {
       assertEquals(expected, range.contains(value), () -> message.apply(value));
       return;
     }
