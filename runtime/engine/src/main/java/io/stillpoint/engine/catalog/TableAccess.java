@@ -20,13 +20,15 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Gives calls the tables they name and the storage those are on, for as long as the call lasts, and
- * runs a call again under the new definition when the backend says that the old one is outdated, or
- * when the old one is what it is refused by: such a call has changed nothing. Thread safe.
+ * Resolves table names and leases the tables' storage for the duration of a callback. Thread-safe.
+ *
+ * <p>Cached definitions may be out of date. If the backend reports a stale revision, or validation
+ * fails against an outdated definition, this class reloads the table and runs the callback again.
+ * In both cases the failed attempt has changed nothing.
  */
 public final class TableAccess {
-  /** Between two looks at a definition that is just being changed. */
-  private static final Duration PAUSE = Duration.ofMillis(5);
+  /** Delay between reloads of a definition that is being changed. */
+  private static final Duration RELOAD_DELAY = Duration.ofMillis(5);
 
   private final BackendDirectory backends;
   private final TableDirectory tables;
@@ -37,85 +39,90 @@ public final class TableAccess {
   }
 
   /**
-   * What is done with a table.
+   * An operation on one table.
    *
-   * @param <T> its result
+   * @param <T> the result type
    */
   @FunctionalInterface
-  public interface OnTable<T> {
-    /** May be called several times; whatever it throws but a stale revision ends the call. */
+  public interface Callback<T> {
+    /** Runs the operation. May be called again with a newer definition. */
     T apply(TableHandle table, StorageEngine storage);
   }
 
   /**
-   * What is done with several tables of one instance.
+   * An operation on several tables of one instance.
    *
-   * @param <T> its result
+   * @param <T> the result type
    */
   @FunctionalInterface
-  public interface OnTables<T> {
-    /** As {@link OnTable#apply}; the tables are by {@link TableRef#name}. */
+  public interface MultiTableCallback<T> {
+    /**
+     * Runs the operation on tables keyed by {@link TableRef#name}. May be called again with newer
+     * definitions.
+     */
     T apply(Map<String, TableHandle> tables, StorageEngine storage);
   }
 
   /**
-   * Runs a call on a table.
+   * Runs a callback on a table.
    *
-   * @throws ServiceException RESOURCE_NOT_FOUND if there is no such table (any more);
-   *     SERVICE_UNAVAILABLE if its instance is away
+   * @throws ServiceException RESOURCE_NOT_FOUND if the table does not exist; SERVICE_UNAVAILABLE if
+   *     its instance is unavailable
    */
-  public <T> T on(String account, TableRef ref, Deadline deadline, OnTable<T> call) {
+  public <T> T withTable(String account, TableRef ref, Deadline deadline, Callback<T> call) {
     TableHandle table = open(account, ref, deadline);
     while (true) {
-      try (Lease<StorageEngine> lease = lease(table, deadline)) {
+      try (Lease<StorageEngine> lease = awaitLeaseOrNull(table, deadline)) {
         if (lease != null) {
           return call.apply(table, lease.service());
         }
       } catch (StaleRevisionException e) {
-        table = reopen(table, deadline);
+        table = reloadAfterStaleRevision(table, deadline);
         continue;
       } catch (ServiceException e) {
-        table = changed(table, e, deadline);
+        table = reloadOrRethrow(table, e, deadline);
         continue;
       }
-      table = moved(table, deadline);
+      table = relocate(table, deadline);
     }
   }
 
   /**
-   * Has a request checked against a table's definition, before any of it is carried out.
+   * Runs a validator against a table's definition without leasing its storage.
    *
-   * @throws ServiceException as {@link #on}; the check's refusal, if the latest definition has it
+   * @throws ServiceException if the table cannot be resolved, or the validator rejects the latest
+   *     definition
    */
-  public void check(String account, TableRef ref, Deadline deadline, Consumer<TableHandle> check) {
+  public void validate(
+      String account, TableRef ref, Deadline deadline, Consumer<TableHandle> validator) {
     TableHandle table = open(account, ref, deadline);
     while (true) {
       try {
-        check.accept(table);
+        validator.accept(table);
         return;
       } catch (ServiceException e) {
-        table = changed(table, e, deadline);
+        table = reloadOrRethrow(table, e, deadline);
       }
     }
   }
 
   /**
-   * The table under another definition than the one that a call was refused by: another server may
-   * have changed it.
+   * Reloads a table after an error, because another server may have changed its definition.
    *
-   * @throws ServiceException the refusal, if it is not by the definition, or by the latest
+   * @throws ServiceException the given error, unless a newer definition could avoid it
    */
-  private TableHandle changed(TableHandle table, ServiceException refusal, Deadline deadline) {
-    if (refusal.isByDefinition()) {
-      TableHandle now = tables.reopen(table, deadline);
-      if (!now.equals(table)) {
-        return now;
+  private TableHandle reloadOrRethrow(
+      TableHandle table, ServiceException error, Deadline deadline) {
+    if (error.dependsOnDefinition()) {
+      TableHandle current = tables.reopen(table, deadline);
+      if (!current.equals(table)) {
+        return current;
       }
     }
-    throw refusal;
+    throw error;
   }
 
-  /** Null if the instance is away: whoever may block asks where the table is. */
+  /** Leases a table's storage without waiting. Returns null if the instance is unavailable. */
   private Lease<StorageEngine> leaseOrNull(TableHandle table) {
     try {
       return backends.lease(table.instance());
@@ -124,8 +131,11 @@ public final class TableAccess {
     }
   }
 
-  /** Null if the instance is away. */
-  private Lease<StorageEngine> lease(TableHandle table, Deadline deadline) {
+  /**
+   * Leases a table's storage, waiting out a bundle update. Returns null if the instance is
+   * unavailable.
+   */
+  private Lease<StorageEngine> awaitLeaseOrNull(TableHandle table, Deadline deadline) {
     try {
       return backends.lease(table.instance(), deadline);
     } catch (ServiceException e) {
@@ -134,9 +144,10 @@ public final class TableAccess {
   }
 
   /**
-   * Where a table is whose instance is away; the refusal that names the instance if it is there.
+   * Finds a table whose instance was unavailable. If the table has not moved, leases the instance
+   * again to throw the error that names it.
    */
-  private TableHandle moved(TableHandle table, Deadline deadline) {
+  private TableHandle relocate(TableHandle table, Deadline deadline) {
     return tables
         .findRelocated(table, deadline)
         .orElseGet(
@@ -147,15 +158,16 @@ public final class TableAccess {
   }
 
   /**
-   * Begins a call on a table, if nothing has to be waited for. A stale revision is the caller's to
-   * answer, by {@link #on}.
+   * Starts a non-blocking callback on a cached table, and holds the lease until the callback's
+   * stage completes. Does not retry after a stale revision.
    *
-   * @return null if it would have to block; then nothing was begun
-   * @throws ServiceException SERVICE_UNAVAILABLE if the table's instance is away
+   * @param call returns null if it would block
+   * @return the callback's stage, or null if nothing was started and the caller must use {@link
+   *     #withTable}
    */
-  public <T> CompletionStage<T> begin(
-      String account, TableRef ref, OnTable<CompletionStage<T>> call) {
-    TableHandle table = isOf(account, ref) ? tables.cached(account, ref.name()) : null;
+  public <T> CompletionStage<T> tryWithTableAsync(
+      String account, TableRef ref, Callback<CompletionStage<T>> call) {
+    TableHandle table = belongsTo(account, ref) ? tables.cached(account, ref.name()) : null;
     if (table == null || backends.suspensions().find(table.instance()) != null) {
       return null;
     }
@@ -163,134 +175,129 @@ public final class TableAccess {
     if (lease == null) {
       return null;
     }
-    CompletionStage<T> end = null;
+    CompletionStage<T> stage = null;
     try {
-      end = call.apply(table, lease.service());
-      return end == null ? null : end.whenComplete((result, failure) -> lease.close());
+      stage = call.apply(table, lease.service());
+      return stage == null ? null : stage.whenComplete((result, failure) -> lease.close());
     } catch (ServiceException e) {
-      if (e.isByDefinition()) {
-        // Whether the latest refuses it too has to be asked.
+      if (e.dependsOnDefinition()) {
+        // The cached definition may be outdated, and reloading it would block.
         return null;
       }
       throw e;
     } finally {
-      if (end == null) {
+      if (stage == null) {
         lease.close();
       }
     }
   }
 
   /**
-   * Runs a call on tables that must lie on one instance.
+   * Runs a callback on tables that must share an instance.
    *
-   * @throws ServiceException as {@link #on}; VALIDATION, naming tables and instances, if they do
-   *     not; SERVICE_UNAVAILABLE instead while all of them are being swapped
+   * @throws ServiceException as for {@link #withTable}; VALIDATION if the tables are on different
+   *     instances, or SERVICE_UNAVAILABLE if they are apart while all are being swapped
    */
-  public <T> T onAll(String account, List<TableRef> refs, Deadline deadline, OnTables<T> call) {
+  public <T> T withTables(
+      String account, List<TableRef> refs, Deadline deadline, MultiTableCallback<T> call) {
     Map<String, TableHandle> opened = new LinkedHashMap<>();
     for (TableRef ref : refs) {
       if (!opened.containsKey(ref.name())) {
         opened.put(ref.name(), open(account, ref, deadline));
       }
     }
-    boolean latest = false;
+    boolean reloaded = false;
     while (true) {
-      if (!latest && instances(opened).size() > 1) {
-        // This server may not have heard yet that one has moved.
+      if (!reloaded && instances(opened).size() > 1) {
+        // A cached route may predate a swap.
         opened.replaceAll((name, table) -> tables.reopen(table, deadline));
-        latest = true;
+        reloaded = true;
       }
-      TableHandle any = onOneInstance(opened);
-      try (Lease<StorageEngine> lease = lease(any, deadline)) {
+      TableHandle any = requireOneInstance(opened);
+      try (Lease<StorageEngine> lease = awaitLeaseOrNull(any, deadline)) {
         if (lease != null) {
           return call.apply(opened, lease.service());
         }
       } catch (StaleRevisionException e) {
-        opened.replaceAll((name, table) -> reopen(table, deadline));
-        latest = false;
+        opened.replaceAll((name, table) -> reloadAfterStaleRevision(table, deadline));
+        reloaded = false;
         continue;
       } catch (ServiceException e) {
-        Map<String, TableHandle> refused = Map.copyOf(opened);
-        if (e.isByDefinition()) {
+        Map<String, TableHandle> previous = Map.copyOf(opened);
+        if (e.dependsOnDefinition()) {
           opened.replaceAll((name, table) -> tables.reopen(table, deadline));
         }
-        if (opened.equals(refused)) {
+        if (opened.equals(previous)) {
           throw e;
         }
-        latest = false;
+        reloaded = false;
         continue;
       }
-      opened.replaceAll((name, table) -> moved(table, deadline));
+      opened.replaceAll((name, table) -> relocate(table, deadline));
     }
   }
 
-  /**
-   * The table of a name.
-   *
-   * @throws ServiceException as {@link #on}
-   */
   private TableHandle open(String account, TableRef ref, Deadline deadline) {
-    if (!isOf(account, ref)) {
+    if (!belongsTo(account, ref)) {
       throw TableDirectory.notFound();
     }
     return tables.open(account, ref.name(), deadline);
   }
 
-  private static boolean isOf(String account, TableRef ref) {
+  private static boolean belongsTo(String account, TableRef ref) {
     return ref.account() == null || ref.account().equals(account);
   }
 
   /**
-   * The instance that has a table, if that is known without asking anyone.
-   *
-   * @return null if it is not
+   * Returns a table's instance from the cache, or null if the table is not cached. Does not block.
    */
-  public String knownInstance(String account, TableRef ref) {
+  public String cachedInstance(String account, TableRef ref) {
     TableHandle table = tables.cached(account, ref.name());
     return table == null ? null : table.instance();
   }
 
-  private TableHandle reopen(TableHandle table, Deadline deadline) {
+  private TableHandle reloadAfterStaleRevision(TableHandle table, Deadline deadline) {
     if (table.definition().isPaused()) {
       return tables.awaitWritable(table, deadline);
     }
-    TableHandle now = tables.reopen(table, deadline);
-    if (now.equals(table)) {
-      // The fence was raised but the definition is not readable yet.
+    TableHandle current = tables.reopen(table, deadline);
+    if (current.equals(table)) {
+      // The revision has advanced, but the new definition is not readable yet.
       if (deadline.hasPassed()) {
         throw new TransientException(
             "The definition of table '"
                 + table.definition().name()
-                + "' was being changed for too long. The request was not applied; send it again.");
+                + "' was still being changed at the deadline. The request was not applied; send "
+                + "it again.");
       }
-      LockSupport.parkNanos(PAUSE.toNanos());
+      LockSupport.parkNanos(RELOAD_DELAY.toNanos());
     }
-    return now;
+    return current;
   }
 
   private static Set<String> instances(Map<String, TableHandle> opened) {
     return opened.values().stream().map(TableHandle::instance).collect(Collectors.toSet());
   }
 
-  /** One of the tables, if all are on one instance. */
-  private static TableHandle onOneInstance(Map<String, TableHandle> opened) {
+  /** Checks that all tables are on one instance and returns any of them. */
+  private static TableHandle requireOneInstance(Map<String, TableHandle> opened) {
     if (instances(opened).size() == 1) {
       return opened.values().iterator().next();
     }
-    String places =
+    String locations =
         opened.entrySet().stream()
             .map(entry -> "'" + entry.getKey() + "' is on '" + entry.getValue().instance() + "'")
             .collect(Collectors.joining(", "));
     if (opened.values().stream().allMatch(table -> table.definition().swap() != null)) {
       throw new ServiceException(
           ErrorType.SERVICE_UNAVAILABLE,
-          "The transaction's tables change their backend instance, one after the other: "
-              + places
+          "The transaction's tables are temporarily on different instances during a swap: "
+              + locations
               + ". Nothing was written; send the request again.");
     }
     throw ServiceException.validation(
-        "A transaction's tables must lie on one backend instance, but "
-            + places
+        "A transaction's tables must be on one backend instance, but "
+            + locations
             + ". Nothing was written.");
   }
 }

@@ -21,17 +21,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The operations on tables and the account, by name. */
+/** Registers the table and account operations under their API names. */
 final class ControlOperations {
   private ControlOperations() {}
 
   /**
-   * What an operation does with its parsed request.
+   * Runs a parsed request and returns the response as JSON.
    *
-   * @param <R> the request
+   * @param <R> the request type
    */
   @FunctionalInterface
-  private interface Body<R> {
+  private interface Handler<R> {
     Bytes run(String account, R request, Deadline deadline);
   }
 
@@ -44,11 +44,12 @@ final class ControlOperations {
     operations.put("DeleteTable", operation(DeleteTable::from, tables::deleteTable));
     operations.put(
         "DescribeLimits",
-        operation(DescribeLimits::from, (owner, request, end) -> account.describeLimits()));
+        operation(DescribeLimits::from, (owner, request, deadline) -> account.describeLimits()));
     operations.put(
         "DescribeEndpoints",
         (caller, json) ->
-            Call.on(List.of(), (deadline, memory) -> account.describeEndpoints(caller.host())));
+            Call.blocking(
+                List.of(), (deadline, memory) -> account.describeEndpoints(caller.host())));
     operations.put(
         "DescribeTimeToLive", operation(DescribeTimeToLive::from, account::describeTimeToLive));
     operations.put(
@@ -59,12 +60,14 @@ final class ControlOperations {
     return operations;
   }
 
-  /** Names no table, because all of these begin at the registry on the home instance. */
-  private static <R> Operation operation(Function<Json.Obj, R> reader, Body<R> body) {
+  /**
+   * Creates an operation that is admitted through the home instance, which holds the name registry.
+   */
+  private static <R> Operation operation(Function<Json.Obj, R> parser, Handler<R> handler) {
     return (caller, json) -> {
-      R request = reader.apply(json);
-      return Call.on(
-          List.of(), (deadline, memory) -> body.run(caller.account(), request, deadline));
+      R request = parser.apply(json);
+      return Call.blocking(
+          List.of(), (deadline, memory) -> handler.run(caller.account(), request, deadline));
     };
   }
 }

@@ -10,7 +10,7 @@ import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.JsonReader;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
@@ -24,89 +24,93 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Takes requests: parses, a large one on a thread for that, and takes a place in the bulkhead of
- * each instance that the call goes to. A call that has to wait for nothing begins there and then;
- * any other gets a thread. Without a place or a thread the answer is 503 at once. While the bundle
- * of one of its instances is replaced a call is parked, and begins anew afterwards, as soon as
- * there is a place. Thread safe.
+ * Parses, admits and runs requests. Thread-safe.
+ *
+ * <p>Each call needs a permit from the bulkhead of every instance it accesses. A call that can run
+ * without blocking starts on the current thread; any other call gets a worker thread. If no permit
+ * or thread is free, the request fails at once with 503. While a backend bundle is being updated,
+ * calls to its instances are parked and then admitted again.
  */
 final class Dispatcher implements RequestHandler, AutoCloseable {
-  /** More than any instance's bulkhead lets in, so that one stuck instance leaves threads over. */
-  private static final int THREADS = 512;
+  /** Larger than an instance's bulkhead, so that one stuck instance cannot occupy all workers. */
+  private static final int MAX_WORKERS = 512;
 
-  /** A larger body is parsed by a thread of its own: it would keep the caller's other clients. */
-  private static final int PARSED_AT_ONCE = 64 * 1024;
+  /**
+   * Larger bodies go to the parser pool, so that they do not delay the transport's other
+   * connections.
+   */
+  private static final int MAX_INLINE_PARSE_BYTES = 64 * 1024;
 
-  /** An answer up to this size is not counted once it is made. */
-  private static final int SMALL_ANSWER = 64 * 1024;
+  /** A finished response of up to this size no longer counts against the budget. */
+  private static final int SMALL_RESPONSE_BYTES = 64 * 1024;
 
-  /** How long calls under way are waited for at the end. */
-  private static final long PATIENCE_SECONDS = 2;
+  /** How long shutdown waits for in-flight calls. */
+  private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
 
-  private final Operations operations;
-  private final Entrance entrance;
+  private final OperationRegistry operations;
+  private final AdmissionController admission;
   private final Duration timeout;
-  private final SharedMemory requests;
-  private final SharedMemory answers;
-  private final WorkerPool workers = WorkerPool.withoutQueue("stillpoint-call", THREADS);
+  private final MemoryBudget requestBudget;
+  private final MemoryBudget responseBudget;
+  private final WorkerPool workers = WorkerPool.withoutQueue("stillpoint-call", MAX_WORKERS);
   private final WorkerPool parsers =
       WorkerPool.withQueue("stillpoint-parse", Runtime.getRuntime().availableProcessors());
 
   /**
-   * @param home the name of the home instance, where a table's name is looked up
-   * @param timeout how long a call may take
-   * @param requests what large requests may take together
-   * @param answers what large answers may take together
+   * Creates a dispatcher.
+   *
+   * @param home supplies the name of the home instance
+   * @param timeout the time allowed for a call, from its admission
    */
   Dispatcher(
-      Operations operations,
+      OperationRegistry operations,
       BackendDirectory backends,
       TableAccess access,
       Supplier<String> home,
       Duration timeout,
-      SharedMemory requests,
-      SharedMemory answers) {
+      MemoryBudget requestBudget,
+      MemoryBudget responseBudget) {
     this.operations = operations;
-    entrance = new Entrance(backends, access, home);
+    admission = new AdmissionController(backends, access, home);
     this.timeout = timeout;
-    this.requests = requests;
-    this.answers = answers;
+    this.requestBudget = requestBudget;
+    this.responseBudget = responseBudget;
   }
 
   @Override
   public void handle(Request request, Consumer<Response> reply) {
-    UnderWay underWay = new UnderWay(request, reply);
-    if (request.body().length() <= PARSED_AT_ONCE) {
-      underWay.parse();
+    InFlightRequest inFlight = new InFlightRequest(request, reply);
+    if (request.body().length() <= MAX_INLINE_PARSE_BYTES) {
+      inFlight.parse();
       return;
     }
     try {
-      parsers.execute(underWay::parseLater);
+      parsers.execute(inFlight::parseUnlessStopping);
     } catch (ServiceException e) {
-      underWay.refuse(e);
+      inFlight.reject(e);
     }
   }
 
   /**
-   * A request from its first byte to its answer: parsed, let into the bulkheads, then run on a
-   * worker, or answered by the end of what it began.
+   * Tracks one request from parsing to its response. It is also the worker's task and the
+   * completion callback of a non-blocking call.
    */
-  private final class UnderWay implements Runnable, BiConsumer<Bytes, Throwable> {
+  private final class InFlightRequest implements Runnable, BiConsumer<Bytes, Throwable> {
     private final Consumer<Response> reply;
-    private final SharedMemory.Grant memory = requests.grant();
+    private final MemoryBudget.Reservation memory = requestBudget.newReservation();
     private Request request;
     private Call call;
     private Deadline deadline;
-    private List<Bulkhead> places;
+    private List<Bulkhead> bulkheads;
 
-    UnderWay(Request request, Consumer<Response> reply) {
+    InFlightRequest(Request request, Consumer<Response> reply) {
       this.request = request;
       this.reply = reply;
     }
 
-    void parseLater() {
+    void parseUnlessStopping() {
       if (parsers.isClosed()) {
-        refuse(WorkerPool.stopping());
+        reject(WorkerPool.shutdownError());
       } else {
         parse();
       }
@@ -119,88 +123,97 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
                 .get(request.operation())
                 .parse(request.caller(), JsonReader.parse(request.body(), memory));
       } catch (Throwable e) {
-        refuse(e);
+        reject(e);
         return;
       }
       if (memory.bytes() > 0) {
-        // What it was parsed from is large, and not needed any more.
+        // Drop the large raw body now that it is parsed.
         request = request.withoutBody();
       }
-      begin(true);
+      tryStart(true);
     }
 
-    /** Also for a call that was parked: it looks for its instances anew. */
-    private boolean begin(boolean isLast) {
+    /**
+     * Starts, parks or rejects the call. Also resumes a parked call.
+     *
+     * @param lastAttempt whether to reject the call if a bulkhead is full
+     * @return false if a bulkhead is full and the caller should try again
+     */
+    private boolean tryStart(boolean lastAttempt) {
       try {
         start();
       } catch (OverloadException e) {
-        if (!isLast) {
+        if (!lastAttempt) {
           return false;
         }
-        refuse(e);
+        reject(e);
       } catch (Throwable e) {
-        refuse(e);
+        reject(e);
       }
       return true;
     }
 
-    /** Starts the call or parks it; throws only if the reply was not and will not be given. */
+    /** Starts or parks the call. If this throws, the caller must send the error response. */
     private void start() {
       long size = Math.max(request.body().length(), memory.bytes());
-      List<Bulkhead> entered = entrance.enter(request.caller().account(), call, size, this::begin);
+      List<Bulkhead> entered =
+          admission.admit(request.caller().account(), call, size, this::tryStart);
       if (entered == null) {
-        // Parked, and perhaps under way on another thread already.
+        // The call is parked, and another thread may already have resumed it.
         return;
       }
-      places = entered;
+      bulkheads = entered;
       deadline = Deadline.after(timeout);
       try {
-        CompletionStage<Bytes> end = call.begin(deadline, workers);
-        if (end == null) {
+        CompletionStage<Bytes> stage = call.tryRunAsync(deadline, workers);
+        if (stage == null) {
           workers.execute(this);
         } else {
-          end.whenComplete(this);
+          stage.whenComplete(this);
         }
       } catch (Throwable e) {
-        entrance.leave(places);
+        admission.release(bulkheads);
         throw e;
       }
     }
 
     @Override
     public void run() {
-      SharedMemory.Grant room = answers.grant();
+      MemoryBudget.Reservation reservation = responseBudget.newReservation();
       Response response;
       try {
-        Bytes answer = call.run(deadline, room);
-        response = room.bytes() == 0 ? new Response(200, answer) : held(answer, room);
+        Bytes body = call.run(deadline, reservation);
+        response =
+            reservation.bytes() == 0
+                ? new Response(200, body)
+                : reservedResponse(body, reservation);
       } catch (Throwable e) {
-        // An Error too must be answered, or the client waits for ever and the place stays taken.
-        room.close();
-        response = Failures.response(request, e);
+        // Respond even to an Error. Otherwise the client hangs and the permits leak.
+        reservation.close();
+        response = ErrorResponses.of(request, e);
       }
-      end(response);
+      complete(response);
     }
 
-    /** The response to a read whose answer may be large: it counts until the client has it. */
-    private static Response held(Bytes answer, SharedMemory.Grant room) {
-      if (answer.length() <= SMALL_ANSWER) {
-        room.close();
-        return new Response(200, answer);
+    /** Builds a response that, if large, keeps its reservation until the transport releases it. */
+    private static Response reservedResponse(Bytes body, MemoryBudget.Reservation reservation) {
+      if (body.length() <= SMALL_RESPONSE_BYTES) {
+        reservation.close();
+        return new Response(200, body);
       }
-      room.settle(answer.length());
-      return new Response(200, answer, room::close);
+      reservation.resize(body.length());
+      return new Response(200, body, reservation::close);
     }
 
     @Override
-    public void accept(Bytes answer, Throwable failure) {
+    public void accept(Bytes body, Throwable failure) {
       if (failure == null) {
-        end(new Response(200, answer));
+        complete(new Response(200, body));
         return;
       }
       Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
       if (cause instanceof StaleRevisionException) {
-        // Nothing was done; to look at the definition again takes a thread.
+        // Nothing was applied. Reloading the definition blocks, so retry on a worker.
         try {
           workers.execute(this);
           return;
@@ -208,27 +221,27 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
           cause = e;
         }
       }
-      end(Failures.response(request, cause));
+      complete(ErrorResponses.of(request, cause));
     }
 
-    /** Answers a request that is in no bulkhead. */
-    void refuse(Throwable failure) {
+    /** Sends an error response for a request that holds no permits. */
+    void reject(Throwable failure) {
       memory.close();
-      reply.accept(Failures.response(request, failure));
+      reply.accept(ErrorResponses.of(request, failure));
     }
 
-    private void end(Response response) {
+    private void complete(Response response) {
       memory.close();
-      entrance.leave(places, () -> reply.accept(response));
+      admission.release(bulkheads, () -> reply.accept(response));
     }
   }
 
-  /** Takes no more calls and waits for those under way, at most for a while. */
+  /** Rejects new calls, waits briefly for in-flight calls, and then interrupts them. */
   @Override
   public void close() {
-    entrance.close();
+    admission.close();
     try {
-      entrance.awaitEmpty(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      admission.awaitEmpty(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

@@ -5,7 +5,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TransactionAffinity;
-import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.batch.BatchGetItemOperation;
 import io.stillpoint.engine.dynamodb.batch.BatchWriteItemOperation;
@@ -18,56 +18,56 @@ import io.stillpoint.engine.dynamodb.query.ScanOperation;
 import io.stillpoint.engine.dynamodb.transaction.TransactGetItemsOperation;
 import io.stillpoint.engine.dynamodb.transaction.TransactWriteItemsOperation;
 import io.stillpoint.engine.expression.ExpressionCache;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.read.CollectionSizes;
 import io.stillpoint.engine.read.ItemReader;
 import io.stillpoint.engine.read.RangeReader;
 import io.stillpoint.engine.request.RequestHandler;
-import io.stillpoint.engine.write.BatchWriter;
 import io.stillpoint.engine.write.ItemWriter;
-import io.stillpoint.engine.write.TokenSweep;
+import io.stillpoint.engine.write.TokenSweeper;
 import io.stillpoint.engine.write.TransactionWriter;
+import io.stillpoint.engine.write.WriteCommitter;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Puts the parts of the request path together: with a framework around it or without. */
+/** Wires the executors, operations and dispatcher together. Does not depend on OSGi. */
 final class EngineAssembly implements AutoCloseable {
   private final Dispatcher dispatcher;
-  private final TokenSweep tokens;
+  private final TokenSweeper tokenSweeper;
 
   /**
-   * @param home the home instance's name
-   * @param others operations beside those on items
-   * @param timeout how long a call may take
-   * @param clock tells the age of client request tokens
-   * @param requests what large requests may take together
-   * @param answers what large answers may take together
+   * Assembles the request path.
+   *
+   * @param home supplies the name of the home instance
+   * @param controlOperations the table and account operations, by API name
+   * @param timeout the time allowed for a call
+   * @param clock timestamps and expires idempotency tokens
    */
   EngineAssembly(
       BackendDirectory backends,
       TableDirectory tables,
       Supplier<String> home,
-      Map<String, Operation> others,
+      Map<String, Operation> controlOperations,
       Duration timeout,
       InstantSource clock,
-      SharedMemory requests,
-      SharedMemory answers) {
+      MemoryBudget requestBudget,
+      MemoryBudget responseBudget) {
     TableAccess access = new TableAccess(backends, tables);
-    tokens = new TokenSweep(access, clock);
-    BatchWriter committer = new BatchWriter();
+    tokenSweeper = new TokenSweeper(access, clock);
+    WriteCommitter committer = new WriteCommitter();
     TransactionAffinity affinity = new TransactionAffinity(NameRegistry.on(backends, home), clock);
-    ItemEngine engine =
-        new ItemEngine(
+    DataPlane engine =
+        new DataPlane(
             new ItemReader(access),
             new RangeReader(access),
             new ItemWriter(access, committer),
-            new TransactionWriter(access, committer, tokens, affinity, clock),
+            new TransactionWriter(access, committer, tokenSweeper, affinity, clock),
             new CollectionSizes(access),
             new ExpressionCache());
-    Map<String, Operation> operations = new LinkedHashMap<>(others);
+    Map<String, Operation> operations = new LinkedHashMap<>(controlOperations);
     operations.put("GetItem", new GetItemOperation(engine));
     operations.put("PutItem", new PutItemOperation(engine));
     operations.put("UpdateItem", new UpdateItemOperation(engine));
@@ -80,15 +80,21 @@ final class EngineAssembly implements AutoCloseable {
     operations.put("TransactWriteItems", new TransactWriteItemsOperation(engine));
     dispatcher =
         new Dispatcher(
-            new Operations(operations), backends, access, home, timeout, requests, answers);
+            new OperationRegistry(operations),
+            backends,
+            access,
+            home,
+            timeout,
+            requestBudget,
+            responseBudget);
   }
 
   RequestHandler handler() {
     return dispatcher;
   }
 
-  TokenSweep tokens() {
-    return tokens;
+  TokenSweeper tokenSweeper() {
+    return tokenSweeper;
   }
 
   @Override

@@ -8,11 +8,12 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.engine.settings.SettingsSource;
+import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.Executors;
@@ -27,30 +28,31 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The engine's entrance as a service. Waits for no database: requests that need one get 503. */
+/**
+ * Publishes the engine as the {@link RequestHandler} service and schedules the removal of expired
+ * idempotency tokens. Activation does not wait for backends: a request for an unavailable instance
+ * gets 503.
+ */
 @Component(service = RequestHandler.class)
 public final class EngineService implements RequestHandler {
   private static final Logger LOG = LoggerFactory.getLogger(EngineService.class);
 
-  /** How long a call may take before the client is told that it was not, or may have been, done. */
+  /** The time allowed for a call. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private static final long SWEEP_SECONDS = 60;
+  private static final long SWEEP_INTERVAL_SECONDS = 60;
 
   private final EngineAssembly engine;
   private final NameRegistry registry;
-  private final ScheduledExecutorService sweeper =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "stillpoint-token-sweep");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final ScheduledExecutorService scheduler =
+      Executors.newSingleThreadScheduledExecutor(Threads.factory("stillpoint-token-sweep"));
 
   private final Future<?> sweeps;
 
-  /** Whether the tables that an earlier process may have left tokens in are known. */
-  private boolean knowsTables;
+  /**
+   * Whether the sweeper knows the existing tables, which may hold tokens from before this start.
+   */
+  private boolean existingTablesTracked;
 
   @Activate
   public EngineService(
@@ -60,7 +62,7 @@ public final class EngineService implements RequestHandler {
       @Reference TableOperations tableOperations,
       @Reference AccountOperations accountOperations,
       @Reference SettingsSource settings) {
-    SharedClasses.load();
+    ClassPreloader.load();
     this.registry = registry;
     engine =
         new EngineAssembly(
@@ -70,10 +72,11 @@ public final class EngineService implements RequestHandler {
             ControlOperations.of(tableOperations, accountOperations),
             TIMEOUT,
             InstantSource.system(),
-            SharedMemory.ofRequests(),
-            SharedMemory.ofAnswers());
+            MemoryBudget.forRequests(),
+            MemoryBudget.forResponses());
     sweeps =
-        sweeper.scheduleWithFixedDelay(this::sweep, SWEEP_SECONDS, SWEEP_SECONDS, TimeUnit.SECONDS);
+        scheduler.scheduleWithFixedDelay(
+            this::sweep, SWEEP_INTERVAL_SECONDS, SWEEP_INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
   @Override
@@ -83,30 +86,30 @@ public final class EngineService implements RequestHandler {
 
   private void sweep() {
     try {
-      if (!knowsTables) {
-        rememberTables();
-        knowsTables = true;
+      if (!existingTablesTracked) {
+        trackExistingTables();
+        existingTablesTracked = true;
       }
-      engine.tokens().sweep();
+      engine.tokenSweeper().sweep();
     } catch (ServiceException | StorageException e) {
-      LOG.debug("Client request tokens are swept later: {}", e.getMessage());
+      LOG.debug("Postponed the removal of expired client request tokens: {}", e.getMessage());
     } catch (RuntimeException e) {
-      // An exception would end the schedule without a word.
-      LOG.error("Client request tokens could not be swept", e);
+      // An uncaught exception would silently cancel the schedule.
+      LOG.error("Failed to remove expired client request tokens; the next sweep will try again", e);
     }
   }
 
-  private void rememberTables() {
+  private void trackExistingTables() {
     registry
         .listAll(Deadline.after(TIMEOUT))
-        .forEach(row -> engine.tokens().remember(row.account(), row.name()));
+        .forEach(row -> engine.tokenSweeper().track(row.account(), row.name()));
   }
 
-  /** Refuses what comes now and waits shortly for what runs. */
+  /** Rejects new requests and waits briefly for those in flight. */
   @Deactivate
   public void close() {
     sweeps.cancel(true);
-    sweeper.shutdownNow();
+    scheduler.shutdownNow();
     engine.close();
   }
 }

@@ -2,6 +2,7 @@ package io.stillpoint.engine.dispatch;
 
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.support.concurrent.Threads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -9,11 +10,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Bounded platform threads. No virtual threads, because a native call of an embedded database pins
- * its carrier. Thread safe.
+ * A bounded thread pool that reports rejection as a 503 error. It uses platform threads because an
+ * embedded database's native calls would pin virtual threads. Thread-safe.
  */
 final class WorkerPool implements Executor, AutoCloseable {
   private static final long IDLE_SECONDS = 60;
@@ -22,20 +22,11 @@ final class WorkerPool implements Executor, AutoCloseable {
 
   private WorkerPool(ThreadPoolExecutor threads, String name) {
     this.threads = threads;
-    AtomicInteger number = new AtomicInteger();
-    threads.setThreadFactory(
-        task -> {
-          Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
-          thread.setDaemon(true);
-          return thread;
-        });
+    threads.setThreadFactory(Threads.numberedFactory(name));
   }
 
   /**
-   * Threads that wait for backends. A call has its instance's place in the bulkhead before it comes
-   * here, and what has no thread either is refused at once.
-   *
-   * @param limit the most threads
+   * Creates a pool for blocking calls. It rejects a task when all {@code limit} threads are busy.
    */
   static WorkerPool withoutQueue(String name, int limit) {
     return new WorkerPool(
@@ -44,9 +35,7 @@ final class WorkerPool implements Executor, AutoCloseable {
   }
 
   /**
-   * Threads that compute. What waits for one is bounded by whoever brings it.
-   *
-   * @param threads how many
+   * Creates a pool for CPU-bound tasks. The queue is unbounded, so callers must limit submissions.
    */
   static WorkerPool withQueue(String name, int threads) {
     ThreadPoolExecutor pool =
@@ -57,9 +46,9 @@ final class WorkerPool implements Executor, AutoCloseable {
   }
 
   /**
-   * Runs a task on a thread of the pool.
+   * Runs a task on the pool.
    *
-   * @throws ServiceException SERVICE_UNAVAILABLE if all are taken or the pool is closed
+   * @throws ServiceException SERVICE_UNAVAILABLE if the pool is saturated or closed
    */
   @Override
   public void execute(Runnable task) {
@@ -67,7 +56,7 @@ final class WorkerPool implements Executor, AutoCloseable {
       threads.execute(task);
     } catch (RejectedExecutionException e) {
       throw threads.isShutdown()
-          ? stopping()
+          ? shutdownError()
           : new ServiceException(
               ErrorType.SERVICE_UNAVAILABLE,
               "All "
@@ -76,27 +65,26 @@ final class WorkerPool implements Executor, AutoCloseable {
     }
   }
 
-  /** The refusal of what comes when the server stops. */
-  static ServiceException stopping() {
+  /** Returns the error for a request that arrives during shutdown. */
+  static ServiceException shutdownError() {
     return new ServiceException(
         ErrorType.SERVICE_UNAVAILABLE,
         "The server is stopping. The request was not applied; send it again.");
   }
 
-  /** Whether {@link #close} was called. */
   boolean isClosed() {
     return threads.isShutdown();
   }
 
   /**
-   * Takes no more tasks and interrupts those that run. What still waits for a thread is run here:
-   * it finds the pool {@linkplain #isClosed closed} and ends at once.
+   * Rejects new tasks and interrupts running ones. Queued tasks run on the calling thread, where
+   * they must check {@link #isClosed} and fail fast.
    */
   @Override
   public void close() {
     threads.shutdownNow().forEach(Runnable::run);
-    // Felix may keep an ended thread, as SharedClasses says, and with it the pool: without our
-    // classes.
+    // Felix may retain a terminated thread and thus this pool (see ClassPreloader). Drop the pool's
+    // reference to this bundle's classes.
     threads.setThreadFactory(Executors.defaultThreadFactory());
   }
 }

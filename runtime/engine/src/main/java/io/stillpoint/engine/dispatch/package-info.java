@@ -1,5 +1,5 @@
 /**
- * The engine's entrance at work: which operation a request names, where it runs, how long it may
- * take and what its failure looks like to the client.
+ * The top layer of the request path: selects the operation, applies admission control and timeouts,
+ * chooses a thread, and converts failures to responses.
  */
 package io.stillpoint.engine.dispatch;

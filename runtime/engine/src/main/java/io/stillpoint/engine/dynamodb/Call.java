@@ -2,64 +2,66 @@ package io.stillpoint.engine.dynamodb;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.model.TableRef;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** A request that was parsed, ready to run. */
+/**
+ * A parsed request that is ready to run. The dispatcher first tries {@link #tryRunAsync} and falls
+ * back to {@link #run} on a worker thread.
+ */
 public interface Call {
   /**
-   * The tables whose instances it will call: each of those is entered before a thread is taken.
-   * Empty for calls that go to the home instance.
+   * Returns the tables that the call accesses, which determine the bulkheads it must enter. An
+   * empty list selects the home instance.
    */
   List<TableRef> tables();
 
   /**
-   * Runs it; blocks on backends.
+   * Runs the call, blocking on backends.
    *
-   * @param memory for an answer that may be large; the caller closes it, and until then counts what
-   *     it has
-   * @return the response's JSON
-   * @throws io.stillpoint.engine.error.ServiceException to answer with an error
-   * @throws io.stillpoint.api.error.StorageException if a backend could not
+   * @param memory an empty reservation that the call grows for a large response; the caller closes
+   *     it
+   * @return the response as JSON
+   * @throws io.stillpoint.engine.error.ServiceException to return an API error
+   * @throws io.stillpoint.api.error.StorageException if a backend fails
    */
-  Bytes run(Deadline deadline, SharedMemory.Grant memory);
+  Bytes run(Deadline deadline, MemoryBudget.Reservation memory);
 
   /**
-   * Begins it on a thread that must not block, if nothing has to be waited for first.
+   * Starts the call if it can do so without blocking. The returned stage may complete on a backend
+   * thread, so dependent actions must not block either.
    *
-   * @param waiting threads for what has to wait later after all; may refuse
-   * @return the response's JSON, with the errors of {@link #run}, completed on any thread, which
-   *     must not be blocked; a stale revision says that nothing was done and that it has to be run.
-   *     Null if it has to be run, and nothing was begun
-   * @throws io.stillpoint.engine.error.ServiceException as {@link #run}
+   * @param blocking runs follow-up work that turns out to block; may reject it
+   * @return the response or an error of {@link #run}, or null if nothing was started. After null or
+   *     a stale revision error, the caller falls back to {@code run}
    */
-  default CompletionStage<Bytes> begin(Deadline deadline, Executor waiting) {
+  default CompletionStage<Bytes> tryRunAsync(Deadline deadline, Executor blocking) {
     return null;
   }
 
-  /** A call on tables that has to be run. */
-  static Call on(List<TableRef> tables, Body body) {
-    List<TableRef> named = List.copyOf(tables);
+  /** Returns a call that always runs on a worker thread. */
+  static Call blocking(List<TableRef> tables, Body body) {
+    List<TableRef> copy = List.copyOf(tables);
     return new Call() {
       @Override
       public List<TableRef> tables() {
-        return named;
+        return copy;
       }
 
       @Override
-      public Bytes run(Deadline deadline, SharedMemory.Grant memory) {
+      public Bytes run(Deadline deadline, MemoryBudget.Reservation memory) {
         return body.run(deadline, memory);
       }
     };
   }
 
-  /** What a call does. */
+  /** The implementation of a blocking call. */
   @FunctionalInterface
   interface Body {
-    /** As {@link Call#run}. */
-    Bytes run(Deadline deadline, SharedMemory.Grant memory);
+    /** Runs the call as specified by {@link Call#run}. */
+    Bytes run(Deadline deadline, MemoryBudget.Reservation memory);
   }
 }

@@ -5,7 +5,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.read.CollectionSizes;
-import io.stillpoint.engine.write.Written;
+import io.stillpoint.engine.write.WriteResult;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeyAttribute;
@@ -26,14 +26,14 @@ public final class CollectionMetrics {
   private final CollectionSizes sizes;
 
   /** One write for each collection, by table and partition key. */
-  private final Map<TableRef, Map<Bytes, Written>> tables = new LinkedHashMap<>();
+  private final Map<TableRef, Map<Bytes, WriteResult>> tables = new LinkedHashMap<>();
 
   public CollectionMetrics(CollectionSizes sizes) {
     this.sizes = sizes;
   }
 
   /** Adds the collection of a written item. Only tables with a local index report collections. */
-  public void add(TableRef table, Written write) {
+  public void add(TableRef table, WriteResult write) {
     List<IndexDefinition> indexes = write.table().definition().indexes();
     if (indexes.stream().anyMatch(index -> index.kind() == IndexDefinition.Kind.LOCAL)) {
       tables
@@ -62,8 +62,8 @@ public final class CollectionMetrics {
     out.endObject();
   }
 
-  private void write(JsonWriter out, Map<Bytes, Written> writes, Deadline deadline) {
-    for (Written write : writes.values()) {
+  private void write(JsonWriter out, Map<Bytes, WriteResult> writes, Deadline deadline) {
+    for (WriteResult write : writes.values()) {
       TableDefinition table = write.table().definition();
       KeyAttribute hash = table.key().hash();
       Bytes partition = write.key().partition();

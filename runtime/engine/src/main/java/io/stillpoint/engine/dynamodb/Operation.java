@@ -3,13 +3,13 @@ package io.stillpoint.engine.dynamodb;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.request.Caller;
 
-/** One operation of the DynamoDB API. Any thread. */
+/** One operation of the DynamoDB API. Implementations are thread-safe. */
 @FunctionalInterface
 public interface Operation {
   /**
-   * Reads and checks all of a request that needs no table. Does not block.
+   * Parses a request and performs all validation that needs no table definition. Does not block.
    *
-   * @throws io.stillpoint.engine.error.ServiceException if the service would refuse it
+   * @throws io.stillpoint.engine.error.ServiceException if the request is invalid
    */
   Call parse(Caller caller, Json.Obj body);
 }

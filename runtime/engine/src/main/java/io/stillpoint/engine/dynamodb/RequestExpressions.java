@@ -9,11 +9,11 @@ import io.stillpoint.engine.expression.Projection;
 import io.stillpoint.engine.expression.UpdateProgram;
 import io.stillpoint.engine.model.ExpressionAttributes;
 import io.stillpoint.engine.model.ReturnValuesOnConditionCheckFailure;
-import io.stillpoint.engine.write.Check;
+import io.stillpoint.engine.write.Precondition;
 
 /**
- * The expressions of one request: bound one after the other, then checked for placeholders that
- * none of them used. Not thread-safe.
+ * Binds the expressions of one request to its placeholders, and tracks which placeholders they use.
+ * Not thread-safe.
  */
 public final class RequestExpressions {
   private final ExpressionCache cache;
@@ -24,28 +24,24 @@ public final class RequestExpressions {
     this.placeholders = new Placeholders(attributes.names(), attributes.values());
   }
 
-  /** Null for null. */
+  /** Binds the expression, or returns null if the text is null. */
   public Condition condition(ExpressionKind kind, String text) {
     return text == null ? null : cache.condition(kind, text, placeholders);
   }
 
-  /**
-   * A ConditionExpression, which may be none.
-   *
-   * @param text null for none
-   */
-  public Check check(String text, ReturnValuesOnConditionCheckFailure onFailure) {
-    return new Check(
+  /** Binds a {@code ConditionExpression}. Null text yields a precondition that is always met. */
+  public Precondition precondition(String text, ReturnValuesOnConditionCheckFailure onFailure) {
+    return new Precondition(
         condition(ExpressionKind.CONDITION, text),
         onFailure == ReturnValuesOnConditionCheckFailure.ALL_OLD);
   }
 
-  /** Null for null. */
+  /** Binds the expression, or returns null if the text is null. */
   public Projection projection(String text) {
     return text == null ? null : cache.projection(text, placeholders);
   }
 
-  /** Null for null. */
+  /** Binds the expression, or returns null if the text is null. */
   public UpdateProgram update(String text) {
     return text == null ? null : cache.update(text, placeholders);
   }
@@ -55,9 +51,9 @@ public final class RequestExpressions {
   }
 
   /**
-   * To be called after the last expression.
+   * Rejects unused placeholders. Call this after binding the last expression.
    *
-   * @throws io.stillpoint.engine.error.ServiceException naming placeholders that none used
+   * @throws io.stillpoint.engine.error.ServiceException VALIDATION, naming the unused placeholders
    */
   public void requireAllUsed() {
     placeholders.requireAllUsed();

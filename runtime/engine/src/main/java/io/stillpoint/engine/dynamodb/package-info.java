@@ -1,5 +1,6 @@
 /**
- * What every operation of the API is to the engine: parsed where the request arrives, run where
- * waiting is allowed, on tables that are found by name and lent by their backend for the call.
+ * Maps the DynamoDB API onto the engine. An {@link Operation} parses a request into a {@link Call},
+ * which invokes a typed executor and writes the result as JSON. The subpackages contain the
+ * operations.
  */
 package io.stillpoint.engine.dynamodb;

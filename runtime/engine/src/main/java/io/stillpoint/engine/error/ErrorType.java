@@ -20,9 +20,9 @@ public enum ErrorType {
   TRANSACTION_IN_PROGRESS(400, "com.amazonaws.dynamodb.v20120810#TransactionInProgressException"),
   IDEMPOTENT_PARAMETER_MISMATCH(
       400, "com.amazonaws.dynamodb.v20120810#IdempotentParameterMismatchException"),
-  /** The outcome is not known, or a defect of ours. */
+  /** The outcome is unknown, or the server has a defect. */
   INTERNAL_SERVER_ERROR(500, "com.amazonaws.dynamodb.v20120810#InternalServerError"),
-  /** Surely not applied: overload, a backend that is away, a lost race that had no more time. */
+  /** The request was not applied: overload, an unavailable backend, or persistent contention. */
   SERVICE_UNAVAILABLE(503, "com.amazonaws.dynamodb.v20120810#ServiceUnavailable");
 
   private final int status;
@@ -37,7 +37,7 @@ public enum ErrorType {
     return status;
   }
 
-  /** The value of {@code __type} in the error's body. */
+  /** Returns the value of {@code __type} in the error response. */
   public String wireName() {
     return wireName;
   }

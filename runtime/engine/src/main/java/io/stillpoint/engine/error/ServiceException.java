@@ -3,12 +3,12 @@ package io.stillpoint.engine.error;
 import java.util.Objects;
 
 /**
- * The service's answer to a request that it refuses or cannot complete, thrown anywhere in the
- * engine and turned into a response in one place.
+ * A DynamoDB API error. Any layer of the engine may throw it, and the dispatcher converts it to a
+ * response.
  *
- * <p>A status of 400 says that the request is at fault, 500 that the outcome is not known, 503 that
- * the request was surely not applied and may be sent again (DDB-12, STORAGE-CONTRACT "Calls").
- * Carries no stack trace: it is an answer, not a defect.
+ * <p>Status 400 means that the request is at fault, 500 that the outcome is unknown, and 503 that
+ * the request was not applied and can be retried (DDB-12). The exception has no stack trace because
+ * it is an expected result.
  */
 public class ServiceException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -25,19 +25,19 @@ public class ServiceException extends RuntimeException {
   }
 
   /**
-   * Whether the same request may be right under another definition of its table: it is refused only
-   * by the latest.
+   * Returns whether an outdated table definition could have caused this error. If so, the engine
+   * reloads the definition before it reports the error.
    */
-  public boolean isByDefinition() {
+  public boolean dependsOnDefinition() {
     return type == ErrorType.VALIDATION;
   }
 
-  /** Whether nothing was done because something is away or full, so that it may be sent again. */
-  public boolean isTransient() {
+  /** Returns whether the request was not applied and can be retried. */
+  public boolean isRetryable() {
     return type == ErrorType.SERVICE_UNAVAILABLE;
   }
 
-  /** Shorthand for the most common refusal. */
+  /** Creates a {@code ValidationException} error. */
   public static ServiceException validation(String message) {
     return new ServiceException(ErrorType.VALIDATION, message);
   }

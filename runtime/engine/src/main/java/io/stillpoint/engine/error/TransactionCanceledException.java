@@ -6,37 +6,38 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A transaction was not applied, for reasons that its actions have in order. */
+/** Signals that a transaction was not applied, and gives a reason for each action. */
 public final class TransactionCanceledException extends ServiceException {
   private static final long serialVersionUID = 1L;
 
-  private static final String INVALID = "ValidationError";
+  private static final String VALIDATION_ERROR = "ValidationError";
 
   private final transient List<Reason> reasons;
 
   /**
-   * Why one action kept the transaction from being applied (DynamoDB API, CancellationReason).
+   * The status of one action (API Reference, CancellationReason).
    *
-   * @param code None, ConditionalCheckFailed, ValidationError, TransactionConflict…
-   * @param message null with code None
-   * @param item the item that a condition failed on, if the request asked for it, else null
+   * @param code for example None, ConditionalCheckFailed, ValidationError or TransactionConflict
+   * @param message null for the code None
+   * @param item the item that failed the condition, as canonical JSON; null if absent or not
+   *     requested
    */
   public record Reason(String code, String message, Bytes item) {
     public static final Reason NONE = new Reason("None", null, null);
     public static final Reason CONFLICT =
         new Reason("TransactionConflict", "Transaction is ongoing for the item", null);
 
-    /** The reason that an action's refusal is; none for null. */
-    public static Reason of(ServiceException refusal) {
-      if (refusal == null) {
+    /** Converts an action's error to a reason. Null yields {@link #NONE}. */
+    public static Reason of(ServiceException error) {
+      if (error == null) {
         return NONE;
       }
-      if (refusal instanceof ConditionFailedException condition) {
-        return new Reason("ConditionalCheckFailed", refusal.getMessage(), condition.item());
+      if (error instanceof ConditionFailedException condition) {
+        return new Reason("ConditionalCheckFailed", error.getMessage(), condition.item());
       }
       return new Reason(
-          refusal.type() == ErrorType.VALIDATION ? INVALID : refusal.type().name(),
-          refusal.getMessage(),
+          error.type() == ErrorType.VALIDATION ? VALIDATION_ERROR : error.type().name(),
+          error.getMessage(),
           null);
     }
   }
@@ -49,21 +50,18 @@ public final class TransactionCanceledException extends ServiceException {
     this.reasons = List.copyOf(reasons);
   }
 
-  /**
-   * The answer to an action that does not fit its table. The service looks no further than the
-   * first, and at no condition.
-   */
+  /** Creates the exception from the number of actions and the reason at each position. */
   public static TransactionCanceledException of(int actions, IntFunction<Reason> reasonAt) {
     return new TransactionCanceledException(
         IntStream.range(0, actions).mapToObj(reasonAt).toList());
   }
 
   @Override
-  public boolean isByDefinition() {
-    return reasons.stream().anyMatch(reason -> reason.code().equals(INVALID));
+  public boolean dependsOnDefinition() {
+    return reasons.stream().anyMatch(reason -> reason.code().equals(VALIDATION_ERROR));
   }
 
-  /** Writes CancellationReasons' array. */
+  /** Returns one reason per action, in request order. */
   public List<Reason> reasons() {
     return reasons;
   }

@@ -1,2 +1,2 @@
-/** The service's errors: one exception, one list of types. */
+/** The errors that the engine returns to DynamoDB clients. */
 package io.stillpoint.engine.error;

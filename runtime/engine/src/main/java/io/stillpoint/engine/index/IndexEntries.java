@@ -19,25 +19,24 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The one place that says which entries an item has in its table's indexes. Writers and the
- * backfill both use it, so that the index is a function of the items whoever made an entry.
+ * Computes the secondary index entries of an item. Writes, backfills and swaps all use this class,
+ * so they produce identical entries.
  *
- * <p>An index is sparse: an item without all of the index's key attributes, or with one that cannot
- * be a key ({@link IndexKeys}), has no entry. An entry carries the write id of the item it was made
- * from.
+ * <p>Indexes are sparse: an item has no entry if an index key attribute is missing or invalid (see
+ * {@link IndexKeys}). An entry records the write ID of the item version it was derived from.
  */
 public final class IndexEntries {
   private IndexEntries() {}
 
   /**
-   * The changes of index spaces that belong into the batch that changes an item. They expect
-   * nothing themselves: the batch must hold the item's change, expecting the item that {@code old}
-   * is, and be planned under the revision of {@code table}.
+   * Computes the index changes for one item write. The changes are unconditional, so the caller
+   * must commit them with an item change that expects {@code old}, at the revision of {@code
+   * table}.
    *
-   * @param old the item that is there now; null if none
-   * @param item the item that the batch writes; null if it deletes
-   * @param writeId the batch's
-   * @param out takes each change
+   * @param old the stored item, or null if there is none
+   * @param item the new item, or null for a delete
+   * @param writeId the write ID of the batch
+   * @param out receives each change
    */
   public static void changes(
       TableDefinition table,
@@ -69,17 +68,17 @@ public final class IndexEntries {
     }
   }
 
-  /** The key of an item's entry in an index; null if the item has none there. */
+  /** Returns the key of an item's index entry, or null if the item is not in the index. */
   public static EntryKey key(
       IndexDefinition index, EntryKey baseKey, Map<String, AttributeValue> item) {
     return IndexKeys.isIndexed(index, item) ? IndexEntry.key(index, baseKey, item) : null;
   }
 
   /**
-   * The value of an item's entry in an index.
+   * Encodes the value of an item's index entry.
    *
-   * @param key as {@link #key} gives it
-   * @param writeId the attempt that wrote the item
+   * @param key the result of {@link #key}
+   * @param writeId the write ID of the item
    */
   public static Bytes value(
       TableDefinition table,
@@ -88,37 +87,38 @@ public final class IndexEntries {
       EntryKey key,
       StoredItem item,
       WriteId writeId) {
-    StoredItem shown =
+    StoredItem projected =
         index.projection().type() == Projection.Type.ALL
             ? item
             : StoredItem.of(projected(table, index, item.attributes()));
-    return new IndexEntry(baseKey, writeId, shown.json()).value(key, Math.toIntExact(shown.size()));
+    return new IndexEntry(baseKey, writeId, projected.json())
+        .value(key, Math.toIntExact(projected.size()));
   }
 
-  /** The attributes of an item that an index shows: all keys, and what it projects. */
+  /**
+   * Returns the attributes that an index stores: table keys, index keys and projected attributes.
+   */
   public static Map<String, AttributeValue> projected(
       TableDefinition table, IndexDefinition index, Map<String, AttributeValue> item) {
     if (index.projection().type() == Projection.Type.ALL) {
       return item;
     }
-    Map<String, AttributeValue> shown = new LinkedHashMap<>();
+    Map<String, AttributeValue> projected = new LinkedHashMap<>();
     for (KeyAttribute attribute : table.key().attributes()) {
-      copy(item, attribute.name(), shown);
+      copy(item, attribute.name(), projected);
     }
     for (KeyAttribute attribute : index.key().attributes()) {
-      copy(item, attribute.name(), shown);
+      copy(item, attribute.name(), projected);
     }
     for (String name : index.projection().nonKeyAttributes()) {
-      copy(item, name, shown);
+      copy(item, name, projected);
     }
-    return shown;
+    return projected;
   }
 
   /**
-   * How many bytes an item's entries in local indexes add to what the limit on an item counts (seen
-   * in the service).
-   *
-   * @param size the item's
+   * Returns whether an item and its local index entries together exceed the 400 KB item limit,
+   * which is how DynamoDB applies that limit.
    */
   public static boolean exceedsItemSizeLimit(TableDefinition table, StoredItem item) {
     if (item.size() * (1L + table.indexes().size()) <= ItemSize.MAX_ITEM_SIZE) {

@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which attribute values can be the key of an index entry. The service refuses a write of others
- * once the index exists, and leaves items that are older than the index out of it (Amazon DynamoDB
- * Developer Guide, "Detecting and correcting index key violations").
+ * Validates index key attributes. DynamoDB rejects a write with an invalid index key, but omits
+ * existing items with such a key from a new index (Amazon DynamoDB Developer Guide, "Detecting and
+ * correcting index key violations").
  */
 public final class IndexKeys {
-  /** The most bytes of a hash key, as for tables. */
+  /** Maximum length of a partition key; the same as for tables. */
   static final int MAX_HASH_BYTES = 2048;
 
-  /** The most bytes of a range key, as for tables. */
+  /** Maximum length of a sort key; the same as for tables. */
   static final int MAX_RANGE_BYTES = 1024;
 
   private IndexKeys() {}
@@ -44,25 +44,28 @@ public final class IndexKeys {
     return key.attributes().stream().map(KeyAttribute::name).toList();
   }
 
-  /** Whether an item has an entry in an index. */
+  /** Returns whether an item has valid values for all key attributes of an index. */
   static boolean isIndexed(IndexDefinition index, Map<String, AttributeValue> item) {
     KeyAttribute range = index.key().range();
-    return isKey(index.key().hash(), MAX_HASH_BYTES, item)
-        && (range == null || isKey(range, MAX_RANGE_BYTES, item));
+    return hasValidKey(index.key().hash(), MAX_HASH_BYTES, item)
+        && (range == null || hasValidKey(range, MAX_RANGE_BYTES, item));
   }
 
-  private static boolean isKey(
+  private static boolean hasValidKey(
       KeyAttribute attribute, int maxBytes, Map<String, AttributeValue> item) {
     AttributeValue value = item.get(attribute.name());
     if (value == null || value.type() != attribute.type()) {
       return false;
     }
-    int bytes = bytes(value);
+    int bytes = keyLength(value);
     return bytes > 0 && bytes <= maxBytes;
   }
 
-  /** The length that key limits count; numbers, which have no such limit, count 1. */
-  private static int bytes(AttributeValue value) {
+  /**
+   * Returns the length in bytes that key limits apply to. Numbers have no such limit and count as
+   * 1.
+   */
+  private static int keyLength(AttributeValue value) {
     if (value instanceof AttributeValue.S s) {
       return Math.toIntExact(Strings.utf8Length(s.value()));
     }
@@ -70,16 +73,17 @@ public final class IndexKeys {
   }
 
   /**
-   * Refuses an item that cannot be in an index of its table.
+   * Validates the index key attributes that an item contains.
    *
-   * @param item the item to be written
-   * @throws ServiceException VALIDATION, in the service's words
+   * @throws ServiceException VALIDATION, with DynamoDB's message
    */
   public static void check(TableDefinition table, Map<String, AttributeValue> item) {
     check(table, item, false);
   }
 
-  /** The same for the attributes that an update changes. */
+  /**
+   * Validates the index key attributes that an update sets, using DynamoDB's messages for updates.
+   */
   public static void checkUpdated(TableDefinition table, Map<String, AttributeValue> touched) {
     check(table, touched, true);
   }
@@ -89,7 +93,7 @@ public final class IndexKeys {
     try {
       table.maintainedIndexes().forEach(index -> check(index, item, updated));
     } catch (ServiceException e) {
-      // Of several that refuse an item, the service names the first by its name.
+      // If several indexes reject the item, DynamoDB reports the first in name order.
       table.maintainedIndexes().stream()
           .sorted(Comparator.comparing(IndexDefinition::name))
           .forEach(index -> check(index, item, updated));
@@ -126,9 +130,9 @@ public final class IndexKeys {
               + " IndexName: "
               + index.name());
     }
-    int bytes = bytes(value);
+    int bytes = keyLength(value);
     if (bytes == 0) {
-      throw empty(
+      throw emptyKeyError(
           index, attribute, value instanceof AttributeValue.S ? "string" : "binary", updated);
     }
     if (bytes > (hash ? MAX_HASH_BYTES : MAX_RANGE_BYTES)) {
@@ -141,19 +145,19 @@ public final class IndexKeys {
     }
   }
 
-  private static EmptyKeyException empty(
+  private static EmptyKeyException emptyKeyError(
       IndexDefinition index, KeyAttribute attribute, String type, boolean updated) {
-    String what =
+    String subject =
         updated
             ? "The update expression attempted to update a secondary index key to a value that is"
             : "A value specified for a secondary index key is";
-    String where = " IndexName: " + index.name() + ", IndexKey: " + attribute.name();
+    String location = " IndexName: " + index.name() + ", IndexKey: " + attribute.name();
     return new EmptyKeyException(
         "One or more parameter values are not valid. "
-            + what
+            + subject
             + " not supported. The AttributeValue for a key attribute cannot contain an empty "
             + type
             + " value."
-            + (updated ? "" : where));
+            + (updated ? "" : location));
   }
 }

@@ -1,5 +1,2 @@
-/**
- * Secondary indexes: the entries that an item has in them, kept in the batch that writes the item,
- * and the build of an index that is younger than its items (DDB-5).
- */
+/** The rules that map an item to its secondary index entries (DDB-5). */
 package io.stillpoint.engine.index;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.format.item.Strings;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -83,12 +83,12 @@ public final class JsonReader {
   private static final int COPIES = 3;
 
   private final JsonParser parser;
-  private final SharedMemory.Grant memory;
+  private final MemoryBudget.Reservation memory;
 
   /** Bytes counted but not yet reserved from the memory budget. */
   private long unreservedBytes;
 
-  private JsonReader(JsonParser parser, SharedMemory.Grant memory) {
+  private JsonReader(JsonParser parser, MemoryBudget.Reservation memory) {
     this.parser = parser;
     this.memory = memory;
   }
@@ -102,7 +102,7 @@ public final class JsonReader {
    *     ValidationException if it nests deeper than {@link #MAX_DEPTH}, or the memory budget's
    *     error if the budget is exhausted
    */
-  public static Json.Obj parse(Bytes body, SharedMemory.Grant memory) {
+  public static Json.Obj parse(Bytes body, MemoryBudget.Reservation memory) {
     try (JsonParser parser = open(body)) {
       JsonReader reader = new JsonReader(parser, memory);
       reader.charge((long) COPIES * body.length());
@@ -160,7 +160,7 @@ public final class JsonReader {
   private void charge(long bytes) {
     unreservedBytes += bytes;
     if (unreservedBytes > RESERVATION_BYTES) {
-      memory.add(unreservedBytes);
+      memory.grow(unreservedBytes);
       unreservedBytes = 0;
     }
   }

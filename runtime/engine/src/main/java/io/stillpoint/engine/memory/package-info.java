@@ -1,2 +1,2 @@
-/** What requests and answers under way may take of the heap, together. */
+/** Heap budgets for in-flight requests and responses. */
 package io.stillpoint.engine.memory;

@@ -11,48 +11,44 @@ import io.stillpoint.format.item.ItemSize;
 import java.util.Map;
 
 /**
- * An item as attributes and as stored bytes, each made from the other when first asked for: most
- * reads never look at the attributes. Not thread-safe.
+ * An item that converts lazily between attributes, canonical JSON and its stored form, so that most
+ * reads never parse it. Not thread-safe.
  */
 public final class StoredItem {
   private final long size;
   private Map<String, AttributeValue> attributes;
   private Bytes json;
-  private Bytes stored;
+  private Bytes entryValue;
 
   private StoredItem(long size) {
     this.size = size;
   }
 
-  /** The item of attributes that a request sent or an update made. */
+  /** Wraps attributes, which the caller must not modify afterward. */
   public static StoredItem of(Map<String, AttributeValue> attributes) {
     StoredItem item = new StoredItem(ItemSize.of(attributes));
     item.attributes = attributes;
     return item;
   }
 
-  /**
-   * The item of an entry of ITEMS.
-   *
-   * @return null for null
-   */
+  /** Wraps an entry of the items space without parsing it. Returns null for a null entry. */
   public static StoredItem of(Entry entry) {
     if (entry == null) {
       return null;
     }
     StoredItem item = new StoredItem(EntryHeader.read(entry.value()).size());
-    item.stored = entry.value();
+    item.entryValue = entry.value();
     return item;
   }
 
-  /** An item, or what an index shows of one, of a known DynamoDB size. */
+  /** Wraps canonical JSON whose DynamoDB size in bytes is already known. */
   public static StoredItem of(long size, Bytes json) {
     StoredItem item = new StoredItem(size);
     item.json = json;
     return item;
   }
 
-  /** Its DynamoDB size in bytes. */
+  /** Returns the DynamoDB size in bytes. */
   public long size() {
     return size;
   }
@@ -64,19 +60,20 @@ public final class StoredItem {
     return attributes;
   }
 
-  /** Its canonical JSON. */
+  /** Returns the item as canonical JSON. */
   public Bytes json() {
     if (json == null) {
-      json = stored != null ? ItemEntry.jsonBytes(stored) : CanonicalJson.encode(attributes);
+      json =
+          entryValue != null ? ItemEntry.jsonBytes(entryValue) : CanonicalJson.encode(attributes);
     }
     return json;
   }
 
-  /** The value of its entry. */
-  public Bytes stored(EntryKey key) {
-    if (stored == null) {
-      stored = ItemEntry.value(key, Math.toIntExact(size), json());
+  /** Returns the value to store in the items space under the item's key. */
+  public Bytes entryValue(EntryKey key) {
+    if (entryValue == null) {
+      entryValue = ItemEntry.value(key, Math.toIntExact(size), json());
     }
-    return stored;
+    return entryValue;
   }
 }

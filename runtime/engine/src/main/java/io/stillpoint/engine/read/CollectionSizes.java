@@ -25,17 +25,16 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Sizes of item collections: the items of one hash key and their entries in local indexes, added up
- * by a range over their headers and kept for a minute, which is as exact as the service's estimate.
+ * Estimates the size of an item collection: the items with one partition key and their local index
+ * entries. The estimate sums entry headers and is cached for a minute. Thread-safe.
  *
- * <p>It is asked for when the write is done, so it never fails, and a collection costs no more than
- * a second of the request's time, once a minute: where the sum does not come in that time, the last
- * one stands for another minute, and where there is none the answer has no size. Thread safe.
+ * <p>Callers request it after a write has committed, so it must not fail the request. If measuring
+ * fails or takes more than a second, the previous estimate, if any, is used for another minute.
  */
 public final class CollectionSizes {
-  private static final long KEPT_NANOS = Duration.ofMinutes(1).toNanos();
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
-  private static final int MOST_KEPT = 1_000;
+  private static final long REFRESH_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final int MAX_CACHED = 1_000;
   private static final int PAGE_ENTRIES = 10_000;
   private static final long PAGE_BYTES = 1 << 20;
 
@@ -46,7 +45,7 @@ public final class CollectionSizes {
 
   private final TableAccess access;
   private final Cache<Collection, Estimate> estimates =
-      Caffeine.newBuilder().maximumSize(MOST_KEPT).executor(Runnable::run).build();
+      Caffeine.newBuilder().maximumSize(MAX_CACHED).executor(Runnable::run).build();
 
   public CollectionSizes(TableAccess access) {
     this.access = access;
@@ -61,15 +60,16 @@ public final class CollectionSizes {
     long now = System.nanoTime();
     Estimate cached = estimates.getIfPresent(collection);
     OptionalLong bytes = cached == null ? OptionalLong.empty() : cached.bytes;
-    if ((cached != null && now - cached.nanoTime < KEPT_NANOS) || deadline.hasPassed()) {
+    if ((cached != null && now - cached.nanoTime < REFRESH_NANOS) || deadline.hasPassed()) {
       return bytes;
     }
-    Deadline limit = new Deadline(now + Math.min(PATIENCE.toNanos(), deadline.remainingNanos()));
+    Deadline limit = new Deadline(now + Math.min(TIMEOUT.toNanos(), deadline.remainingNanos()));
     try {
-      TableAccess.OnTable<Long> measure =
+      TableAccess.Callback<Long> measure =
           (handle, storage) -> sum(handle, partition, storage, limit);
       bytes =
-          OptionalLong.of(access.on(table.account(), TableRef.of(table.name()), limit, measure));
+          OptionalLong.of(
+              access.withTable(table.account(), TableRef.of(table.name()), limit, measure));
     } catch (StorageException | ServiceException e) {
       // The write has already committed, so keep the previous estimate instead of failing.
     }
@@ -91,14 +91,14 @@ public final class CollectionSizes {
   private static long sum(
       TableHandle table, int space, Bytes partition, StorageEngine storage, Deadline deadline) {
     long bytes = 0;
-    SortRange left = SortRange.ALL;
+    SortRange remaining = SortRange.ALL;
     while (true) {
       Page page =
           storage.range(
               new RangeRequest(
                   table.at(),
                   space,
-                  new KeyRange.OfPartition(partition, left, false),
+                  new KeyRange.OfPartition(partition, remaining, false),
                   PAGE_ENTRIES,
                   PAGE_BYTES,
                   Fetch.HEADERS,
@@ -110,7 +110,7 @@ public final class CollectionSizes {
       if (!page.more() || page.entries().isEmpty()) {
         return bytes;
       }
-      left = left.after(page.entries().get(page.entries().size() - 1).key().sort());
+      remaining = remaining.after(page.entries().get(page.entries().size() - 1).key().sort());
     }
   }
 }

@@ -13,7 +13,7 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.error.TransactionCanceledException;
 import io.stillpoint.engine.error.TransactionCanceledException.Reason;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.validation.KeyValidation;
@@ -51,10 +51,10 @@ public final class ItemReader {
 
   /** Returns one result per key, in order. Reserves no memory, so it suits only a few keys. */
   public List<ReadItem> get(String account, KeyLookup lookup, Deadline deadline) {
-    TableAccess.OnTable<List<Entry>> read =
+    TableAccess.Callback<List<Entry>> read =
         (table, storage) ->
             storage.read(List.of(table.at()), lookup.encode(table), lookup.consistent(), deadline);
-    return lookup.project(access.on(account, lookup.table(), deadline, read));
+    return lookup.project(access.withTable(account, lookup.table(), deadline, read));
   }
 
   /**
@@ -69,7 +69,7 @@ public final class ItemReader {
       // A projection parses the item, which is too slow for a thread that other requests share.
       return null;
     }
-    return access.begin(
+    return access.tryWithTableAsync(
         account,
         lookup.table(),
         (table, storage) ->
@@ -88,8 +88,8 @@ public final class ItemReader {
    *     unprocessed
    */
   public List<List<ReadItem>> getBatch(
-      String account, List<KeyLookup> lookups, SharedMemory.Grant memory, Deadline deadline) {
-    lookups.forEach(lookup -> access.check(account, lookup.table(), deadline, lookup::encode));
+      String account, List<KeyLookup> lookups, MemoryBudget.Reservation memory, Deadline deadline) {
+    lookups.forEach(lookup -> access.validate(account, lookup.table(), deadline, lookup::encode));
     BatchRead batch = new BatchRead();
     List<List<ReadItem>> results = new ArrayList<>();
     RuntimeException failure = null;
@@ -101,18 +101,18 @@ public final class ItemReader {
           int count = batch.reserve(lookup.keys().size() - items.size(), memory, deadline);
           if (count > 0) {
             batch.collect(get(account, lookup.slice(items.size(), count), deadline), items);
-            memory.settle(batch.jsonBytes);
+            memory.resize(batch.jsonBytes);
           }
         }
       } catch (TransientException | ServiceException e) {
-        if (e instanceof ServiceException error && !error.isTransient()) {
+        if (e instanceof ServiceException error && !error.isRetryable()) {
           throw e;
         }
         failure = e;
       }
     }
     if (batch.keysRead == 0) {
-      throw failure != null ? failure : memory.full();
+      throw failure != null ? failure : memory.exhaustedError();
     }
     return results;
   }
@@ -129,10 +129,10 @@ public final class ItemReader {
     }
 
     /** Reserves memory for the next backend read and returns the number of keys it may include. */
-    int reserve(int remaining, SharedMemory.Grant memory, Deadline deadline) {
+    int reserve(int remaining, MemoryBudget.Reservation memory, Deadline deadline) {
       boolean small = keysRead > 0 && itemBytes / keysRead <= SMALL_ITEM_BYTES;
       int wanted = Math.min(remaining, small ? SMALL_ITEMS_PER_READ : LARGE_ITEMS_PER_READ);
-      int granted = memory.moreItems(wanted, deadline);
+      int granted = memory.growForItems(wanted, deadline);
       outOfMemory = granted == 0;
       return granted;
     }
@@ -160,10 +160,10 @@ public final class ItemReader {
    * @throws TransactionCanceledException if a lookup does not match its table's schema
    */
   public List<ReadItem> getTransaction(
-      String account, List<KeyLookup> lookups, SharedMemory.Grant memory, Deadline deadline) {
+      String account, List<KeyLookup> lookups, MemoryBudget.Reservation memory, Deadline deadline) {
     List<TableRef> refs = lookups.stream().map(KeyLookup::table).toList();
     List<Entry> entries =
-        access.onAll(
+        access.withTables(
             account,
             refs,
             deadline,
@@ -171,12 +171,12 @@ public final class ItemReader {
               List<ReadKey> keys = encode(lookups, tables);
               List<TableRevision> revisions =
                   tables.values().stream().map(TableHandle::at).toList();
-              if (!memory.spare(keys.size() * SharedMemory.LARGEST_ITEM)) {
-                memory.all(measure(revisions, keys, storage, memory, deadline), deadline);
+              if (!memory.tryReserveWorstCase(keys.size() * MemoryBudget.MAX_ITEM_BYTES)) {
+                memory.reserve(measure(revisions, keys, storage, memory, deadline), deadline);
               }
               return storage.read(revisions, keys, true, deadline);
             });
-    memory.settle(storedBytes(entries));
+    memory.resize(storedBytes(entries));
     addItemSizes(0, entries);
     return IntStream.range(0, entries.size())
         .mapToObj(i -> ReadItem.of(StoredItem.of(entries.get(i)), lookups.get(i).projection()))
@@ -206,14 +206,14 @@ public final class ItemReader {
       List<TableRevision> tables,
       List<ReadKey> keys,
       StorageEngine storage,
-      SharedMemory.Grant memory,
+      MemoryBudget.Reservation memory,
       Deadline deadline) {
     long storedBytes = 0;
     long itemBytes = 0;
     for (int from = 0; from < keys.size(); ) {
-      int count = memory.moreItems(Math.min(LARGE_ITEMS_PER_READ, keys.size() - from), deadline);
+      int count = memory.growForItems(Math.min(LARGE_ITEMS_PER_READ, keys.size() - from), deadline);
       if (count == 0) {
-        throw memory.full();
+        throw memory.exhaustedError();
       }
       List<Entry> entries = storage.read(tables, keys.subList(from, from + count), false, deadline);
       storedBytes += storedBytes(entries);

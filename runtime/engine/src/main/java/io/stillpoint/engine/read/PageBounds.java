@@ -1,61 +1,63 @@
 package io.stillpoint.engine.read;
 
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 
 /**
- * Decides where a page of Query or Scan ends: after the entry that makes it Limit entries long, or
- * that brings what was looked at to 1 MB (Amazon DynamoDB Developer Guide, "Paginating table query
- * results"), or when there is no memory for more. Not thread-safe.
+ * Decides where a page ends: at the item limit, at 1 MB of evaluated data (Amazon DynamoDB
+ * Developer Guide, "Paginating table query results"), or when its memory reservation is full. Not
+ * thread-safe.
  */
 final class PageBounds {
   /** The DynamoDB size, in bytes, at which a page ends. */
-  static final long MAX_PAGE = 1024 * 1024;
+  static final long MAX_PAGE_BYTES = 1024 * 1024;
 
-  private static final int MOST_ENTRIES = 10_000;
+  private static final int MAX_ENTRIES_PER_READ = 10_000;
 
   private final int limit;
-  private final SharedMemory.Grant memory;
+  private final MemoryBudget.Reservation memory;
   private int scanned;
   private long size;
 
   /**
-   * @param limit entries to look at, at least 1
-   * @param memory what the page may take; null if it takes next to nothing, as headers do
+   * Creates the bounds of an empty page.
+   *
+   * @param limit maximum number of entries to evaluate, at least 1
+   * @param memory the page's reservation; null if only entry headers are read
    */
-  PageBounds(int limit, SharedMemory.Grant memory) {
+  PageBounds(int limit, MemoryBudget.Reservation memory) {
     this.limit = limit;
     this.memory = memory;
   }
 
-  private long room() {
-    return memory == null ? MAX_PAGE : memory.bytes();
+  private long capacity() {
+    return memory == null ? MAX_PAGE_BYTES : memory.bytes();
   }
 
-  /** Counts an entry that was looked at. */
+  /** Counts an evaluated entry. */
   void add(long entrySize) {
     scanned++;
     size += entrySize;
-    if (size > room() / 2 && room() < MAX_PAGE) {
-      // It is not one of the many small ones.
-      memory.upTo(MAX_PAGE - room());
+    if (size > capacity() / 2 && capacity() < MAX_PAGE_BYTES) {
+      // The page is outgrowing its initial reservation.
+      memory.growUpTo(MAX_PAGE_BYTES - capacity());
     }
   }
 
   boolean isFull() {
-    return scanned >= limit || size >= room();
+    return scanned >= limit || size >= capacity();
   }
 
-  /** How many entries to ask the backend for. */
-  int entriesLeft() {
-    return Math.min(limit - scanned, MOST_ENTRIES);
+  /** Returns the entry limit for the next backend read. */
+  int remainingEntries() {
+    return Math.min(limit - scanned, MAX_ENTRIES_PER_READ);
   }
 
   /**
-   * How many bytes to ask the backend for: stored items are longer than their DynamoDB size, so
-   * this many cannot be far too many.
+   * Returns the byte limit for the next backend read. Stored items are larger than their DynamoDB
+   * size, so the read does not overshoot the page by much.
    */
-  long bytesLeft() {
-    return room() - size;
+  long remainingBytes() {
+    return capacity() - size;
   }
 
   int scanned() {

@@ -8,7 +8,7 @@ import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.model.StoredItem;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,8 +23,8 @@ final class PageReader {
    */
   private static final int MAX_FETCHES_PER_READ = 25;
 
-  private final Source source;
-  private final Shown selection;
+  private final ReadSource source;
+  private final ResultSelection selection;
   private final PageSpec spec;
   private final StorageEngine storage;
   private final List<ReadItem> items = new ArrayList<>();
@@ -35,18 +35,18 @@ final class PageReader {
   private Entry last;
 
   /** Creates a reader, validating the projection and filter against the source. */
-  PageReader(Source source, PageSpec spec, StorageEngine storage) {
+  PageReader(ReadSource source, PageSpec spec, StorageEngine storage) {
     this.source = source;
-    this.selection = Shown.of(source, spec.select(), spec.filter(), spec.projection());
+    this.selection = ResultSelection.of(source, spec.select(), spec.filter(), spec.projection());
     this.spec = spec;
     this.storage = storage;
   }
 
   /** Reads from the start of a range until the page is full. A null range yields an empty page. */
-  ItemPage read(KeyRange range, SharedMemory.Grant memory, Deadline deadline) {
+  ItemPage read(KeyRange range, MemoryBudget.Reservation memory, Deadline deadline) {
     boolean readsValues = selection.needsValues(source);
     if (readsValues) {
-      memory.begin(PageBounds.MAX_PAGE, deadline);
+      memory.reserveInitial(PageBounds.MAX_PAGE_BYTES, deadline);
     }
     bounds = new PageBounds(spec.limit(), readsValues ? memory : null);
     KeyRange remaining = range;
@@ -56,23 +56,23 @@ final class PageReader {
       remaining = page.more() && last != null && !bounds.isFull() ? after(remaining, last) : null;
     }
     return new ItemPage(
-        selection.onlyCounts() ? null : items,
+        selection.countOnly() ? null : items,
         count,
         bounds.scanned(),
-        bounds.isFull() && last != null ? StartKey.of(source, last) : null,
+        bounds.isFull() && last != null ? PaginationKeys.fromEntry(source, last) : null,
         source.index(),
         scannedBytes,
         fetchedSizes);
   }
 
   private RangeRequest request(KeyRange range) {
-    int entries = bounds.entriesLeft();
+    int entries = bounds.remainingEntries();
     return new RangeRequest(
         source.table().at(),
         source.space(),
         range,
         selection.fetchesItems() ? Math.min(entries, MAX_FETCHES_PER_READ) : entries,
-        bounds.bytesLeft(),
+        bounds.remainingBytes(),
         selection.needsValues(source) ? Fetch.VALUES : Fetch.HEADERS,
         spec.consistent());
   }
@@ -90,7 +90,7 @@ final class PageReader {
   private void addAll(List<Entry> entries, Deadline deadline) {
     List<StoredItem> fetched =
         selection.fetchesItems()
-            ? new ItemFetch(source, spec.consistent(), storage, deadline).items(entries)
+            ? new BaseItemFetcher(source, spec.consistent(), storage, deadline).fetch(entries)
             : null;
     for (int i = 0; i < entries.size() && !bounds.isFull(); i++) {
       last = entries.get(i);
@@ -110,7 +110,7 @@ final class PageReader {
     scannedBytes += entrySize;
     if (selection.filter() == null || selection.filter().test(item.attributes())) {
       count++;
-      if (!selection.onlyCounts()) {
+      if (!selection.countOnly()) {
         items.add(ReadItem.of(item, selection.projection()));
       }
     }

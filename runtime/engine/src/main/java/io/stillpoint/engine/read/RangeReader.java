@@ -13,7 +13,7 @@ import io.stillpoint.engine.expression.Condition;
 import io.stillpoint.engine.expression.KeyCondition;
 import io.stillpoint.engine.expression.KeyConditions;
 import io.stillpoint.engine.expression.RangeCondition;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.key.SortKeyLayout;
@@ -40,21 +40,18 @@ public final class RangeReader {
       PageSpec spec,
       KeyConditions keys,
       boolean descending,
-      SharedMemory.Grant memory,
+      MemoryBudget.Reservation memory,
       Deadline deadline) {
-    return access.on(
+    return access.withTable(
         account,
         spec.table(),
         deadline,
         (table, storage) -> {
-          Source source = Source.of(table, spec.indexName(), spec.consistent());
+          ReadSource source = ReadSource.of(table, spec.indexName(), spec.consistent());
           KeyCondition condition =
-              keys.forKey(attribute(source.key().hash()), attribute(source.key().range()));
-          EntryKey start = StartKey.read(source, spec.startKey(), true);
-          KeyRange range = range(source, condition, start, descending);
-          requireOtherAttributes(source, spec.filter());
+keys.forKey(attribute(source.key().hash()), attribute(source.key().range())); EntryKey start = PaginationKeys.toEntryKey(source, spec.startKey(), true); KeyRange range = queryRange(source, condition, start, descending); requireNonKeyFilter(source, spec.filter());
           PageReader reader = new PageReader(source, spec, storage);
-          requireShown(source, spec.filter());
+          requireProjectedFilter(source, spec.filter());
           return reader.read(range, memory, deadline);
         });
   }
@@ -68,15 +65,16 @@ public final class RangeReader {
       String account,
       PageSpec spec,
       KeyRange.Segment segment,
-      SharedMemory.Grant memory,
+      MemoryBudget.Reservation memory,
       Deadline deadline) {
-    return access.on(
+    return access.withTable(
         account,
         spec.table(),
         deadline,
         (table, storage) -> {
-          Source source = Source.of(table, spec.indexName(), spec.consistent());
-          KeyRange range = scanRange(StartKey.read(source, spec.startKey(), false), segment);
+          ReadSource source = ReadSource.of(table, spec.indexName(), spec.consistent());
+          KeyRange range =
+              scanRange(PaginationKeys.toEntryKey(source, spec.startKey(), false), segment);
           return new PageReader(source, spec, storage).read(range, memory, deadline);
         });
   }
@@ -102,15 +100,15 @@ public final class RangeReader {
   }
 
   /**
-   * The entries that the condition allows after the start key.
+   * Converts a key condition to the range of entries after the start key.
    *
-   * @param start null to begin at the beginning
-   * @return null if there can be none
+   * @param start null for the first page
+   * @return null if the range is empty
    */
-  private static KeyRange range(
-      Source source, KeyCondition condition, EntryKey start, boolean backwards) {
+  private static KeyRange queryRange(
+      ReadSource source, KeyCondition condition, EntryKey start, boolean descending) {
     Bytes partition = KeyCodec.encode(condition.hash());
-    SortRange sorts = sorts(source, condition.range());
+    SortRange sorts = sortRange(source, condition.range());
     if (start != null) {
       if (condition.range() != null && !sorts.contains(start.sort())) {
         throw ServiceException.validation(
@@ -120,12 +118,12 @@ public final class RangeReader {
         throw ServiceException.validation(
             "The provided starting key is outside query boundaries based on provided conditions");
       }
-      sorts = backwards ? sorts.before(start.sort()) : sorts.after(start.sort());
+      sorts = descending ? sorts.before(start.sort()) : sorts.after(start.sort());
     }
-    return sorts.isEmpty() ? null : new KeyRange.OfPartition(partition, sorts, backwards);
+    return sorts.isEmpty() ? null : new KeyRange.OfPartition(partition, sorts, descending);
   }
 
-  private static SortRange sorts(Source source, RangeCondition condition) {
+  private static SortRange sortRange(ReadSource source, RangeCondition condition) {
     if (condition == null) {
       return SortRange.ALL;
     }
@@ -144,11 +142,12 @@ public final class RangeReader {
   }
 
   /**
-   * A Scan's filter sees what the entries show; a Query's may not ask for more, says the service.
+   * Rejects a filter on attributes that the index does not project. DynamoDB does this for queries
+   * but not for scans.
    */
-  private static void requireShown(Source source, Condition filter) {
+  private static void requireProjectedFilter(ReadSource source, Condition filter) {
     List<String> missing =
-        filter == null ? List.of() : source.notShown(filter.attributes().mentioned());
+        filter == null ? List.of() : source.unprojected(filter.attributes().mentioned());
     if (!missing.isEmpty()) {
       throw ServiceException.validation(
           "One or more parameter values were invalid: Secondary index "
@@ -158,8 +157,8 @@ public final class RangeReader {
     }
   }
 
-  /** Key attributes belong into the key condition, says the service. */
-  private static void requireOtherAttributes(Source source, Condition filter) {
+  /** Rejects a query filter on key attributes, which DynamoDB allows only in the key condition. */
+  private static void requireNonKeyFilter(ReadSource source, Condition filter) {
     if (filter == null) {
       return;
     }

@@ -3,14 +3,14 @@ package io.stillpoint.engine.request;
 import java.util.Objects;
 
 /**
- * Who sends a request, and where to.
+ * Identifies the sender of a request.
  *
- * @param account the account whose tables it may see; {@value #DEFAULT_ACCOUNT} until keys exist
- * @param host the name or address, perhaps with a port, by which the client reached this server, as
- *     HTTP's Host header has it
+ * @param account the account whose tables the request may access
+ * @param host the HTTP Host header: the name or address, and optional port, by which the client
+ *     reached this server
  */
 public record Caller(String account, String host) {
-  /** The account that every request has until access keys are configured (DDB-10). */
+  /** The account of all requests when no access keys are configured (DDB-10). */
   public static final String DEFAULT_ACCOUNT = "000000000000";
 
   public Caller {

@@ -4,12 +4,12 @@ import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
 
 /**
- * One request, after transport and authentication.
+ * A DynamoDB request, independent of its transport.
  *
- * @param operation the operation's name as the client sent it after {@code DynamoDB_20120810.},
- *     possibly unknown
- * @param body the JSON body, possibly malformed
- * @param id the request id that the client will see, for logs
+ * @param operation the name that follows {@code DynamoDB_20120810.} in the target header; not
+ *     validated
+ * @param body the JSON body; not validated
+ * @param id the request ID, which appears in the response and in logs
  */
 public record Request(Caller caller, String operation, Bytes body, String id) {
   public Request {
@@ -19,7 +19,9 @@ public record Request(Caller caller, String operation, Bytes body, String id) {
     Objects.requireNonNull(id, "id");
   }
 
-  /** The same without its body, for whoever keeps it after the body was read. */
+  /**
+   * Returns a copy with an empty body, so that a large body can be garbage collected after parsing.
+   */
   public Request withoutBody() {
     return new Request(caller, operation, Bytes.EMPTY, id);
   }

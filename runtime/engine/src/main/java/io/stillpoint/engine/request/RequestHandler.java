@@ -4,18 +4,18 @@ import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Answers DynamoDB requests. The engine registers one as an OSGi service; whatever carries requests
- * to it (HTTP, tests) knows nothing of operations, tables or backends.
+ * Handles DynamoDB requests. The engine registers this OSGi service, so that a transport such as
+ * HTTP needs no knowledge of operations, tables or backends. Thread-safe.
  */
 @ProviderType
 public interface RequestHandler {
   /**
-   * Takes a request and returns soon: a small body is parsed on the calling thread, a large one,
-   * and anything that waits for a database, on the engine's own bounded pools. Every fault,
-   * overload included, is a {@link Response} with the service's error; this method throws nothing.
+   * Starts handling a request without blocking. A small body is parsed on the calling thread; large
+   * bodies and blocking work go to the engine's bounded pools. This method does not throw: every
+   * failure, including overload, becomes an error {@link Response}.
    *
-   * @param reply called exactly once, on any thread, perhaps before this method returns; it must
-   *     not block and must not throw, and owes the response its {@link Response#release}
+   * @param reply called exactly once, on any thread, possibly before this method returns. It must
+   *     not block or throw, and must arrange for {@link Response#release} to be called
    */
   void handle(Request request, Consumer<Response> reply);
 }

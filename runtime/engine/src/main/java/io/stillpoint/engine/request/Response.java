@@ -4,29 +4,29 @@ import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
 
 /**
- * One response: the HTTP status and the JSON body, an error's included ({@code __type} and {@code
- * message} are in the body).
+ * A DynamoDB response, independent of its transport.
  *
- * @param status 200, 400, 500 or 503
- * @param body a JSON object
- * @param held what the engine still counts of its memory for the body; null for nothing. Whoever
- *     gets the response runs it once, on any thread, when the client has taken the body or never
- *     will.
+ * @param status the HTTP status: 200, 400, 500 or 503
+ * @param body a JSON object; for an error it contains {@code __type} and the message
+ * @param onRelease frees the memory reserved for the body; null if none is reserved
  */
-public record Response(int status, Bytes body, Runnable held) {
+public record Response(int status, Bytes body, Runnable onRelease) {
   public Response {
     Objects.requireNonNull(body, "body");
   }
 
-  /** A response whose body the engine does not count. */
+  /** Creates a response without a memory reservation. */
   public Response(int status, Bytes body) {
     this(status, body, null);
   }
 
-  /** Tells the engine that the body is gone. */
+  /**
+   * Frees the body's memory reservation. Call this once, on any thread, after sending or discarding
+   * the body.
+   */
   public void release() {
-    if (held != null) {
-      held.run();
+    if (onRelease != null) {
+      onRelease.run();
     }
   }
 }

@@ -1,4 +1,4 @@
-/** The engine's entrance: one DynamoDB request in, one response out, as JSON bytes. */
+/** The interface between a transport and the engine: requests and responses as JSON bytes. */
 @Export
 @Version("0.1.0")
 package io.stillpoint.engine.request;

@@ -7,7 +7,7 @@ import io.stillpoint.format.table.TableDefinition;
 import java.util.Map;
 
 /** Makes a transaction depend on a condition on an item, without changing the item. */
-public record CheckAction(Map<String, AttributeValue> key, Check precondition)
+public record CheckAction(Map<String, AttributeValue> key, Precondition precondition)
     implements ItemAction {
   @Override
   public Effect evaluate(TableDefinition table, StoredItem current) {

@@ -21,20 +21,20 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Commits whose end comes soon after the deadline, whatever the backend does. */
+/** Commits batches with a bounded wait, even if the backend ignores its deadline. */
 public final class Commits {
-  /** A backend ends a commit soon after its deadline; one that does not is not waited for. */
+  /** How long past the deadline to wait for the backend's own outcome. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
-  private static final CommitOutcome NOT_ANSWERED =
-      new CommitOutcome.Unknown("the backend has not answered a commit by its deadline");
+  private static final CommitOutcome TIMED_OUT =
+      new CommitOutcome.Unknown("The backend did not complete the commit by its deadline");
 
   private Commits() {}
 
   /**
-   * Commits and waits for the outcome; an end that cannot be waited for is unknown.
+   * Commits a batch and waits for the outcome. A timeout or interrupt yields an unknown outcome.
    *
-   * @throws StorageException as the stage of {@link StorageEngine#commit}
+   * @throws StorageException if {@link StorageEngine#commit} fails
    */
   public static CommitOutcome commit(StorageEngine storage, Batch batch, Deadline deadline) {
     try {
@@ -43,39 +43,39 @@ public final class Commits {
           .toCompletableFuture()
           .get(Math.max(0, deadline.remainingNanos()) + GRACE.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      return NOT_ANSWERED;
+      return TIMED_OUT;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new CommitOutcome.Unknown("the calling thread was interrupted during the commit");
+      return new CommitOutcome.Unknown("Interrupted while waiting for the commit");
     } catch (ExecutionException e) {
       throw failure(e.getCause());
     }
   }
 
   /**
-   * Commits for a caller that has no thread to wait on; an end that does not come is unknown.
+   * Commits a batch without waiting. A timeout yields an unknown outcome.
    *
-   * @return completes as the stage of {@link StorageEngine#commit}, or on a thread of the Java
-   *     platform's that must not be blocked
+   * @return a future that may complete on a backend thread or the JDK's timer thread; neither may
+   *     be blocked
    */
-  static CompletableFuture<CommitOutcome> submit(
+  static CompletableFuture<CommitOutcome> commitAsync(
       StorageEngine storage, Batch batch, Deadline deadline) {
     return storage
         .commit(batch, deadline)
         .toCompletableFuture()
         .copy()
         .completeOnTimeout(
-            NOT_ANSWERED,
+            TIMED_OUT,
             Math.max(0, deadline.remainingNanos()) + GRACE.toNanos(),
             TimeUnit.NANOSECONDS);
   }
 
   /**
-   * Whether an entry that was read will stay. A database may show what is not on its standbys yet;
-   * a batch that finds the entry is acknowledged when they have it.
+   * Returns whether an entry is confirmed durable. A database may expose a write before its
+   * standbys have it, but acknowledges a batch that checks the entry only once they do.
    *
-   * @throws StaleRevisionException if a table is no longer at its revision
-   * @throws StorageException as {@link #commit}
+   * @throws StaleRevisionException if a table's revision has changed
+   * @throws StorageException if the commit fails
    */
   public static boolean isDurable(
       StorageEngine storage,
@@ -92,20 +92,20 @@ public final class Commits {
     return outcome instanceof CommitOutcome.Applied;
   }
 
-  /** The error of a batch that was planned under a revision of before. */
+  /** Converts a stale outcome to an exception. */
   public static StaleRevisionException failure(CommitOutcome.Stale stale) {
     return new StaleRevisionException(
-        "the definition of table " + stale.table() + " changed", stale.revision());
+        "The definition of table " + stale.table() + " changed", stale.revision());
   }
 
-  /** What a stage failed with, ready to be thrown. */
+  /** Unwraps the failure of a stage as an unchecked exception. Rethrows an {@link Error}. */
   public static RuntimeException failure(Throwable cause) {
     Throwable failure = cause instanceof CompletionException ? cause.getCause() : cause;
     if (failure instanceof Error error) {
       throw error;
     }
-    return failure instanceof RuntimeException known
-        ? known
-        : new InternalException("a backend failed a commit: " + failure, failure);
+    return failure instanceof RuntimeException unchecked
+        ? unchecked
+        : new InternalException("The backend failed to commit: " + failure, failure);
   }
 }

@@ -7,7 +7,7 @@ import io.stillpoint.format.table.TableDefinition;
 import java.util.Map;
 
 /** Deletes an item. Deleting an item that does not exist succeeds. */
-public record DeleteAction(Map<String, AttributeValue> key, Check precondition)
+public record DeleteAction(Map<String, AttributeValue> key, Precondition precondition)
     implements ItemAction {
   @Override
   public Effect evaluate(TableDefinition table, StoredItem current) {

@@ -30,9 +30,9 @@ final class DirtyKeyContributor implements WriteContributor {
   }
 
   @Override
-  public void contribute(Plan plan) {
+  public void contribute(WritePlan plan) {
     Set<Change> added = new HashSet<>();
-    for (Plan.OwnedChange owned : plan.changes()) {
+    for (WritePlan.OwnedChange owned : plan.changes()) {
       TableHandle table = owned.table();
       if (table.definition().capturesDirtyKeys() && owned.change().kind() != Change.Kind.CHECK) {
         Change dirty =

@@ -32,8 +32,8 @@ final class IndexContributor implements WriteContributor {
   }
 
   @Override
-  public void contribute(Plan plan) {
-    for (Written write : plan.results()) {
+  public void contribute(WritePlan plan) {
+    for (WriteResult write : plan.results()) {
       TableDefinition table = write.table().definition();
       if (!table.indexes().isEmpty() && write.effect().kind() != Change.Kind.CHECK) {
         IndexEntries.changes(

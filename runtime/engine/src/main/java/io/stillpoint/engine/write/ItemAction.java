@@ -26,7 +26,7 @@ public sealed interface ItemAction permits PutAction, UpdateAction, DeleteAction
   Map<String, AttributeValue> key();
 
   /** Returns the condition that the stored item must meet. */
-  Check precondition();
+  Precondition precondition();
 
   /**
    * Validates this action against a table's schema.

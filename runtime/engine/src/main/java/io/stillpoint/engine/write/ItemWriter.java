@@ -29,12 +29,13 @@ public final class ItemWriter {
    *
    * @param unprocessed the actions that were not applied and can be retried
    */
-  public record BatchResult(TableRef table, List<Written> applied, List<ItemAction> unprocessed) {}
+  public record BatchResult(
+      TableRef table, List<WriteResult> applied, List<ItemAction> unprocessed) {}
 
   private final TableAccess access;
-  private final BatchWriter committer;
+  private final WriteCommitter committer;
 
-  public ItemWriter(TableAccess access, BatchWriter committer) {
+  public ItemWriter(TableAccess access, WriteCommitter committer) {
     this.access = access;
     this.committer = committer;
   }
@@ -48,9 +49,9 @@ public final class ItemWriter {
    * @throws StorageException if the backend fails; after {@link OutcomeUnknownException} the write
    *     may have been applied
    */
-  public Written write(
+  public WriteResult write(
       String account, TableRef ref, ItemAction action, boolean wantsOld, Deadline deadline) {
-    return access.on(
+    return access.withTable(
         account,
         ref,
         deadline,
@@ -68,12 +69,12 @@ public final class ItemWriter {
    *     {@link StaleRevisionException}, nothing was written and the caller falls back to {@link
    *     #write}
    */
-  public CompletionStage<Written> tryWriteAsync(
+  public CompletionStage<WriteResult> tryWriteAsync(
       String account, TableRef ref, ItemAction action, Deadline deadline, Executor blocking) {
     if (!action.isBlind()) {
       return null;
     }
-    return access.begin(
+    return access.tryWithTableAsync(
         account,
         ref,
         (table, storage) -> {
@@ -83,7 +84,7 @@ public final class ItemWriter {
             return null;
           }
           ItemWrite write = ItemWrite.validated(table, action, Context.SINGLE, false);
-          return committer.submit(storage, write, deadline, blocking);
+          return committer.tryWriteAsync(storage, write, deadline, blocking);
         });
   }
 
@@ -97,7 +98,7 @@ public final class ItemWriter {
   public List<BatchResult> writeBatch(
       String account, List<TableBatch> batches, boolean wantsOld, Deadline deadline) {
     for (TableBatch batch : batches) {
-      access.check(
+      access.validate(
           account, batch.table(), deadline, table -> validate(table, batch.actions(), wantsOld));
     }
     List<BatchResult> results = new ArrayList<>();
@@ -127,9 +128,9 @@ public final class ItemWriter {
       Deadline deadline) {
     RuntimeException failure = null;
     try {
-      TableAccess.OnTable<List<Written>> write =
+      TableAccess.Callback<List<WriteResult>> write =
           (table, storage) -> commit(storage, validate(table, actions, wantsOld), deadline);
-      result.applied().addAll(access.on(account, result.table(), deadline, write));
+      result.applied().addAll(access.withTable(account, result.table(), deadline, write));
     } catch (LimitExceededException | UnsupportedException e) {
       if (actions.size() == 1) {
         throw e;
@@ -138,7 +139,7 @@ public final class ItemWriter {
         failure = writeGroup(account, List.of(action), wantsOld, result, deadline);
       }
     } catch (TransientException | ServiceException e) {
-      if (e instanceof ServiceException error && !error.isTransient()) {
+      if (e instanceof ServiceException error && !error.isRetryable()) {
         throw e;
       }
       result.unprocessed().addAll(actions);
@@ -157,10 +158,11 @@ public final class ItemWriter {
     return writes;
   }
 
-  private List<Written> commit(StorageEngine storage, List<ItemWrite> writes, Deadline deadline) {
+  private List<WriteResult> commit(
+      StorageEngine storage, List<ItemWrite> writes, Deadline deadline) {
     try {
       return committer.write(storage, writes, null, deadline);
-    } catch (RefusedException e) {
+    } catch (ActionsFailedException e) {
       throw e.first();
     }
   }

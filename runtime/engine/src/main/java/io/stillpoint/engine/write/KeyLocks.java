@@ -8,84 +8,79 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lines up this server's writers of one key, so that they do not race each other into mismatches.
- * Correctness never depends on it: another server takes other locks, and the batch's expectations
- * decide.
+ * Serializes this server's writes to each key, to reduce conflicts. Correctness does not depend on
+ * these locks: the batch's expectations detect conflicts, including those with other servers.
  *
- * <p>Keys are spread over fair locks. Writers that read first hold theirs alone; blind writers,
- * whom no one can make plan again, share, yet queue behind those that wait, so that a stream of
- * blind puts cannot starve an update of the same key. No thread owns a lock: a write whose commit
- * is answered later gives its own back on the thread that answers it.
+ * <p>Keys are hashed to fair, striped locks. A read-modify-write takes its lock exclusively. Blind
+ * writes share the lock but queue behind waiters, so that a stream of puts cannot starve an update.
+ * The locks are semaphores because an asynchronous commit releases its lock on another thread.
  */
 final class KeyLocks {
-  // Two busy keys that share a stripe wait for each other's commit: many more stripes than threads.
+  // Far more stripes than threads, because keys on one stripe wait for each other's commits.
   private static final int STRIPES = 4096;
 
-  /** All there are, so that whoever has them is alone. */
-  private static final int ALONE = Integer.MAX_VALUE;
+  /** An exclusive lock takes all permits of its stripe; a shared lock takes one. */
+  private static final int EXCLUSIVE = Integer.MAX_VALUE;
 
   private final Semaphore[] stripes = new Semaphore[STRIPES];
 
   KeyLocks() {
     for (int i = 0; i < STRIPES; i++) {
-      stripes[i] = new Semaphore(ALONE, true);
+      stripes[i] = new Semaphore(EXCLUSIVE, true);
     }
   }
 
-  /** Locks that a write holds. Closed once, by any thread. */
+  /** The locks held by one write. Any thread may close it, once. */
   static final class Held implements AutoCloseable {
     private final Semaphore[] locks;
     private final int permits;
-    private int taken;
+    private int acquired;
 
     private Held(int locks, int permits) {
       this.locks = new Semaphore[locks];
       this.permits = permits;
     }
 
-    /** Queues for a lock, at most so long; says whether it is held now. */
-    private boolean take(Semaphore lock, long nanos) throws InterruptedException {
-      // Unlike tryAcquire(), this one keeps the queue's order even when its time is up.
+    /** Acquires a lock, or returns false on timeout. */
+    private boolean tryAcquire(Semaphore lock, long nanos) throws InterruptedException {
+      // The timed tryAcquire respects fairness even with a zero timeout; the untimed one does not.
       if (!lock.tryAcquire(permits, Math.max(0, nanos), TimeUnit.NANOSECONDS)) {
         return false;
       }
-      locks[taken++] = lock;
+      locks[acquired++] = lock;
       return true;
     }
 
     @Override
     public void close() {
-      while (taken > 0) {
-        locks[--taken].release(permits);
+      while (acquired > 0) {
+        locks[--acquired].release(permits);
       }
     }
   }
 
   /**
-   * Takes the locks of all keys, always in the same order, so that no two callers wait for each
-   * other.
+   * Locks all keys, in stripe order to avoid deadlock.
    *
-   * @param shared whether other blind writers may hold them too
-   * @throws TransientException if they are not free by the deadline, or the thread is interrupted;
-   *     none is held then
+   * @param shared whether other blind writes may hold the locks at the same time
+   * @throws TransientException on timeout or interrupt; no lock is held then
    */
   Held lock(Collection<ReadKey> keys, boolean shared, Deadline deadline) {
-    int[] numbers =
+    int[] indexes =
         keys.size() == 1
             ? new int[] {stripe(keys.iterator().next())}
             : keys.stream().mapToInt(KeyLocks::stripe).sorted().distinct().toArray();
-    Held held = new Held(numbers.length, shared ? 1 : ALONE);
+    Held held = new Held(indexes.length, shared ? 1 : EXCLUSIVE);
     try {
-      for (int number : numbers) {
-        if (!held.take(stripes[number], deadline.remainingNanos())) {
+      for (int index : indexes) {
+        if (!held.tryAcquire(stripes[index], deadline.remainingNanos())) {
           throw new TransientException(
-              "Other writers of the same item kept it busy for too long. Nothing was written; try"
-                  + " again.");
+              "Timed out waiting for other writes to the same item. Nothing was written; try again.");
         }
       }
-      Held taken = held;
+      Held acquired = held;
       held = null;
-      return taken;
+      return acquired;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new TransientException("The server is stopping. Nothing was written.", e);
@@ -97,14 +92,14 @@ final class KeyLocks {
   }
 
   /**
-   * Takes a blind writer's lock of one key without waiting.
+   * Takes the shared lock of one key without waiting.
    *
-   * @return null if somebody holds it alone or waits for it
+   * @return null if the lock is held exclusively or has waiters
    */
   Held tryLockShared(ReadKey key) {
     Held held = new Held(1, 1);
     try {
-      return held.take(stripes[stripe(key)], 0) ? held : null;
+      return held.tryAcquire(stripes[stripe(key)], 0) ? held : null;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return null;

@@ -11,7 +11,7 @@ import io.stillpoint.format.table.TableDefinition;
 import java.util.Map;
 
 /** Creates or replaces an item. */
-public record PutAction(StoredItem item, Check precondition) implements ItemAction {
+public record PutAction(StoredItem item, Precondition precondition) implements ItemAction {
   @Override
   public Map<String, AttributeValue> key() {
     return item.attributes();

@@ -20,7 +20,7 @@ final class TokenContributor implements WriteContributor {
   }
 
   @Override
-  public void contribute(Plan plan) {
+  public void contribute(WritePlan plan) {
     if (plan.token() != null) {
       plan.token().addTo(plan);
     }

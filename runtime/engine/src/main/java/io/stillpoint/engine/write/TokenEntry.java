@@ -8,17 +8,17 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * An entry of TOKENS: that a TransactWriteItems with a client request token was applied. It is
- * written in the transaction's own batch, so there is a token exactly where there is its effect.
+ * The stored form of an idempotency token. It commits in the transaction's own batch, so its
+ * presence proves that the transaction was applied.
  *
- * <p>Key: account, token. Value: format byte 1, the 32 bytes of the request's digest, the time in
- * milliseconds as eight bytes.
+ * <p>The key is the account and the token. The value is the format byte 1, the 32-byte digest, and
+ * the time in epoch milliseconds as 8 big-endian bytes.
  *
- * @param digest what the token stands for: SHA-256 of the canonical request
+ * @param digest SHA-256 of the canonical request
  * @param time when the transaction was planned
  */
 record TokenEntry(Bytes digest, Instant time) {
-  /** How long a token is remembered (DynamoDB API, TransactWriteItems, ClientRequestToken). */
+  /** How long a token is valid (API Reference, TransactWriteItems, ClientRequestToken). */
   static final Duration LIFETIME = Duration.ofMinutes(10);
 
   private static final byte FORMAT = 1;
@@ -27,7 +27,8 @@ record TokenEntry(Bytes digest, Instant time) {
 
   TokenEntry {
     if (digest.length() != DIGEST_LENGTH) {
-      throw new IllegalArgumentException("a digest has 32 bytes, not " + digest.length());
+      throw new IllegalArgumentException(
+          "A request digest must have 32 bytes, but has " + digest.length());
     }
   }
 
@@ -36,18 +37,20 @@ record TokenEntry(Bytes digest, Instant time) {
   }
 
   /**
-   * @throws IllegalArgumentException if the value is none
+   * Decodes an entry.
+   *
+   * @throws IllegalArgumentException if its value is malformed
    */
-  static TokenEntry read(Entry entry) {
+  static TokenEntry decode(Entry entry) {
     Bytes value = entry.value();
     if (value.length() != LENGTH || value.at(0) != FORMAT) {
-      throw new IllegalArgumentException("not a token of format " + FORMAT + ": " + value);
+      throw new IllegalArgumentException("Stored token is not in format " + FORMAT + ": " + value);
     }
     long millis = ByteBuffer.wrap(value.array()).getLong(1 + DIGEST_LENGTH);
     return new TokenEntry(value.slice(1, 1 + DIGEST_LENGTH), Instant.ofEpochMilli(millis));
   }
 
-  Bytes value() {
+  Bytes encode() {
     return Bytes.wrap(
         ByteBuffer.allocate(LENGTH)
             .put(FORMAT)
@@ -56,7 +59,7 @@ record TokenEntry(Bytes digest, Instant time) {
             .array());
   }
 
-  boolean isOver(Instant now) {
+  boolean isExpired(Instant now) {
     return !now.isBefore(time.plus(LIFETIME));
   }
 }

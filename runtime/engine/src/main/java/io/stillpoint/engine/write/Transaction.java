@@ -28,7 +28,7 @@ public record Transaction(List<Step> steps, String token, Bytes digest, boolean 
    * @param items one result per step. After a replay both images are the item as it is now, and the
    *     list is empty unless old images were requested
    */
-  public record Result(boolean replayed, List<Written> items) {}
+  public record Result(boolean replayed, List<WriteResult> items) {}
 
   /** Returns the distinct tables, in request order. */
   public List<TableRef> tables() {

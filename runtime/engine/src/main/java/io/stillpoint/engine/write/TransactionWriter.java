@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 /** Executes write transactions, each as one batch on one instance. Thread-safe. */
 public final class TransactionWriter {
   private final TableAccess access;
-  private final BatchWriter committer;
-  private final TokenSweep sweeper;
+  private final WriteCommitter committer;
+  private final TokenSweeper sweeper;
   private final TransactionAffinity affinity;
   private final InstantSource clock;
 
@@ -39,8 +39,8 @@ public final class TransactionWriter {
    */
   public TransactionWriter(
       TableAccess access,
-      BatchWriter committer,
-      TokenSweep sweeper,
+      WriteCommitter committer,
+      TokenSweeper sweeper,
       TransactionAffinity affinity,
       InstantSource clock) {
     this.access = access;
@@ -61,7 +61,7 @@ public final class TransactionWriter {
    *     transaction may have been applied
    */
   public Transaction.Result write(String account, Transaction transaction, Deadline deadline) {
-    return access.onAll(
+    return access.withTables(
         account,
         transaction.tables(),
         deadline,
@@ -89,13 +89,13 @@ public final class TransactionWriter {
       return commit(writes, null, storage, deadline);
     }
     Instant now = Instant.ofEpochMilli(clock.millis());
-    TokenGuard token =
-        new TokenGuard(account, transaction.token(), transaction.digest(), modified, now);
+    IdempotencyGuard token =
+        new IdempotencyGuard(account, transaction.token(), transaction.digest(), modified, now);
     try {
-      token.look(storage, deadline);
-      modified.forEach(table -> sweeper.remember(account, table.definition().name()));
+      token.requireUnused(storage, deadline);
+      modified.forEach(table -> sweeper.track(account, table.definition().name()));
       return commit(writes, token, storage, deadline);
-    } catch (TokenGuard.AppliedBeforeException e) {
+    } catch (IdempotencyGuard.AlreadyAppliedException e) {
       token.requireDurable(storage, deadline);
       return new Transaction.Result(
           true, transaction.wantsOld() ? readCurrent(writes, storage, deadline) : List.of());
@@ -121,16 +121,16 @@ public final class TransactionWriter {
   }
 
   private Transaction.Result commit(
-      List<ItemWrite> writes, TokenGuard token, StorageEngine storage, Deadline deadline) {
+      List<ItemWrite> writes, IdempotencyGuard token, StorageEngine storage, Deadline deadline) {
     try {
       return new Transaction.Result(false, committer.write(storage, writes, token, deadline));
-    } catch (RefusedException e) {
+    } catch (ActionsFailedException e) {
       if (token != null) {
         // The conditions may have failed because a concurrent retry of this request was applied.
-        token.look(storage, deadline);
+        token.requireUnused(storage, deadline);
       }
       throw canceled(e.errors(), writes.size());
-    } catch (ContendedException e) {
+    } catch (WriteConflictException e) {
       throw TransactionCanceledException.of(
           writes.size(), i -> e.involves(i) ? Reason.CONFLICT : Reason.NONE);
     }
@@ -146,14 +146,14 @@ public final class TransactionWriter {
         .orElseGet(() -> TransactionCanceledException.of(steps, i -> Reason.of(errors.get(i))));
   }
 
-  private static List<Written> readCurrent(
+  private static List<WriteResult> readCurrent(
       List<ItemWrite> writes, StorageEngine storage, Deadline deadline) {
-    Iterator<Entry> entries = BatchWriter.read(storage, writes, deadline).iterator();
-    List<Written> results = new ArrayList<>();
+    Iterator<Entry> entries = WriteCommitter.read(storage, writes, deadline).iterator();
+    List<WriteResult> results = new ArrayList<>();
     for (ItemWrite write : writes) {
       StoredItem item = StoredItem.of(entries.next());
       Effect unchanged = new Effect(Change.Kind.CHECK, item, null);
-      results.add(new Written(write.table(), write.key(), item, unchanged));
+      results.add(new WriteResult(write.table(), write.key(), item, unchanged));
     }
     return results;
   }

@@ -22,7 +22,7 @@ import java.util.Map;
  * @param program the bound update expression; null only creates a missing item from its key
  */
 public record UpdateAction(
-    Map<String, AttributeValue> key, UpdateProgram program, Check precondition)
+    Map<String, AttributeValue> key, UpdateProgram program, Precondition precondition)
     implements ItemAction {
   /** DynamoDB's message for an update that makes an item too large. */
   public static final String TOO_LARGE =

@@ -43,11 +43,11 @@ interface WriteContributor {
     return false;
   }
 
-  /** Returns the owner of a stored entry: the key that was passed to {@link Plan#add}. */
+  /** Returns the owner of a stored entry: the key that was passed to {@link WritePlan#add}. */
   default EntryKey ownerOf(Entry entry) {
     return entry.key();
   }
 
   /** Adds the derived changes to a plan. Runs once per attempt and must not block. */
-  void contribute(Plan plan);
+  void contribute(WritePlan plan);
 }

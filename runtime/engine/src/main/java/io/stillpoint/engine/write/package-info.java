@@ -1,5 +1,7 @@
 /**
- * The write planner: item operations become conditional batches, planned again when another writer
- * was faster, never sent again when their outcome is not known (STORAGE-CONTRACT, "Calls").
+ * Typed write executors. {@link ItemWriter} and {@link TransactionWriter} take {@link ItemAction}s
+ * and know nothing of the request or response format. Both commit through {@link WriteCommitter},
+ * which includes the changes that the {@link WriteContributors} derive. See
+ * docs/internals/write-path.md.
  */
 package io.stillpoint.engine.write;

@@ -102,7 +102,7 @@ class BackfillJobHandlerTest {
     for (int i = 0; i < ITEMS; i++) {
       StoredItem image = StoredItem.of(Map.of("id", AttributeValue.s("id-" + i)));
       EntryKey key = ItemEntry.key(id, image.attributes());
-      items.add(new Entry(key, WriteId.fresh(), image.stored(key)));
+      items.add(new Entry(key, WriteId.fresh(), image.entryValue(key)));
     }
     far.storage().load(stored.at(), Spaces.ITEMS, items, TestEngine.deadline());
     stop();

@@ -25,8 +25,8 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.index.IndexEntries;
 import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.engine.testing.DeterministicScheduler;
 import io.stillpoint.engine.testing.TestBackend;
-import io.stillpoint.engine.testing.Turns;
 import io.stillpoint.engine.write.Commits;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
@@ -140,7 +140,7 @@ class IndexBackfillTest {
   /** One interleaving. */
   private static final class Run {
     private final Random random;
-    private final Turns turns;
+    private final DeterministicScheduler turns;
     private final StorageEngine backend = sqlite.storage();
     private final StorageEngine storage;
     private final BackendDirectory backends = new BackendDirectory(true);
@@ -153,7 +153,7 @@ class IndexBackfillTest {
      */
     Run(long seed, UnaryOperator<Batch> sabotage) {
       random = new Random(seed);
-      turns = new Turns(new Random(seed));
+      turns = new DeterministicScheduler(new Random(seed));
       storage = interleaved(sabotage == null ? this::atCurrentRevision : sabotage);
       Map<String, Object> properties =
           Map.of(
@@ -265,7 +265,7 @@ class IndexBackfillTest {
           deletes
               ? Change.delete(table, Spaces.ITEMS, key, Expectation.unchanged(old))
               : Change.put(
-                  table, Spaces.ITEMS, key, Expectation.unchanged(old), image.stored(key)));
+                  table, Spaces.ITEMS, key, Expectation.unchanged(old), image.entryValue(key)));
       IndexEntries.changes(
           definition, key, old == null ? null : attributes(old), image, writeId, changes::add);
       Commits.commit(engine, new Batch(writeId, List.of(stored.at()), changes), deadline());

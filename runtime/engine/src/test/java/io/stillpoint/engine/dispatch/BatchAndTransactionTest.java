@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The batch and transaction operations through the engine's entrance. */
+/** Tests the batch and transaction operations through the request handler. */
 @Tag("DDB-4")
 class BatchAndTransactionTest {
   private final AtomicReference<Instant> now =
@@ -48,11 +48,11 @@ class BatchAndTransactionTest {
   }
 
   /**
-   * Twelve items of 300 KB are in every limit of the service, but each is written 21 times here,
-   * which is more than SQLite takes as one batch.
+   * Twelve 300 KB items are within DynamoDB's limits, but with 20 indexes they exceed SQLite's
+   * batch limit.
    */
   @Test
-  void whatIsTooMuchForOneBatchWithItsIndexEntriesIsRefusedOrDoneOneByOne() {
+  void rejectsOversizedTransactionButSplitsOversizedBatch() {
     server.create(
         "wide",
         false,
@@ -67,23 +67,23 @@ class BatchAndTransactionTest {
             .mapToObj(i -> "{'h':{'S':'" + i + "'},'v':{'S':'" + "x".repeat(300_000) + "'}}")
             .toList();
     assertEquals(
-        "ValidationException: The request takes a batch of more than 67108864 bytes, which is the"
-            + " most for the table's instance: an item counts once more for each index that has"
-            + " it. Write fewer items at once.",
+        "ValidationException: The request needs a batch of more than 67108864 bytes, "
+            + "the limit of the table's instance. Each index entry counts toward the limit. "
+            + "Write fewer items at once.",
         server.fails(
             "TransactWriteItems",
             items.stream()
                 .map(item -> "{'Put':{'TableName':'wide','Item':" + item + "}}")
                 .collect(Collectors.joining(",", "{'TransactItems':[", "]}"))));
     assertTrue(server.ok("Scan", "{'TableName':'wide','Select':'COUNT'}").contains("'Count':0"));
-    // Some come back as unprocessed where a busy machine has no time for 75 MB.
-    String answer =
+    // A busy machine may not write all 75 MB in time, which leaves some items unprocessed.
+    String response =
         server.ok(
             "BatchWriteItem",
             items.stream()
                 .map(item -> "{'PutRequest':{'Item':" + item + "}}")
                 .collect(Collectors.joining(",", "{'RequestItems':{'wide':[", "]}}")));
-    assertTrue(answer.startsWith("{'UnprocessedItems':{"), answer);
+    assertTrue(response.startsWith("{'UnprocessedItems':{"), response);
     assertFalse(server.ok("Scan", "{'TableName':'wide','Select':'COUNT'}").contains("'Count':0"));
   }
 
@@ -109,7 +109,7 @@ class BatchAndTransactionTest {
 
   @Test
   @Tag("DDB-9")
-  void aBatchThatDoesNotFitItsTablesWritesNothing() {
+  void invalidBatchWritesNothing() {
     assertEquals(
         "ValidationException: Provided list of item keys contains duplicates",
         server.fails(
@@ -136,11 +136,11 @@ class BatchAndTransactionTest {
       server.ok(
           "PutItem", "{'TableName':'tab','Item':{'h':{'S':'k" + i + "'},'p':{'S':'" + big + "'}}}");
     }
-    String answer =
+    String response =
         server.ok(
             "BatchGetItem",
             "{'RequestItems':{'tab':{'Keys':[" + keys + "],'ConsistentRead':true}}}");
-    String unprocessed = answer.substring(answer.indexOf("'UnprocessedKeys'"));
+    String unprocessed = response.substring(response.indexOf("'UnprocessedKeys'"));
     assertEquals(
         "'UnprocessedKeys':{'tab':{'Keys':["
             + IntStream.range(42, 50)
@@ -151,7 +151,7 @@ class BatchAndTransactionTest {
   }
 
   @Test
-  void aTransactionIsAppliedWholeOverItsTables() {
+  void appliesTransactionAcrossTables() {
     server.ok("PutItem", "{'TableName':'tab','Item':{'h':{'S':'n'},'v':{'N':'1'}}}");
     server.ok("PutItem", "{'TableName':'tab','Item':{'h':{'S':'d'}}}");
     assertEquals(
@@ -181,7 +181,7 @@ class BatchAndTransactionTest {
   }
 
   @Test
-  void aTransactionLeavesOutAnItemOfWhichNothingIsShown() {
+  void transactGetOmitsItemWithEmptyProjection() {
     server.ok("PutItem", "{'TableName':'tab','Item':{'h':{'S':'a'}}}");
     String get = "'Key':{'h':{'S':'a'}},'ProjectionExpression':'v'";
     assertEquals(
@@ -195,9 +195,9 @@ class BatchAndTransactionTest {
   }
 
   @Test
-  void reasonsOfACancelledTransactionAreInOrder() {
+  void reportsCancellationReasonsInOrder() {
     server.ok("PutItem", "{'TableName':'tab','Item':{'h':{'S':'a'},'v':{'S':'text'}}}");
-    Client.Answer answer =
+    Client.Reply response =
         server.send(
             "TransactWriteItems",
             "{'TransactItems':["
@@ -207,14 +207,14 @@ class BatchAndTransactionTest {
                 + "'ReturnValuesOnConditionCheckFailure':'ALL_OLD'}},"
                 + "{'ConditionCheck':{'TableName':'tab','Key':{'h':{'S':'b'}},"
                 + "'ConditionExpression':'attribute_exists(h)'}}]}");
-    assertEquals(400, answer.status());
-    assertEquals("TransactionCanceledException", answer.type());
+    assertEquals(400, response.status());
+    assertEquals("TransactionCanceledException", response.type());
     assertEquals(
         "Transaction cancelled, please refer cancellation reasons for specific reasons"
             + " [None, ConditionalCheckFailed, ConditionalCheckFailed]",
-        answer.message());
+        response.message());
     assertTrue(
-        answer
+        response
             .text()
             .replace('"', '\'')
             .endsWith(
@@ -223,7 +223,7 @@ class BatchAndTransactionTest {
                     + "'Message':'The conditional request failed'},"
                     + "{'Code':'ConditionalCheckFailed',"
                     + "'Message':'The conditional request failed'}]}"),
-        answer.text());
+        response.text());
     assertEquals("{}", get("new"));
     assertEquals(
         "ValidationException: Transaction request cannot include multiple operations on one item",
@@ -241,7 +241,7 @@ class BatchAndTransactionTest {
   }
 
   @Test
-  void aTokenAppliesItsRequestOnceForTenMinutes() {
+  void deduplicatesByTokenForTenMinutes() {
     String add =
         "{'ClientRequestToken':'tok','TransactItems':[{'Update':{'TableName':'tab',"
             + "'Key':{'h':{'S':'a'}},'UpdateExpression':'ADD v :o',"
@@ -263,20 +263,20 @@ class BatchAndTransactionTest {
   }
 
   @Test
-  void oldTokensAreSwept() {
+  void sweepsExpiredTokens() {
     String put =
         "{'ClientRequestToken':'%s','TransactItems':[{'Put':{'TableName':'tab',"
             + "'Item':{'h':{'S':'a'}}}}]}";
     server.ok("TransactWriteItems", put.formatted("one"));
     now.set(now.get().plus(Duration.ofMinutes(9)));
     server.ok("TransactWriteItems", put.formatted("two"));
-    server.engine().tokens().sweep();
+    server.engine().tokenSweeper().sweep();
     assertEquals(2, tokens());
     now.set(now.get().plus(Duration.ofMinutes(1)));
-    server.engine().tokens().sweep();
+    server.engine().tokenSweeper().sweep();
     assertEquals(1, tokens());
     now.set(now.get().plus(Duration.ofMinutes(9)));
-    server.engine().tokens().sweep();
+    server.engine().tokenSweeper().sweep();
     assertEquals(0, tokens());
   }
 
@@ -291,13 +291,13 @@ class BatchAndTransactionTest {
   }
 
   @Test
-  void aTransactionOverInstancesIsRefusedByName() {
+  void rejectsTransactionAcrossInstances() {
     Sqlite other = Sqlite.inMemory();
     server.addInstance("other", other.storage(), 64);
     server.create("other", other.storage(), "far", false);
     assertEquals(
-        "ValidationException: A transaction's tables must lie on one backend instance, but 'tab' is"
-            + " on 'local', 'far' is on 'other'. Nothing was written.",
+        "ValidationException: A transaction's tables must be on one backend instance, "
+            + "but 'tab' is on 'local', 'far' is on 'other'. Nothing was written.",
         server.fails(
             "TransactWriteItems",
             "{'TransactItems':[{'Put':{'TableName':'tab','Item':{'h':{'S':'a'}}}},"
@@ -307,7 +307,7 @@ class BatchAndTransactionTest {
   }
 
   @Test
-  void whatIsOnAnInstanceThatIsAwayComesBackUnprocessed() {
+  void leavesItemsOfUnavailableInstanceUnprocessed() {
     Sqlite other = Sqlite.inMemory();
     server.addInstance("other", other.storage(), 64);
     server.create("other", other.storage(), "far", false);
@@ -325,7 +325,7 @@ class BatchAndTransactionTest {
 
   @Test
   @Tag("DDB-9")
-  void aTransactionOfMoreThanFourMegabytesIsRefused() {
+  void rejectsTransactionOverFourMegabytes() {
     String big = "x".repeat(390 * 1024);
     String puts =
         IntStream.range(0, 11)
@@ -342,24 +342,24 @@ class BatchAndTransactionTest {
         server.fails("TransactWriteItems", "{'TransactItems':[" + puts + "]}"));
     assertEquals("{}", get("0"));
 
-    // What counts is what is sent, not what is there; and what is read.
+    // The limit applies to the bytes sent or read, not to the stored items that are updated.
     for (int i = 0; i < 11; i++) {
       server.ok(
           "PutItem", "{'TableName':'tab','Item':{'h':{'S':'" + i + "'},'p':{'S':'" + big + "'}}}");
     }
     server.ok(
         "TransactWriteItems",
-        each(
+        transactionOf(
             "'Update':{'TableName':'tab','Key':{'h':{'S':'%d'}},'UpdateExpression':'ADD v :o',"
                 + "'ExpressionAttributeValues':{':o':{'N':'1'}}}"));
-    String gets = each("'Get':{'TableName':'tab','Key':{'h':{'S':'%d'}}}");
+    String gets = transactionOf("'Get':{'TableName':'tab','Key':{'h':{'S':'%d'}}}");
     assertEquals(
         "ValidationException: Payload in response is too large.",
         server.fails("TransactGetItems", gets));
   }
 
-  /** A transaction of one action for each of eleven items. */
-  private static String each(String action) {
+  /** Builds a transaction with one action for each of eleven items. */
+  private static String transactionOf(String action) {
     return IntStream.range(0, 11)
         .mapToObj(i -> "{" + action.formatted(i) + "}")
         .collect(Collectors.joining(",", "{'TransactItems':[", "]}"));
@@ -367,12 +367,12 @@ class BatchAndTransactionTest {
 
   @Test
   @Tag("DDB-9")
-  void onlyTheFirstActionThatDoesNotFitItsTableIsNamed() {
-    String refused =
+  void reportsOnlyFirstInvalidAction() {
+    String prefix =
         "TransactionCanceledException: Transaction cancelled, please refer cancellation reasons for"
             + " specific reasons ";
     assertEquals(
-        refused + "[None, ValidationError, None, None]",
+        prefix + "[None, ValidationError, None, None]",
         server.fails(
             "TransactWriteItems",
             "{'TransactItems':[{'Put':{'TableName':'tab','Item':{'h':{'S':'a'}}}},"
@@ -381,7 +381,7 @@ class BatchAndTransactionTest {
                 + "{'ConditionCheck':{'TableName':'tab','Key':{'h':{'S':'b'}},"
                 + "'ConditionExpression':'attribute_exists(h)'}}]}"));
     assertEquals(
-        refused + "[ValidationError, None]",
+        prefix + "[ValidationError, None]",
         server.fails(
             "TransactGetItems",
             "{'TransactItems':[{'Get':{'TableName':'tab','Key':{'h':{'N':'7'}}}},"

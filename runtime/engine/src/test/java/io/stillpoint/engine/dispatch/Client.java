@@ -13,12 +13,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Sends requests to the engine's entrance: JSON in, JSON out, single quotes for double ones. */
+/** Sends JSON requests to a request handler. Bodies use single quotes in place of double quotes. */
 public record Client(RequestHandler handler) {
   static final Caller CALLER = new Caller(Caller.DEFAULT_ACCOUNT, "engine.test:8000");
 
-  /** A request's answer: status and JSON. */
-  public record Answer(int status, Json.Obj body, String text) {
+  /** A response with its parsed and raw body. */
+  public record Reply(int status, Json.Obj body, String text) {
     public String type() {
       String type = ((Json.Str) body.get("__type")).value();
       return type.substring(type.indexOf('#') + 1);
@@ -30,7 +30,7 @@ public record Client(RequestHandler handler) {
     }
   }
 
-  public Answer send(String operation, String body) {
+  public Reply send(String operation, String body) {
     CompletableFuture<Response> reply = new CompletableFuture<>();
     handler.handle(
         new Request(
@@ -39,27 +39,27 @@ public record Client(RequestHandler handler) {
     try {
       Response response = reply.get(30, TimeUnit.SECONDS);
       response.release();
-      return new Answer(response.status(), Parsed.json(response.body()), response.body().utf8());
+      return new Reply(response.status(), Parsed.json(response.body()), response.body().utf8());
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       throw new AssertionError("no reply within 30 s to " + operation + " " + body, e);
     }
   }
 
-  /** Sends a request that must succeed; its JSON. */
+  /** Sends a request that must succeed and returns the response body. */
   public String ok(String operation, String body) {
-    Answer answer = send(operation, body);
-    if (answer.status() != 200) {
-      throw new AssertionError(operation + " " + body + ": " + answer.text());
+    Reply response = send(operation, body);
+    if (response.status() != 200) {
+      throw new AssertionError(operation + " " + body + ": " + response.text());
     }
-    return answer.text().replace('"', '\'');
+    return response.text().replace('"', '\'');
   }
 
-  /** Sends a request that must fail; {@code Type: message}. */
+  /** Sends a request that must fail and returns {@code Type: message}. */
   public String fails(String operation, String body) {
-    Answer answer = send(operation, body);
-    if (answer.status() == 200) {
-      throw new AssertionError(operation + " " + body + ": " + answer.text());
+    Reply response = send(operation, body);
+    if (response.status() == 200) {
+      throw new AssertionError(operation + " " + body + ": " + response.text());
     }
-    return answer.type() + ": " + answer.message();
+    return response.type() + ": " + response.message();
   }
 }

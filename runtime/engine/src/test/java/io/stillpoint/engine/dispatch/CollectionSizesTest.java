@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What writes pay for ReturnItemCollectionMetrics where a collection is large. */
+/** Tests that measuring a large item collection adds only bounded time to a write. */
 @Tag("DDB-2")
 class CollectionSizesTest {
   private static final String PUT =
@@ -48,27 +48,27 @@ class CollectionSizesTest {
   }
 
   @Test
-  void aSumThatDoesNotComeIsLeftOutAndNotAskedForAgainAtOnce() {
-    List<Long> granted = new ArrayList<>();
+  void omitsFailedEstimateAndDoesNotRetryImmediately() {
+    List<Long> timeouts = new ArrayList<>();
     storage.beforeRange =
         (real, deadline) -> {
-          granted.add(deadline.remainingNanos());
-          throw new TransientException("planted: the collection is too large for the time left");
+          timeouts.add(deadline.remainingNanos());
+          throw new TransientException("injected: measuring the collection timed out");
         };
     for (int write = 0; write < 3; write++) {
       assertEquals(
           "{'ItemCollectionMetrics':{'ItemCollectionKey':{'h':{'S':'a'}}}}",
           server.ok("PutItem", PUT));
     }
-    assertEquals(1, granted.size(), "sums that three writes began");
+    assertEquals(1, timeouts.size(), "measurements started by three writes");
     assertTrue(
-        granted.get(0) <= TimeUnit.SECONDS.toNanos(1),
-        "of the request's 5 s the sum was granted " + granted.get(0) + " ns");
+        timeouts.get(0) <= TimeUnit.SECONDS.toNanos(1),
+        "the measurement's timeout was " + timeouts.get(0) + " ns");
   }
 
   @Test
   @Tag("DDB-4")
-  void aBatchWritesAllItsTablesBeforeItAddsSizesUp() {
+  void batchWritesAllTablesBeforeMeasuring() {
     List<Integer> written = new ArrayList<>();
     storage.beforeRange = (real, deadline) -> written.add(storage.commits.get());
     String put = "[{'PutRequest':{'Item':{'h':{'S':'a'},'r':{'N':'1'}}}}]";
@@ -86,6 +86,6 @@ class CollectionSizesTest {
                 + ",'two':"
                 + put
                 + "},'ReturnItemCollectionMetrics':'SIZE'}"));
-    assertEquals(List.of(2, 2, 2, 2), written, "tables written before each range over headers");
+    assertEquals(List.of(2, 2, 2, 2), written, "tables written before each range read");
   }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writers that race: within one server, and of two servers on one instance. */
+/** Tests concurrent writers on one server, and on two servers that share an instance. */
 @Tag("DDB-11")
 class ConcurrencyTest {
   private static final int WRITERS = 32;
@@ -68,7 +68,7 @@ class ConcurrencyTest {
     sqlite.close();
   }
 
-  private <T> List<T> all(List<Callable<T>> tasks) throws Exception {
+  private <T> List<T> runAll(List<Callable<T>> tasks) throws Exception {
     List<Future<T>> futures = new ArrayList<>();
     tasks.forEach(task -> futures.add(clients.submit(task)));
     List<T> results = new ArrayList<>();
@@ -88,28 +88,28 @@ class ConcurrencyTest {
   }
 
   @Test
-  void noAddIsLost() throws Exception {
+  void losesNoConcurrentIncrement() throws Exception {
     List<Callable<Void>> tasks = new ArrayList<>();
     for (int i = 0; i < WRITERS; i++) {
       tasks.add(repeat(25, () -> server.ok("UpdateItem", ADD)));
     }
-    all(tasks);
+    runAll(tasks);
     assertEquals("{'Item':{'h':{'S':'k'},'v':{'N':'800'}}}", server.ok("GetItem", "{" + KEY + "}"));
   }
 
   @Test
-  void noAddIsLostBetweenTwoServers() throws Exception {
+  void losesNoIncrementAcrossServers() throws Exception {
     List<Callable<Void>> tasks = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
-      Server mine = i % 2 == 0 ? server : second;
-      tasks.add(repeat(50, () -> mine.ok("UpdateItem", ADD)));
+      Server target = i % 2 == 0 ? server : second;
+      tasks.add(repeat(50, () -> target.ok("UpdateItem", ADD)));
     }
-    all(tasks);
+    runAll(tasks);
     assertEquals("{'Item':{'h':{'S':'k'},'v':{'N':'400'}}}", server.ok("GetItem", "{" + KEY + "}"));
   }
 
   @Test
-  void aRaceOfConditionsHasOneWinner() throws Exception {
+  void exactlyOneConditionalPutWins() throws Exception {
     for (int round = 0; round < 10; round++) {
       String put =
           "{'TableName':'tab','Item':{'h':{'S':'round"
@@ -117,21 +117,21 @@ class ConcurrencyTest {
               + "'}},'ConditionExpression':'attribute_not_exists(h)'}";
       List<Callable<String>> tasks = new ArrayList<>();
       for (int i = 0; i < WRITERS; i++) {
-        Server mine = i % 2 == 0 ? server : second;
+        Server target = i % 2 == 0 ? server : second;
         tasks.add(
             () -> {
-              Client.Answer answer = mine.send("PutItem", put);
-              return answer.status() == 200 ? "won" : answer.type();
+              Client.Reply response = target.send("PutItem", put);
+              return response.status() == 200 ? "won" : response.type();
             });
       }
       Map<String, Integer> counts = new HashMap<>();
-      all(tasks).forEach(result -> counts.merge(result, 1, Integer::sum));
+      runAll(tasks).forEach(result -> counts.merge(result, 1, Integer::sum));
       assertEquals(Map.of("won", 1, "ConditionalCheckFailedException", WRITERS - 1), counts);
     }
   }
 
   @Test
-  void updatesArriveThroughAStreamOfBlindPuts() throws Exception {
+  void blindPutsDoNotStarveUpdates() throws Exception {
     AtomicBoolean stop = new AtomicBoolean();
     List<Future<?>> putters = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
@@ -157,7 +157,7 @@ class ConcurrencyTest {
 
   @Test
   @Tag("DDB-4")
-  void transactionsAreAtomicForThoseWhoRead() throws Exception {
+  void readersSeeTransactionsAtomically() throws Exception {
     int accounts = 6;
     for (int i = 0; i < accounts; i++) {
       server.ok("PutItem", "{'TableName':'tab','Item':{'h':{'S':'a" + i + "'},'v':{'N':'100'}}}");
@@ -182,25 +182,25 @@ class ConcurrencyTest {
     List<Callable<Void>> tasks = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       Random random = new Random(seed + i);
-      Server mine = i % 2 == 0 ? server : second;
-      tasks.add(repeat(40, () -> transfer(mine, random, accounts)));
+      Server target = i % 2 == 0 ? server : second;
+      tasks.add(repeat(40, () -> transfer(target, random, accounts)));
     }
     try {
-      all(tasks);
+      runAll(tasks);
     } finally {
       stop.set(true);
     }
     assertTrue(reader.get(10, TimeUnit.SECONDS) > 0);
   }
 
-  private void transfer(Server mine, Random random, int accounts) {
+  private void transfer(Server target, Random random, int accounts) {
     int from = random.nextInt(accounts);
     int to = (from + 1 + random.nextInt(accounts - 1)) % accounts;
     String update =
         "{'Update':{'TableName':'tab','Key':{'h':{'S':'a%d'}},'UpdateExpression':'ADD v :d',"
             + "'ExpressionAttributeValues':{':d':{'N':'%d'}}}}";
     int amount = 1 + random.nextInt(9);
-    mine.ok(
+    target.ok(
         "TransactWriteItems",
         "{'TransactItems':["
             + update.formatted(from, -amount)
@@ -209,9 +209,9 @@ class ConcurrencyTest {
             + "]}");
   }
 
-  private static int sum(Client.Answer answer) {
+  private static int sum(Client.Reply response) {
     int sum = 0;
-    for (Json response : ((Json.Arr) answer.body().get("Responses")).elements()) {
+    for (Json response : ((Json.Arr) response.body().get("Responses")).elements()) {
       Json.Obj item = (Json.Obj) ((Json.Obj) response).get("Item");
       sum += Integer.parseInt(((Json.Str) ((Json.Obj) item.get("v")).get("N")).value());
     }
@@ -220,30 +220,30 @@ class ConcurrencyTest {
 
   @Test
   @Tag("DDB-5")
-  void anIndexIsAlwaysTheFunctionOfItsItems() throws Exception {
+  void indexMatchesItemsAfterConcurrentWrites() throws Exception {
     List<Callable<Void>> tasks = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       Random random = new Random(seed + i);
-      Server mine = i % 2 == 0 ? server : second;
-      tasks.add(repeat(60, () -> change(mine, random)));
+      Server target = i % 2 == 0 ? server : second;
+      tasks.add(repeat(60, () -> change(target, random)));
     }
-    all(tasks);
+    runAll(tasks);
     Map<String, Json> items = byKey(server.pages("Scan", "{'TableName':'idx'"));
     items.values().removeIf(item -> ((Json.Obj) item).get("g") == null);
     Map<String, Json> entries = byKey(server.pages("Scan", "{'TableName':'idx','IndexName':'byG'"));
     assertEquals(items, entries, "seed " + seed);
   }
 
-  private static void change(Server mine, Random random) {
+  private static void change(Server target, Random random) {
     String h = "'h':{'S':'k" + random.nextInt(3) + "'}";
     String g = "'g':{'S':'g" + random.nextInt(3) + "'}";
     String v = "'v':{'N':'" + random.nextInt(1000) + "'}";
     switch (random.nextInt(4)) {
-      case 0 -> mine.ok("DeleteItem", "{'TableName':'idx','Key':{" + h + "}}");
-      case 1 -> mine.ok("PutItem", "{'TableName':'idx','Item':{" + h + "," + v + "}}");
-      case 2 -> mine.ok("PutItem", "{'TableName':'idx','Item':{" + h + "," + g + "," + v + "}}");
+      case 0 -> target.ok("DeleteItem", "{'TableName':'idx','Key':{" + h + "}}");
+      case 1 -> target.ok("PutItem", "{'TableName':'idx','Item':{" + h + "," + v + "}}");
+      case 2 -> target.ok("PutItem", "{'TableName':'idx','Item':{" + h + "," + g + "," + v + "}}");
       default ->
-          mine.ok(
+          target.ok(
               "UpdateItem",
               "{'TableName':'idx','Key':{"
                   + h

@@ -26,29 +26,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A real instance whose commits and reads a test can hold, count, answer or let fail. */
+/** Wraps real storage so that a test can count, delay, replace or fail commits and reads. */
 final class FaultyStorage implements StorageEngine {
-  /** What happens instead of a commit. */
+  /** Replaces a commit. */
   interface Commit {
     CommitOutcome commit(StorageEngine real, Batch batch, Deadline deadline);
   }
 
-  /** What happens before a read. */
+  /** Runs before each read by key. */
   interface BeforeRead {
     void run(StorageEngine real);
   }
 
-  /** What happens before a range. */
+  /** Runs before each range read. */
   interface BeforeRange {
     void run(StorageEngine real, Deadline deadline);
   }
 
-  /** Of batches that change something. */
+  /** Counts the batches that contain a put or delete. */
   final AtomicInteger commits = new AtomicInteger();
 
   volatile Commit onCommit = Commits::commit;
 
-  /** The same for a batch that only looks. */
+  /** Replaces the commit of a batch that contains only checks. */
   volatile Commit onCheck = Commits::commit;
 
   volatile BeforeRead beforeRead = real -> {};
@@ -57,7 +57,8 @@ final class FaultyStorage implements StorageEngine {
   private final boolean commitMayBlock;
 
   /**
-   * @param commitMayBlock else commits and reads run on another thread and are answered later
+   * Wraps storage. If {@code commitMayBlock} is false, commits and reads complete on another
+   * thread.
    */
   FaultyStorage(StorageEngine real, boolean commitMayBlock) {
     this.real = real;
@@ -71,9 +72,10 @@ final class FaultyStorage implements StorageEngine {
 
   @Override
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
-    boolean looks = batch.changes().stream().allMatch(one -> one.kind() == Change.Kind.CHECK);
-    Commit commit = looks ? onCheck : onCommit;
-    if (!looks) {
+    boolean checksOnly =
+        batch.changes().stream().allMatch(change -> change.kind() == Change.Kind.CHECK);
+    Commit commit = checksOnly ? onCheck : onCommit;
+    if (!checksOnly) {
       commits.incrementAndGet();
     }
     if (!commitMayBlock) {

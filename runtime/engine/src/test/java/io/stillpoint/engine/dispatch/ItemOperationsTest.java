@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** PutItem, GetItem, UpdateItem, DeleteItem through the engine's entrance. */
+/** Tests PutItem, GetItem, UpdateItem and DeleteItem through the request handler. */
 @Tag("DDB-2")
 class ItemOperationsTest {
   private Sqlite sqlite;
@@ -37,7 +37,7 @@ class ItemOperationsTest {
 
   @Test
   @Tag("DDB-9")
-  void whatCannotBeAnIndexKeyIsRefused() {
+  void rejectsInvalidIndexKeys() {
     server.create(
         "named",
         false,
@@ -65,7 +65,7 @@ class ItemOperationsTest {
             + " string value.";
     assertEquals(byPut, server.fails("PutItem", put.formatted("{'S':''}")));
     assertEquals(byUpdate, server.fails("UpdateItem", update.formatted("{'S':''}")));
-    // In a transaction too they are the whole request's, not the reason of an action.
+    // In a transaction, an empty key is a validation error rather than a cancellation reason.
     String transaction = "{'TransactItems':[{'%s':%s}]}";
     assertEquals(
         byPut,
@@ -80,16 +80,16 @@ class ItemOperationsTest {
 
   @Test
   @Tag("DDB-9")
-  void anItemCountsWithItsEntriesInLocalIndexes() {
+  void countsLocalIndexEntriesTowardItemSize() {
     String item = "'h':{'S':'a'},'r':{'N':'1'},'l':{'S':'l'},'%s':{'S':'%s'}";
-    // Its entry shows all of it: twice 7 bytes of keys, the name x and its value.
+    // The index projects the whole item, so 7 key bytes, the name x and its value count twice.
     String half = "v".repeat(200 * 1024 - 8);
     String put = "{'TableName':'indexed','Item':{" + item + "}}";
-    String refused = "ValidationException: Item size has exceeded the maximum allowed size";
+    String error = "ValidationException: Item size has exceeded the maximum allowed size";
     server.ok("PutItem", put.formatted("x", half));
-    assertEquals(refused, server.fails("PutItem", put.formatted("x", half + "v")));
+    assertEquals(error, server.fails("PutItem", put.formatted("x", half + "v")));
     assertEquals(
-        refused,
+        error,
         server.fails(
             "BatchWriteItem",
             "{'RequestItems':{'indexed':[{'PutRequest':{'Item':{"
@@ -107,7 +107,7 @@ class ItemOperationsTest {
   }
 
   @Test
-  void whatWasPutIsReadBackInTheServicesForm() {
+  void returnsItemsInCanonicalForm() {
     assertEquals(
         "{}",
         server.ok(
@@ -142,7 +142,7 @@ class ItemOperationsTest {
   }
 
   @Test
-  void updateReturnsWhatItsModeSays() {
+  void updateHonorsReturnValues() {
     server.ok(
         "PutItem", "{'TableName':'plain','Item':{'h':{'S':'a'},'c':{'N':'1'},'d':{'S':'x'}}}");
     String update =
@@ -162,7 +162,7 @@ class ItemOperationsTest {
   }
 
   @Test
-  void updateMakesAnItemThatIsNotThere() {
+  void updateCreatesMissingItem() {
     assertEquals(
         "{'Attributes':{'h':{'S':'new'}}}",
         server.ok(
@@ -178,7 +178,7 @@ class ItemOperationsTest {
   }
 
   @Test
-  void deleteReturnsTheOldItemOnRequestAndForgivesItsAbsence() {
+  void deleteReturnsOldItemAndIgnoresMissingItem() {
     server.ok("PutItem", "{'TableName':'plain','Item':{'h':{'S':'a'}}}");
     String delete = "{'TableName':'plain','Key':{'h':{'S':'a'}},'ReturnValues':'ALL_OLD'}";
     assertEquals("{'Attributes':{'h':{'S':'a'}}}", server.ok("DeleteItem", delete));
@@ -186,27 +186,28 @@ class ItemOperationsTest {
   }
 
   @Test
-  void aFailedConditionWritesNothingAndShowsTheItemOnRequest() {
+  void failedConditionWritesNothingAndCanReturnItem() {
     server.ok("PutItem", "{'TableName':'plain','Item':{'h':{'S':'a'},'v':{'N':'1'}}}");
     String put =
         "{'TableName':'plain','Item':{'h':{'S':'a'},'v':{'N':'2'}},"
             + "'ConditionExpression':'attribute_not_exists(h)'%s}";
-    Client.Answer plain = server.send("PutItem", put.formatted(""));
+    Client.Reply plain = server.send("PutItem", put.formatted(""));
     assertEquals(400, plain.status());
     assertEquals("ConditionalCheckFailedException", plain.type());
     assertEquals("The conditional request failed", plain.message());
     assertTrue(plain.body().get("Item") == null);
-    Client.Answer shown =
+    Client.Reply withItem =
         server.send("PutItem", put.formatted(",'ReturnValuesOnConditionCheckFailure':'ALL_OLD'"));
     assertTrue(
-        shown.text().contains("\"Item\":{\"h\":{\"S\":\"a\"},\"v\":{\"N\":\"1\"}}"), shown.text());
+        withItem.text().contains("\"Item\":{\"h\":{\"S\":\"a\"},\"v\":{\"N\":\"1\"}}"),
+        withItem.text());
     assertEquals(
         "{'Item':{'h':{'S':'a'},'v':{'N':'1'}}}",
         server.ok("GetItem", "{'TableName':'plain','Key':{'h':{'S':'a'}}}"));
   }
 
   @Test
-  void capacityIsCountedByTheServicesRules() {
+  void reportsConsumedCapacity() {
     String put =
         "{'TableName':'indexed','Item':{'h':{'S':'a'},'r':{'N':'1'},'g':{'S':'g%d'},'x':{'S':'%s'}},"
             + "'ReturnConsumedCapacity':'INDEXES'}";
@@ -232,7 +233,7 @@ class ItemOperationsTest {
   }
 
   @Test
-  void itemCollectionMetricsAreOfTablesWithLocalIndexes() {
+  void reportsCollectionMetricsOnlyWithLocalIndex() {
     assertEquals(
         "{'ItemCollectionMetrics':{'ItemCollectionKey':{'h':{'S':'a'}},"
             + "'SizeEstimateRangeGB':[0.0,1.0]}}",
@@ -249,7 +250,7 @@ class ItemOperationsTest {
 
   @Test
   @Tag("DDB-9")
-  void keysAreHeldAgainstTheSchema() {
+  void validatesKeysAgainstSchema() {
     assertEquals(
         "ValidationException: One or more parameter values were invalid: Missing the key r in the"
             + " item",
@@ -284,7 +285,7 @@ class ItemOperationsTest {
 
   @Test
   @Tag("DDB-9")
-  void anUpdateMayNotGrowAnItemOver400KilobytesNorNestIt() {
+  void rejectsUpdateBeyondSizeOrDepthLimit() {
     String half = "x".repeat(250 * 1024);
     server.ok("PutItem", "{'TableName':'plain','Item':{'h':{'S':'a'},'p':{'S':'" + half + "'}}}");
     String set =
@@ -293,17 +294,17 @@ class ItemOperationsTest {
     assertEquals(
         "ValidationException: Item size to update has exceeded the maximum allowed size",
         server.fails("UpdateItem", set.formatted("{'S':'" + half + "'}")));
-    // Refused by what SET holds alone: before a condition, and though p keeps its value.
+    // The size of the SET operand is checked before the condition, even though p keeps its value.
     String kept =
         "{'TableName':'plain','Key':{'h':{'S':'a'}},'UpdateExpression':'SET p = if_not_exists(p,"
             + " :p)','ConditionExpression':'attribute_exists(h)',"
             + "'ExpressionAttributeValues':{':p':{'S':'%s'}}}";
-    String most = "x".repeat(400 * 1024 - 1);
-    server.ok("UpdateItem", kept.formatted(most));
+    String largest = "x".repeat(400 * 1024 - 1);
+    server.ok("UpdateItem", kept.formatted(largest));
     assertEquals(
         "ValidationException: Item size to update has exceeded the maximum allowed size",
         server.fails(
-            "UpdateItem", kept.replace("exists(h)", "exists(nope)").formatted(most + "x")));
+            "UpdateItem", kept.replace("exists(h)", "exists(nope)").formatted(largest + "x")));
     server.ok("UpdateItem", set.formatted("{'M':{}}"));
     String deep = "{'L':[".repeat(32) + "]}".repeat(32);
     server.ok("UpdateItem", set.replace("SET q", "SET w").formatted(deep));
@@ -315,7 +316,7 @@ class ItemOperationsTest {
 
   @Test
   @Tag("DDB-9")
-  void unknownTablesAndOperationsAreRefused() {
+  void rejectsUnknownOperationsAndMalformedJson() {
     assertEquals("UnknownOperationException: ", server.fails("Frobnicate", "{}"));
     assertEquals(
         "UnknownOperationException: ExecuteStatement is not supported by this version",

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What clients get for each way in which a backend's call can end. */
+/** Tests the response to each possible outcome of a backend call. */
 @Tag("DDB-12")
 class OutcomesTest {
   static final String PUT = "{'TableName':'tab','Item':{'h':{'S':'a'},'v':{'N':'1'}}}";
@@ -56,7 +56,7 @@ class OutcomesTest {
     storage.commits.set(0);
   }
 
-  /** Whether the engine keeps a thread for each commit. */
+  /** Returns whether commits block, so that each needs a worker thread. */
   boolean commitMayBlock() {
     return true;
   }
@@ -72,7 +72,7 @@ class OutcomesTest {
   }
 
   @Test
-  void anUnknownOutcomeThatIsProvedAppliedIsASuccess() {
+  void succeedsWhenUnknownOutcomeIsProvedApplied() {
     storage.onCommit =
         (real, batch, deadline) -> {
           Commits.commit(real, batch, deadline);
@@ -86,9 +86,9 @@ class OutcomesTest {
     assertEquals("{'Item':{'h':{'S':'a'},'v':{'N':'2'}}}", server.ok("GetItem", GET));
   }
 
-  /** A database may show what its standbys do not have. */
+  /** A database may expose a write that its standbys do not have yet. */
   @Test
-  void whatIsSeenAndMayBeLostIsNoProof() {
+  void nonDurableEntryIsNotProof() {
     storage.onCommit =
         (real, batch, deadline) -> {
           Commits.commit(real, batch, deadline);
@@ -101,10 +101,10 @@ class OutcomesTest {
     }
   }
 
-  /** A client that got a 500 sends its request again. */
+  /** Models a client that retries after a 500. */
   @Test
   @Tag("DDB-4")
-  void aTokenThatIsSeenAndMayBeLostIsNoProof() {
+  void nonDurableTokenIsNotProof() {
     String put = "{'ClientRequestToken':'x','TransactItems':[{'Put':" + PUT + "}]}";
     server.ok("TransactWriteItems", put);
     storage.onCheck = (real, batch, deadline) -> unknown();
@@ -123,9 +123,9 @@ class OutcomesTest {
     assertEquals(1, storage.commits.get(), "[DDB-12/sent-once] commits of one token");
   }
 
-  /** Its item may have gone by the same delete, which is seen and not durable yet. */
+  /** An earlier attempt at the same delete may be visible but not yet durable. */
   @Test
-  void aDeleteThatFindsNothingIsCommitted() {
+  void commitsDeleteOfMissingItem() {
     storage.onCommit = (real, batch, deadline) -> unknown();
     String conditional =
         DELETE.replace("}}}", "}},'ConditionExpression':'attribute_not_exists(v)'}");
@@ -133,7 +133,7 @@ class OutcomesTest {
   }
 
   @Test
-  void whatAnotherAttemptWroteIsNoProof() {
+  void entryOfAnotherAttemptIsNotProof() {
     server.ok("PutItem", PUT);
     storage.onCommit = (real, batch, deadline) -> unknown();
     for (String[] request : new String[][] {{"PutItem", PUT}, {"UpdateItem", ADD}}) {
@@ -143,19 +143,19 @@ class OutcomesTest {
   }
 
   @Test
-  void anUnknownOutcomeWithoutProofIsA500AndNeverReplayed() {
+  void returns500WithoutRetryForUnprovedOutcome() {
     storage.onCommit = (real, batch, deadline) -> unknown();
     for (String[] request : new String[][] {{"PutItem", PUT}, {"UpdateItem", ADD}}) {
       storage.commits.set(0);
-      Client.Answer answer = server.send(request[0], request[1]);
-      assertEquals(500, answer.status(), "[DDB-12/no-proof] " + request[0]);
-      assertEquals("InternalServerError", answer.type());
+      Client.Reply response = server.send(request[0], request[1]);
+      assertEquals(500, response.status(), "[DDB-12/no-proof] " + request[0]);
+      assertEquals("InternalServerError", response.type());
       assertEquals(1, storage.commits.get(), "[DDB-12/sent-once] commits of " + request[0]);
     }
   }
 
   @Test
-  void anUnknownDeleteIsNotProvedByAbsence() {
+  void absenceDoesNotProveDelete() {
     server.ok("PutItem", PUT);
     storage.onCommit =
         (real, batch, deadline) -> {
@@ -167,7 +167,7 @@ class OutcomesTest {
   }
 
   @Test
-  void anUnknownPutWhoseOldItemIsWantedCannotBeAnswered() {
+  void returns500WhenRequestedOldImageIsLost() {
     storage.onCommit =
         (real, batch, deadline) -> {
           Commits.commit(real, batch, deadline);
@@ -181,7 +181,7 @@ class OutcomesTest {
 
   @Test
   @Tag("DDB-4")
-  void aTokenProvesATransactionThatOnlyDeletes() {
+  void tokenProvesDeleteOnlyTransaction() {
     server.ok("PutItem", PUT);
     storage.onCommit =
         (real, batch, deadline) -> {
@@ -195,40 +195,40 @@ class OutcomesTest {
   }
 
   @Test
-  void whatIsSurelyNotAppliedIsA503AndSentOnce() {
+  void returns503WithoutRetryForTransientOutcome() {
     storage.onCommit = (real, batch, deadline) -> new CommitOutcome.Transient("the disk is full");
-    Client.Answer answer = server.send("PutItem", PUT);
-    assertEquals(503, answer.status());
-    assertEquals("ServiceUnavailable", answer.type());
-    assertEquals("the disk is full", answer.message());
+    Client.Reply response = server.send("PutItem", PUT);
+    assertEquals(503, response.status());
+    assertEquals("ServiceUnavailable", response.type());
+    assertEquals("the disk is full", response.message());
     assertEquals(1, storage.commits.get());
     assertEquals("{}", server.ok("GetItem", GET));
   }
 
   @Test
   @Tag("DDB-11")
-  void othersThatAreAlwaysFasterAreA503OrATransactionConflict() {
+  void reportsPersistentConflictAs503OrCancellation() {
     storage.onCommit =
         (real, batch, deadline) ->
             new CommitOutcome.Mismatch(Map.of(0, new CommitOutcome.Current(null)));
-    Server hasty = new Server(storage, Duration.ofMillis(400), InstantSource.system());
-    hasty.tables.update(table, Server.INSTANCE);
-    assertEquals(503, hasty.send("UpdateItem", ADD).status());
+    Server shortTimeout = new Server(storage, Duration.ofMillis(400), InstantSource.system());
+    shortTimeout.tables.update(table, Server.INSTANCE);
+    assertEquals(503, shortTimeout.send("UpdateItem", ADD).status());
     assertTrue(storage.commits.get() > 1, "planned only once");
     assertEquals(
         "TransactionCanceledException: Transaction cancelled, please refer cancellation reasons for"
             + " specific reasons [TransactionConflict, None]",
-        hasty.fails(
+        shortTimeout.fails(
             "TransactWriteItems",
             "{'TransactItems':[{'Update':"
                 + ADD
                 + "},{'Put':{'TableName':'tab','Item':{'h':{'S':'b'}}}}]}"));
-    hasty.close();
+    shortTimeout.close();
   }
 
   @Test
   @Tag("DDB-5")
-  void aReadThatMeetsANewDefinitionIsPlannedAgainUnderIt() {
+  void retriesReadAfterDefinitionChange() {
     server.ok("PutItem", PUT);
     StoredTable unused =
         sqlite
@@ -244,7 +244,7 @@ class OutcomesTest {
 
   @Test
   @Tag("DDB-5")
-  void aWriteThatMeetsANewDefinitionIsPlannedAgainUnderIt() {
+  void replansWriteAfterDefinitionChange() {
     AtomicBoolean altered = new AtomicBoolean();
     storage.onCommit =
         (real, batch, deadline) -> {
@@ -272,7 +272,7 @@ class OutcomesTest {
         server.ok("Scan", "{'TableName':'tab','IndexName':'byV'}"));
   }
 
-  /** Another server has dropped the index that the requests do not fit. */
+  /** Another server has dropped the index whose key type the request violates. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -285,7 +285,7 @@ class OutcomesTest {
             + "{'TableName':'typed','Item':{'h':{'S':'a'},'v':{'S':'x'}}}}]}"
       })
   @Tag("DDB-5")
-  void nothingIsRefusedByAnOutdatedDefinition(String request) {
+  void reloadsDefinitionBeforeRejectingRequest(String request) {
     StoredTable typed =
         server.create(
             "typed",
@@ -293,8 +293,8 @@ class OutcomesTest {
             Server.index(
                 "byV", IndexDefinition.Kind.GLOBAL, 16, Server.n("v"), null, Projection.Type.ALL));
     String[] words = request.split(" ", 2);
-    String refusal = server.fails(words[0], words[1]);
-    assertTrue(refusal.contains("ValidationE"), refusal);
+    String error = server.fails(words[0], words[1]);
+    assertTrue(error.contains("ValidationE"), error);
     TableDefinition next = TableDocument.decode(typed.document()).withIndexes(List.of(), 17);
     StoredTable unused =
         sqlite
@@ -311,10 +311,10 @@ class OutcomesTest {
         server.ok("GetItem", "{'TableName':'typed','Key':{'h':{'S':'a'}}}"));
   }
 
-  /** The estimate of its collection's size is read after the commit, and meets a new definition. */
+  /** The definition changes between the commit and the measurement of the item collection. */
   @Test
   @Tag("DDB-5")
-  void aWriteWhoseMetricsCannotBeReadIsAppliedOnce() {
+  void doesNotRepeatWriteWhenMetricsReadFails() {
     StoredTable local =
         server.create(
             "tab2",
@@ -350,24 +350,24 @@ class OutcomesTest {
 
   @Test
   @Tag("DDB-3")
-  void aTableThatIsDeletedMeanwhileIsNotFound() {
+  void failsReadOfConcurrentlyDeletedTable() {
     storage.beforeRead = real -> real.delete(table.id(), Deadline.after(Duration.ofSeconds(1)));
-    Client.Answer answer = server.send("GetItem", GET);
-    assertFalse(answer.status() == 200, answer.text());
-    assertFalse(answer.type().equals("ValidationException"), answer.text());
+    Client.Reply response = server.send("GetItem", GET);
+    assertFalse(response.status() == 200, response.text());
+    assertFalse(response.type().equals("ValidationException"), response.text());
   }
 
   @Test
   @Tag("DDB-9")
-  void aDefectIsA500WithoutItsTrace() {
+  void returns500WithoutInternalDetails() {
     storage.onCommit =
         (real, batch, deadline) -> {
           throw new IllegalStateException("secret detail");
         };
-    Client.Answer answer = server.send("PutItem", PUT);
-    assertEquals(500, answer.status());
-    assertEquals("InternalServerError", answer.type());
-    assertFalse(answer.text().contains("secret"), answer.text());
+    Client.Reply response = server.send("PutItem", PUT);
+    assertEquals(500, response.status());
+    assertEquals("InternalServerError", response.type());
+    assertFalse(response.text().contains("secret"), response.text());
     storage.onCommit =
         (real, batch, deadline) -> {
           throw new StackOverflowError();
@@ -377,20 +377,20 @@ class OutcomesTest {
         (real, batch, deadline) -> {
           throw new InternalException("secret: a stored value cannot be read");
         };
-    answer = server.send("PutItem", PUT);
-    assertEquals(500, answer.status());
-    assertFalse(answer.text().contains("secret"), answer.text());
+    response = server.send("PutItem", PUT);
+    assertEquals(500, response.status());
+    assertFalse(response.text().contains("secret"), response.text());
   }
 
   @Test
   @Tag("DDB-9")
-  void everyErrorOfTheFamilyHasItsAnswer() throws ReflectiveOperationException {
+  void mapsEveryStorageException() throws ReflectiveOperationException {
     for (Class<?> type : StorageException.class.getPermittedSubclasses()) {
       if (type == StaleRevisionException.class) {
         continue;
       }
       StorageException error =
-          (StorageException) type.getConstructor(String.class).newInstance("a sentence");
+          (StorageException) type.getConstructor(String.class).newInstance("injected");
       storage.onCommit =
           (real, batch, deadline) -> {
             throw error;
@@ -408,7 +408,7 @@ class OutcomesTest {
 
   @Test
   @Tag("DDB-4")
-  void aBatchSaysWhichWritesWereSurelyNotApplied() {
+  void batchReportsOnlyUnappliedWritesAsUnprocessed() {
     StoredTable other = server.create("other", false);
     storage.onCommit =
         (real, batch, deadline) ->
@@ -434,7 +434,7 @@ class OutcomesTest {
   }
 
   @Test
-  void aFullInstanceRefusesAtOnceAndServesAgain() throws Exception {
+  void fullBulkheadRejectsImmediatelyAndRecovers() throws Exception {
     Server small = new Server(storage, Duration.ofSeconds(5), InstantSource.system(), 2);
     try {
       small.tables.update(table, Server.INSTANCE);
@@ -445,19 +445,19 @@ class OutcomesTest {
             inside.countDown();
             await(leave);
           };
-      List<CompletableFuture<Integer>> held =
+      List<CompletableFuture<Integer>> inFlight =
           List.of(
               CompletableFuture.supplyAsync(() -> small.send("GetItem", GET).status()),
               CompletableFuture.supplyAsync(() -> small.send("GetItem", GET).status()));
       await(inside);
-      Client.Answer refused = small.send("GetItem", GET);
-      assertEquals(503, refused.status());
+      Client.Reply rejected = small.send("GetItem", GET);
+      assertEquals(503, rejected.status());
       assertEquals(
           "The backend instance 'local' is running 2 requests, its limit. The request was not"
               + " applied; send it again.",
-          refused.message());
+          rejected.message());
       leave.countDown();
-      for (CompletableFuture<Integer> each : held) {
+      for (CompletableFuture<Integer> each : inFlight) {
         assertEquals(200, each.get(10, TimeUnit.SECONDS));
       }
       assertEquals(200, small.send("GetItem", GET).status());
@@ -469,7 +469,7 @@ class OutcomesTest {
 
   static void await(CountDownLatch latch) {
     try {
-      assertTrue(latch.await(10, TimeUnit.SECONDS), "the other side did not come in 10 s");
+      assertTrue(latch.await(10, TimeUnit.SECONDS), "the latch was not released within 10 s");
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }

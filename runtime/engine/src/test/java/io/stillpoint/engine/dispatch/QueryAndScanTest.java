@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Query and Scan through the engine's entrance. */
+/** Tests Query and Scan through the request handler. */
 @Tag("DDB-3")
 class QueryAndScanTest {
   private Sqlite sqlite;
@@ -57,59 +57,59 @@ class QueryAndScanTest {
         + more;
   }
 
-  private List<Integer> ranges(List<Json> items) {
-    List<Integer> ranges = new ArrayList<>();
+  private List<Integer> sortKeys(List<Json> items) {
+    List<Integer> sortKeys = new ArrayList<>();
     for (Json item : items) {
       Json.Obj r = (Json.Obj) ((Json.Obj) item).get("r");
-      ranges.add(Integer.parseInt(((Json.Str) r.get("N")).value()));
+      sortKeys.add(Integer.parseInt(((Json.Str) r.get("N")).value()));
     }
-    return ranges;
+    return sortKeys;
   }
 
-  private List<Integer> ranges(String condition, String values, String more) {
-    return ranges(server.pages("Query", query(condition, values, more)));
+  private List<Integer> sortKeys(String condition, String values, String more) {
+    return sortKeys(server.pages("Query", query(condition, values, more)));
   }
 
   @Test
-  void conditionsOnTheRangeKeyBoundTheAnswer() {
+  void appliesSortKeyConditions() {
     for (int r : List.of(-5, 0, 1, 2, 10, 100)) {
       put("a", r, "");
       put("b", r, "");
     }
     String a = "':h':{'S':'a'}";
-    assertEquals(List.of(-5, 0, 1, 2, 10, 100), ranges("h = :h", a, ""));
-    assertEquals(List.of(100, 10, 2, 1, 0, -5), ranges("h = :h", a, ",'ScanIndexForward':false"));
+    assertEquals(List.of(-5, 0, 1, 2, 10, 100), sortKeys("h = :h", a, ""));
+    assertEquals(List.of(100, 10, 2, 1, 0, -5), sortKeys("h = :h", a, ",'ScanIndexForward':false"));
     String two = a + ",':r':{'N':'2'}";
-    assertEquals(List.of(2), ranges("h = :h AND r = :r", two, ""));
-    assertEquals(List.of(-5, 0, 1), ranges("h = :h AND r < :r", two, ""));
-    assertEquals(List.of(-5, 0, 1, 2), ranges("h = :h AND r <= :r", two, ""));
-    assertEquals(List.of(10, 100), ranges("h = :h AND r > :r", two, ""));
-    assertEquals(List.of(2, 10, 100), ranges(":r <= r AND h = :h", two, ""));
+    assertEquals(List.of(2), sortKeys("h = :h AND r = :r", two, ""));
+    assertEquals(List.of(-5, 0, 1), sortKeys("h = :h AND r < :r", two, ""));
+    assertEquals(List.of(-5, 0, 1, 2), sortKeys("h = :h AND r <= :r", two, ""));
+    assertEquals(List.of(10, 100), sortKeys("h = :h AND r > :r", two, ""));
+    assertEquals(List.of(2, 10, 100), sortKeys(":r <= r AND h = :h", two, ""));
     assertEquals(
-        List.of(0, 1, 2), ranges("h = :h AND r BETWEEN :s AND :r", two + ",':s':{'N':'-1'}", ""));
+        List.of(0, 1, 2), sortKeys("h = :h AND r BETWEEN :s AND :r", two + ",':s':{'N':'-1'}", ""));
   }
 
   @Test
-  void pagesLoseAndRepeatNothingWhateverTheirSizeAndDirection() {
+  void paginatesWithoutGapsOrDuplicates() {
     IntStream.range(0, 25).forEach(r -> put("a", r, ""));
     List<Integer> up = IntStream.range(0, 25).boxed().toList();
     List<Integer> down = IntStream.range(0, 25).map(i -> 24 - i).boxed().toList();
     for (int limit : List.of(1, 2, 7, 24, 25, 26)) {
       String more = ",'Limit':" + limit;
-      assertEquals(up, ranges("h = :h", "':h':{'S':'a'}", more));
-      assertEquals(down, ranges("h = :h", "':h':{'S':'a'}", more + ",'ScanIndexForward':false"));
-      assertEquals(up, ranges(server.pages("Scan", "{'TableName':'tab'" + more)));
+      assertEquals(up, sortKeys("h = :h", "':h':{'S':'a'}", more));
+      assertEquals(down, sortKeys("h = :h", "':h':{'S':'a'}", more + ",'ScanIndexForward':false"));
+      assertEquals(up, sortKeys(server.pages("Scan", "{'TableName':'tab'" + more)));
     }
   }
 
   @Test
-  void aPageEndsAtOneMegabyte() {
+  void endsPageAtOneMegabyte() {
     String big = ",'p':{'S':'" + "x".repeat(100_000) + "'}";
     IntStream.range(0, 25).forEach(r -> put("a", r, big));
-    Client.Answer answer = server.send("Query", query("h = :h", "':h':{'S':'a'}", "}"));
-    assertTrue(answer.text().contains("\"ScannedCount\":11"), "not 11 items in 1 MB");
-    assertEquals(25, ranges("h = :h", "':h':{'S':'a'}", "").size());
-    Client.Answer count =
+    Client.Reply response = server.send("Query", query("h = :h", "':h':{'S':'a'}", "}"));
+    assertTrue(response.text().contains("\"ScannedCount\":11"), "expected 11 items in a 1 MB page");
+    assertEquals(25, sortKeys("h = :h", "':h':{'S':'a'}", "").size());
+    Client.Reply count =
         server.send("Query", query("h = :h", "':h':{'S':'a'}", ",'Select':'COUNT'}"));
     assertEquals(
         "{'Count':11,'ScannedCount':11,'LastEvaluatedKey':{'h':{'S':'a'},'r':{'N':'10'}}}",
@@ -117,7 +117,7 @@ class QueryAndScanTest {
   }
 
   @Test
-  void indexEntriesWithOneKeyAreToldApartOverPages() {
+  void paginatesAcrossDuplicateIndexKeys() {
     for (int h = 0; h < 8; h++) {
       for (int r = 0; r < 4; r++) {
         put("h" + h, r, ",'g':{'S':'same'},'gr':{'N':'7'}");
@@ -143,7 +143,7 @@ class QueryAndScanTest {
   }
 
   @Test
-  void filtersCountWhatTheyLookAtAndProjectionsCut() {
+  void appliesFilterAndProjectionAfterLimit() {
     IntStream.range(0, 10).forEach(r -> put("a", r, ",'v':{'N':'" + r % 2 + "'}"));
     assertEquals(
         "{'Items':[{'r':{'N':'1'}},{'r':{'N':'3'}}],'Count':2,'ScannedCount':4,"
@@ -168,7 +168,7 @@ class QueryAndScanTest {
 
   @Test
   @Tag("DDB-5")
-  void aLocalIndexFetchesWhatItDoesNotShow() {
+  void localIndexFetchesUnprojectedAttributes() {
     put("a", 1, ",'l':{'S':'z'},'x':{'S':'x1'},'y':{'S':'y1'}");
     put("a", 2, ",'l':{'S':'b'},'x':{'S':'x2'},'y':{'S':'y2'}");
     put("a", 3, ",'y':{'S':'y3'}");
@@ -198,13 +198,13 @@ class QueryAndScanTest {
 
   @Test
   @Tag("DDB-9")
-  void aFilterOfAQueryMayOnlyAskForWhatItsIndexShows() {
+  void rejectsQueryFilterOnUnprojectedAttributes() {
     put("a", 1, ",'l':{'S':'z'},'g':{'S':'a'},'gr':{'N':'1'},'x':{'S':'x1'},'y':{'S':'y1'}");
     String values = "':h':{'S':'a'},':y':{'S':'y1'}";
-    String refused =
+    String prefix =
         "ValidationException: One or more parameter values were invalid: Secondary index ";
     assertEquals(
-        refused + "byL does not project one or more filter attributes: [y, g, y]",
+        prefix + "byL does not project one or more filter attributes: [y, g, y]",
         server.fails(
             "Query",
             query(
@@ -213,10 +213,10 @@ class QueryAndScanTest {
                 ",'IndexName':'byL','Select':'ALL_ATTRIBUTES',"
                     + "'FilterExpression':'y = :y AND attribute_exists(g) OR size(y) > :y'}")));
     assertEquals(
-        refused + "byG does not project one or more filter attributes: [x]",
+        prefix + "byG does not project one or more filter attributes: [x]",
         server.fails(
             "Query", query("g = :h", values, ",'IndexName':'byG','FilterExpression':'x <> :y'}")));
-    // A Scan filters what the entries show, and shows no more because of it.
+    // A scan's filter sees only projected attributes and does not cause items to be fetched.
     String scan =
         "{'TableName':'tab','IndexName':'byL','ExpressionAttributeValues':{':y':{'S':'y1'}},"
             + "'FilterExpression':'%s'%s}";
@@ -233,7 +233,7 @@ class QueryAndScanTest {
 
   @Test
   @Tag("DDB-9")
-  void whatAGlobalIndexCannotAnswerIsRefused() {
+  void rejectsUnsupportedGlobalIndexReads() {
     String g = "':g':{'S':'g'}";
     assertEquals(
         "ValidationException: Consistent reads are not supported on global secondary indexes",
@@ -254,13 +254,13 @@ class QueryAndScanTest {
     server.storage.delete(
         server.tables.cached("000000000000", "tab").id(),
         io.stillpoint.api.storage.Deadline.after(java.time.Duration.ofSeconds(1)));
-    String gone = server.fails("Query", query("g = :g", g, ",'IndexName':'nope'}"));
-    assertTrue(!gone.startsWith("ValidationException"), gone);
+    String error = server.fails("Query", query("g = :g", g, ",'IndexName':'nope'}"));
+    assertTrue(!error.startsWith("ValidationException"), error);
   }
 
   @Test
   @Tag("DDB-9")
-  void startKeysMustFitTheRequest() {
+  void validatesStartKeys() {
     put("a", 1, "");
     String a = "':h':{'S':'a'}";
     assertEquals(
@@ -302,30 +302,30 @@ class QueryAndScanTest {
       assertEquals(80, all.size());
       assertEquals(80, new HashSet<>(all).size());
     }
-    Client.Answer wrong = null;
+    Client.Reply rejected = null;
     for (int segment = 0; segment < 2; segment++) {
-      Client.Answer answer =
+      Client.Reply response =
           server.send(
               "Scan",
               "{'TableName':'tab','Segment':"
                   + segment
                   + ",'TotalSegments':2,'ExclusiveStartKey':{'h':{'S':'h0'},'r':{'N':'1'}}}");
-      if (answer.status() != 200) {
-        assertNull(wrong, "both segments refused the key");
-        wrong = answer;
+      if (response.status() != 200) {
+        assertNull(rejected, "both segments rejected the key");
+        rejected = response;
       }
     }
     assertTrue(
-        wrong
+        rejected
             .message()
             .startsWith(
                 "The provided starting key is invalid: Invalid ExclusiveStartKey. Please use"
                     + " ExclusiveStartKey with correct Segment. TotalSegments: 2 Segment: "),
-        wrong.message());
+        rejected.message());
   }
 
   @Test
-  void anEmptyRangeIsAnEmptyPage() {
+  void returnsEmptyPageForEmptyRange() {
     put("a", 1, "");
     assertEquals(
         "{'Items':[],'Count':0,'ScannedCount':0}",

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.Response;
 import java.time.Duration;
@@ -16,14 +16,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What requests unfold to is bounded before it is there, and large ones keep nobody waiting. */
+/**
+ * Tests that parsing stays within the request budget and that large bodies are parsed on a pool.
+ */
 @Tag("DDB-10")
 class RequestMemoryTest {
   private static final int CAPACITY = 4 << 20;
   private static final String TINY = "{'N':'1'}";
 
-  private final SharedMemory memory = SharedMemory.ofRequests(CAPACITY);
-  private final SharedMemory answers = SharedMemory.ofAnswers(CAPACITY);
+  private final MemoryBudget memory = MemoryBudget.forRequests(CAPACITY);
+  private final MemoryBudget responses = MemoryBudget.forResponses(CAPACITY);
   private Sqlite sqlite;
   private Server server;
 
@@ -32,7 +34,12 @@ class RequestMemoryTest {
     sqlite = Sqlite.inMemory();
     server =
         new Server(
-            sqlite.storage(), Duration.ofSeconds(30), InstantSource.system(), 64, memory, answers);
+            sqlite.storage(),
+            Duration.ofSeconds(30),
+            InstantSource.system(),
+            64,
+            memory,
+            responses);
     server.create("tab", false);
   }
 
@@ -40,8 +47,8 @@ class RequestMemoryTest {
   void stop() {
     server.close();
     sqlite.close();
-    assertEquals(0, memory.taken(), "bytes of requests");
-    assertEquals(0, answers.taken(), "bytes of answers");
+    assertEquals(0, memory.reserved(), "bytes still reserved for requests");
+    assertEquals(0, responses.reserved(), "bytes still reserved for responses");
   }
 
   private static String put(String value) {
@@ -53,22 +60,22 @@ class RequestMemoryTest {
   }
 
   @Test
-  void whatUnfoldsToMoreThanThereEverIsIsRefusedForGood() {
-    // 400 KB of text in an item that the service would take.
-    Client.Answer refused = server.send("PutItem", put(list(40_000)));
-    assertEquals(400, refused.status());
-    assertTrue(refused.text().contains("more than the 4096 KB of memory"), refused::text);
+  void returns400WhenRequestExceedsWholeBudget() {
+    // 400 KB of JSON for an item that DynamoDB would accept.
+    Client.Reply rejected = server.send("PutItem", put(list(40_000)));
+    assertEquals(400, rejected.status());
+    assertTrue(rejected.text().contains("more than the 4096 KB of memory"), rejected::text);
     server.ok("PutItem", put(list(4_000)));
   }
 
   @Test
-  void whatFindsTheMemoryTakenIsRefusedForNow() {
+  void returns503WhileBudgetIsInUse() {
     String large = put(list(8_000));
-    try (SharedMemory.Grant others = memory.grant()) {
-      others.add(CAPACITY * 3 / 4);
-      Client.Answer refused = server.send("PutItem", large);
-      assertEquals(503, refused.status());
-      assertTrue(refused.text().contains("Requests under way have"), refused::text);
+    try (MemoryBudget.Reservation others = memory.newReservation()) {
+      others.grow(CAPACITY * 3 / 4);
+      Client.Reply rejected = server.send("PutItem", large);
+      assertEquals(503, rejected.status());
+      assertTrue(rejected.text().contains("Requests in flight are using"), rejected::text);
       server.ok("PutItem", put(TINY));
       server.ok("PutItem", put("{'S':'" + "x".repeat(10_000) + "'}"));
     }
@@ -76,7 +83,7 @@ class RequestMemoryTest {
   }
 
   @Test
-  void everyEndGivesBackWhatTheRequestTook() {
+  void releasesMemoryOnEveryPath() {
     String text = "{'S':'" + "x".repeat(300_000) + "'}";
     server.ok("PutItem", put(text));
     server.fails("PutItem", put(text).replace("'h'", "'other'"));
@@ -86,13 +93,13 @@ class RequestMemoryTest {
   }
 
   @Test
-  void aLargeBodyIsNotParsedByWhoBringsIt() throws Exception {
+  void parsesLargeBodyOnParserPool() throws Exception {
     assertEquals(Thread.currentThread().getName(), parserOf("x".repeat(1_000)));
     String parser = parserOf("x".repeat(100_000));
     assertTrue(parser.startsWith("stillpoint-parse-"), parser);
   }
 
-  /** The thread that refuses a malformed body is the one that parses it. */
+  /** Returns the name of the thread that rejects a malformed body, and therefore parsed it. */
   private String parserOf(String malformed) throws Exception {
     CompletableFuture<String> thread = new CompletableFuture<>();
     server
@@ -105,7 +112,7 @@ class RequestMemoryTest {
   }
 
   @Test
-  void anAnswerCountsUntilTheClientHasIt() throws Exception {
+  void reservesResponseUntilReleased() throws Exception {
     server.ok("PutItem", put("{'S':'" + "x".repeat(300_000) + "'}"));
     CompletableFuture<Response> reply = new CompletableFuture<>();
     Bytes scan = Bytes.utf8("{\"TableName\":\"tab\"}");
@@ -115,8 +122,8 @@ class RequestMemoryTest {
         .handle(new Request(Client.CALLER, "Scan", scan, "id"), reply::complete);
     Response response = reply.get(10, TimeUnit.SECONDS);
     assertEquals(200, response.status());
-    assertEquals(response.body().length(), answers.taken());
+    assertEquals(response.body().length(), responses.reserved());
     response.release();
-    assertEquals(0, answers.taken());
+    assertEquals(0, responses.reserved());
   }
 }

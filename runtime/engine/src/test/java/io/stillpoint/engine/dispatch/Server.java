@@ -10,7 +10,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.json.Json;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
@@ -29,7 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A request handler on one instance, for tests: JSON in, JSON out. */
+/** Runs the request path on a given storage engine, without OSGi or a control plane. */
 final class Server implements AutoCloseable {
   static final String INSTANCE = "local";
 
@@ -45,7 +45,13 @@ final class Server implements AutoCloseable {
   }
 
   Server(StorageEngine storage, Duration timeout, InstantSource clock, int concurrency) {
-    this(storage, timeout, clock, concurrency, SharedMemory.ofRequests(), SharedMemory.ofAnswers());
+    this(
+        storage,
+        timeout,
+        clock,
+        concurrency,
+        MemoryBudget.forRequests(),
+        MemoryBudget.forResponses());
   }
 
   Server(
@@ -53,13 +59,13 @@ final class Server implements AutoCloseable {
       Duration timeout,
       InstantSource clock,
       int concurrency,
-      SharedMemory requests,
-      SharedMemory answers) {
+      MemoryBudget requests,
+      MemoryBudget responses) {
     this.storage = storage;
     addInstance(INSTANCE, storage, concurrency);
     engine =
         new EngineAssembly(
-            backends, tables, () -> INSTANCE, Map.of(), timeout, clock, requests, answers);
+            backends, tables, () -> INSTANCE, Map.of(), timeout, clock, requests, responses);
     client = new Client(engine.handler());
   }
 
@@ -81,7 +87,7 @@ final class Server implements AutoCloseable {
                 concurrency));
   }
 
-  Client.Answer send(String operation, String body) {
+  Client.Reply send(String operation, String body) {
     return client.send(operation, body);
   }
 
@@ -97,13 +103,17 @@ final class Server implements AutoCloseable {
     return engine;
   }
 
-  /** A table with hash key {@code h} (S) and range key {@code r} (N), or without. */
+  /** Creates a table with partition key {@code h} (S) and, optionally, sort key {@code r} (N). */
   StoredTable create(String name, boolean range, IndexDefinition... indexes) {
     return create(INSTANCE, storage, name, range, indexes);
   }
 
   StoredTable create(
-      String instance, StorageEngine on, String name, boolean range, IndexDefinition... indexes) {
+      String instance,
+      StorageEngine target,
+      String name,
+      boolean range,
+      IndexDefinition... indexes) {
     TableDefinition definition =
         new TableDefinition(
             TableId.random(),
@@ -122,7 +132,7 @@ final class Server implements AutoCloseable {
             16 + indexes.length,
             null);
     StoredTable stored =
-        on.create(
+        target.create(
             new NewTable(
                 definition.id(),
                 definition.account(),
@@ -161,25 +171,25 @@ final class Server implements AutoCloseable {
     return new KeyAttribute(name, AttributeValue.Type.N);
   }
 
-  /** All pages of a Query or Scan: each page's Items array, and the request with its start key. */
-  List<Json> pages(String operation, String bodyWithoutEnd) {
+  /** Returns the items of all pages of a Query or Scan. The body must omit its closing brace. */
+  List<Json> pages(String operation, String unclosedBody) {
     List<Json> items = new ArrayList<>();
     String start = "";
     for (int page = 0; page < 10_000; page++) {
-      Client.Answer answer = send(operation, bodyWithoutEnd + start + "}");
-      if (answer.status() != 200) {
-        throw new AssertionError(answer.text());
+      Client.Reply response = send(operation, unclosedBody + start + "}");
+      if (response.status() != 200) {
+        throw new AssertionError(response.text());
       }
-      items.addAll(((Json.Arr) answer.body().get("Items")).elements());
-      Json last = answer.body().get("LastEvaluatedKey");
+      items.addAll(((Json.Arr) response.body().get("Items")).elements());
+      Json last = response.body().get("LastEvaluatedKey");
       if (last == null) {
         return items;
       }
-      String text = answer.text();
+      String text = response.text();
       int at = text.indexOf("\"LastEvaluatedKey\":") + "\"LastEvaluatedKey\":".length();
       start = ",'ExclusiveStartKey':" + object(text, at);
     }
-    throw new AssertionError("pages without end");
+    throw new AssertionError("pagination did not terminate");
   }
 
   private static String object(String text, int from) {

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A real SQLite instance that serves. */
+/** Starts a SQLite instance and waits until it is serving. */
 final class Sqlite implements AutoCloseable {
   private final SqliteInstance instance;
 

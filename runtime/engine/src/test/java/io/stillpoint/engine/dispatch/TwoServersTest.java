@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two engines on one PostgreSQL database that write one item. */
+/** Tests two engines that write the same item in one PostgreSQL database. */
 @Tag("DDB-4")
 class TwoServersTest {
   private static final String ADD =
@@ -58,9 +58,12 @@ class TwoServersTest {
     TestServer.dropDatabase(database);
   }
 
-  /** The other server changes the item just before each commit: without a lock it goes on so. */
+  /**
+   * The other server changes the item before each unlocked commit, so only a lock lets the write
+   * succeed.
+   */
   @Test
-  void aWriterThatIsAlwaysOvertakenLocksTheItemFirst() {
+  void locksItemAfterRepeatedConflicts() {
     storage.onCommit =
         (real, batch, deadline) -> {
           second.ok("UpdateItem", ADD);
@@ -69,13 +72,13 @@ class TwoServersTest {
     assertEquals(
         200,
         first.send("UpdateItem", ADD).status(),
-        "[DDB-4/lock-first] a writer that others overtake gets its turn");
+        "[DDB-4/lock-first] a write succeeds despite repeated conflicts");
     assertEquals(3, storage.commits.get(), "[DDB-4/lock-first] commits without a lock");
     assertEquals("{'Item':{'h':{'S':'a'},'v':{'N':'4'}}}", first.ok("GetItem", GET));
   }
 
   @Test
-  void nothingIsLostInARaceForOneItem() throws Exception {
+  void losesNoConcurrentUpdate() throws Exception {
     List<CompletableFuture<Void>> writers = new ArrayList<>();
     for (Server server : List.of(first, second, first, second)) {
       writers.add(

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The engine as it is put together in a server: tables are made and items used by requests. */
+/** Tests the request path together with the control plane, using only API requests. */
 class WholeEngineTest {
   private static final String CREATE =
       "{'TableName':'people','AttributeDefinitions':[{'AttributeName':'h','AttributeType':'S'}%s],"
@@ -91,7 +91,7 @@ class WholeEngineTest {
   private static void await(String what, BooleanSupplier condition) {
     Deadline deadline = Deadline.after(Duration.ofSeconds(30));
     while (!condition.getAsBoolean()) {
-      assertTrue(!deadline.hasPassed(), "waited 30 s in vain until " + what);
+      assertTrue(!deadline.hasPassed(), "timed out after 30 s waiting until " + what);
       LockSupport.parkNanos(1_000_000);
     }
   }
@@ -105,16 +105,16 @@ class WholeEngineTest {
                 .contains("'TableStatus':'ACTIVE'"));
   }
 
-  private void awaitGone() {
+  private void awaitDeleted() {
     await(
-        "the table is gone",
+        "the table is deleted",
         () -> client.send("DescribeTable", "{'TableName':'people'}").status() == 400);
   }
 
   @Test
   @Tag("DDB-1")
   @Tag("DDB-2")
-  void aTableIsMadeUsedAndDeletedByRequests() {
+  void createsUsesAndDeletesTable() {
     String put = "{'TableName':'people','Item':{'h':{'S':'a'}}}";
     assertEquals(
         "ResourceNotFoundException: Requested resource not found", client.fails("PutItem", put));
@@ -137,14 +137,14 @@ class WholeEngineTest {
             "{'TableName':'arn:aws:dynamodb:us-east-1:111111111111:table/people',"
                 + "'Key':{'h':{'S':'a'}}}"));
     client.ok("DeleteTable", "{'TableName':'people'}");
-    awaitGone();
+    awaitDeleted();
     assertEquals(
         "ResourceNotFoundException: Requested resource not found", client.fails("PutItem", put));
   }
 
   @Test
   @Tag("DDB-3")
-  void aQueryThatRacesADeleteIsNotFoundAndNeverInvalid() throws Exception {
+  void queryRacingDeleteTableReturnsNotFound() throws Exception {
     String query =
         "{'TableName':'people','IndexName':'byG','KeyConditionExpression':'g = :g',"
             + "'ExpressionAttributeValues':{':g':{'S':'x'}}}";
@@ -160,9 +160,9 @@ class WholeEngineTest {
               clients.submit(
                   () -> {
                     while (true) {
-                      Client.Answer answer = client.send("Query", query);
-                      if (answer.status() != 200) {
-                        assertEquals("ResourceNotFoundException", answer.type(), answer.text());
+                      Client.Reply response = client.send("Query", query);
+                      if (response.status() != 200) {
+                        assertEquals("ResourceNotFoundException", response.type(), response.text());
                         return null;
                       }
                     }
@@ -172,7 +172,7 @@ class WholeEngineTest {
         for (Future<?> each : queries) {
           each.get(20, TimeUnit.SECONDS);
         }
-        awaitGone();
+        awaitDeleted();
       }
     } finally {
       clients.shutdownNow();
@@ -181,7 +181,7 @@ class WholeEngineTest {
 
   @Test
   @Tag("DDB-5")
-  void anIndexThatIsAddedShowsOldAndNewItems() {
+  void addedIndexContainsOldAndNewItems() {
     client.ok("CreateTable", PLAIN);
     awaitActive();
     for (int i = 0; i < 50; i++) {
@@ -214,7 +214,7 @@ class WholeEngineTest {
 
   @Test
   @Tag("DDB-1")
-  void operationsThatToolsCallFirstAnswer() {
+  void supportsDiscoveryOperations() {
     assertTrue(client.ok("DescribeLimits", "{}").contains("TableMaxReadCapacityUnits"));
     assertTrue(client.ok("DescribeEndpoints", "{}").contains("engine.test:8000"));
     assertEquals("{'TableNames':[]}", client.ok("ListTables", "{}"));

@@ -35,7 +35,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which entries an item has in the indexes of its table. */
+/** Tests the mapping from items to index entries. */
 @Tag("DDB-5")
 class IndexEntriesTest {
   private static final KeySchema BASE = new KeySchema(attribute("id", AttributeValue.Type.S), null);
@@ -70,7 +70,7 @@ class IndexEntriesTest {
   }
 
   @Test
-  void includesTheNamedAttributesThatTheItemHas() {
+  void projectsIncludedAttributes() {
     IndexDefinition index =
         new IndexDefinition(
             "some",
@@ -105,13 +105,13 @@ class IndexEntriesTest {
         changes(table, item("a", "chess", 7), item("a", "chess", 7), WriteId.fresh());
     assertEquals(List.of(Change.Kind.PUT), stayed.stream().map(Change::kind).toList());
 
-    List<Change> gone = changes(table, item("a", "chess", 7), null, WriteId.fresh());
-    assertEquals(List.of(Change.Kind.DELETE), gone.stream().map(Change::kind).toList());
-    assertEquals(moved.get(0).key(), gone.get(0).key());
+    List<Change> deleted = changes(table, item("a", "chess", 7), null, WriteId.fresh());
+    assertEquals(List.of(Change.Kind.DELETE), deleted.stream().map(Change::kind).toList());
+    assertEquals(moved.get(0).key(), deleted.get(0).key());
   }
 
   @Test
-  void leavesOutWhatHasNoProperKey() {
+  void omitsItemsWithInvalidIndexKey() {
     TableDefinition table = table(index("all", 16, Projection.Type.ALL));
     Map<String, AttributeValue> missing = Map.of("id", s("a"), "game", s("chess"));
     Map<String, AttributeValue> mistyped =
@@ -127,23 +127,23 @@ class IndexEntriesTest {
   }
 
   @Test
-  void refusesAValueThatCannotBeAnIndexKey() {
+  void rejectsInvalidIndexKey() {
     TableDefinition table = table(index("byScore", 16, Projection.Type.ALL));
 
     assertEquals(
         "One or more parameter values were invalid: Type mismatch for Index Key score Expected: N"
             + " Actual: S IndexName: byScore",
-        refusal(table, Map.of("id", s("a"), "score", s("7"))));
+        validationError(table, Map.of("id", s("a"), "score", s("7"))));
     assertEquals(
         "One or more parameter values are not valid. A value specified for a secondary index key is"
             + " not supported. The AttributeValue for a key attribute cannot contain an empty"
             + " string value. IndexName: byScore, IndexKey: game",
-        refusal(table, Map.of("id", s("a"), "game", s(""))));
+        validationError(table, Map.of("id", s("a"), "game", s(""))));
     IndexKeys.check(table, Map.of("id", s("a"), "game", s("chess")));
   }
 
   @Test
-  void leavesDeletedIndexesAlone() {
+  void ignoresDeletingIndexes() {
     IndexDefinition dropped =
         index("all", 16, Projection.Type.ALL).with(IndexStatus.DELETING, false);
     Map<String, AttributeValue> item = item("a", "chess", 7);
@@ -151,7 +151,7 @@ class IndexEntriesTest {
     IndexKeys.check(table(dropped), Map.of("id", s("a"), "score", s("7")));
   }
 
-  private static String refusal(TableDefinition table, Map<String, AttributeValue> item) {
+  private static String validationError(TableDefinition table, Map<String, AttributeValue> item) {
     return assertThrows(ServiceException.class, () -> IndexKeys.check(table, item)).getMessage();
   }
 

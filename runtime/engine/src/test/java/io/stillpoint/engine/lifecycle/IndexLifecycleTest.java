@@ -289,7 +289,8 @@ class IndexLifecycleTest {
       WriteId writeId = WriteId.fresh();
       List<Change> changes = new ArrayList<>();
       changes.add(
-          Change.put(table.id(), Spaces.ITEMS, key, Expectation.unchanged(old), image.stored(key)));
+          Change.put(
+              table.id(), Spaces.ITEMS, key, Expectation.unchanged(old), image.entryValue(key)));
       IndexEntries.changes(
           table.definition(),
           key,

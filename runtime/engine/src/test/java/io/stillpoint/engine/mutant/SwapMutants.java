@@ -20,7 +20,7 @@ final class SwapMutants {
                 TEST + "writerEndsOverlongPause",
                 "RT-5/pause-admits")
             .edit(
-                "write/BatchWriter.java",
+                "write/WriteCommitter.java",
                 "if (write.table().definition().isPaused()) {",
                 "if (write.table().definition().isPaused() && writes.isEmpty()) {"),
         Mutant.ofEngine(

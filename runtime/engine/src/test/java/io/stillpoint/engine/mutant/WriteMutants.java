@@ -7,13 +7,13 @@ import java.util.List;
 // Edits are fragments of lines, which text blocks would not make clearer.
 @SuppressWarnings("StringConcatToTextBlock")
 final class WriteMutants {
-  private static final String WRITER = "write/BatchWriter.java";
+  private static final String COMMITTER = "write/WriteCommitter.java";
   private static final String BLOCKING = "io.stillpoint.engine.dispatch.OutcomesTest#";
-  private static final String LATER = "io.stillpoint.engine.dispatch.LaterOutcomesTest#";
-  private static final String PROVED = "anUnknownOutcomeThatIsProvedAppliedIsASuccess";
-  private static final String WITHOUT_PROOF = "anUnknownOutcomeWithoutProofIsA500AndNeverReplayed";
-  private static final String SETTLED = "return settle(engine, plan, writes, unknown);";
-  private static final String LOOKS = "if (!puts.isEmpty() && !oldIsLost) {";
+  private static final String ASYNC = "io.stillpoint.engine.dispatch.AsyncOutcomesTest#";
+  private static final String PROVED = "succeedsWhenUnknownOutcomeIsProvedApplied";
+  private static final String WITHOUT_PROOF = "returns500WithoutRetryForUnprovedOutcome";
+  private static final String RESOLVE = "return resolve(storage, plan, unknown);";
+  private static final String PROOF_CONDITION = "if (!puts.isEmpty() && !oldImageLost) {";
   private static final String UNPROVED =
       "    throw new OutcomeUnknownException(unknown.reason());\n";
 
@@ -21,69 +21,71 @@ final class WriteMutants {
 
   static List<Mutant> all() {
     return List.of(
-        Mutant.ofEngine("no look for the write id", BLOCKING + PROVED, "DDB-12/proved")
-            .edit(WRITER, LOOKS, "if (puts.isEmpty() && !oldIsLost) {"),
+        Mutant.ofEngine("does not resolve an unknown outcome", BLOCKING + PROVED, "DDB-12/proved")
+            .edit(COMMITTER, PROOF_CONDITION, "if (puts.isEmpty() && !oldImageLost) {"),
         Mutant.ofEngine(
-                "no look for the write id by whom no thread waits for",
-                LATER + PROVED,
+                "does not resolve an unknown outcome on the fast path",
+                ASYNC + PROVED,
                 "DDB-12/proved")
             .edit(
-                WRITER,
-                "List<ItemWrite> writes = List.of(plan.written().get(0).write());",
-                "List<ItemWrite> writes = List.of(plan.written().get(0).write());\n"
-                    + "      if (!writes.isEmpty()) {\n"
-                    + "        throw new OutcomeUnknownException(unknown.reason());\n"
-                    + "      }"),
+                COMMITTER,
+                "return CompletableFuture.supplyAsync(",
+                "if (plan != null) { throw new OutcomeUnknownException(unknown.reason()); } "
+                    + "return CompletableFuture.supplyAsync("),
         Mutant.ofEngine(
-                "an unknown outcome is sent again", BLOCKING + WITHOUT_PROOF, "DDB-12/sent-once")
-            .edit(WRITER, SETTLED, "if (deadline.hasPassed()) {\n" + SETTLED + "\n}"),
+                "retries after an unknown outcome", BLOCKING + WITHOUT_PROOF, "DDB-12/sent-once")
+            .edit(COMMITTER, RESOLVE, "if (deadline.hasPassed()) {\n" + RESOLVE + "\n}"),
         Mutant.ofEngine(
-                "an unknown outcome that is applied is sent again",
+                "repeats an applied write after an unknown outcome",
                 BLOCKING + PROVED,
                 "DDB-12/proved")
             .edit(
-                WRITER,
-                SETTLED,
-                "Commits.commit(engine, Plan.of(writes, currents, companion, maxBytes).batch(),"
+                COMMITTER,
+                RESOLVE,
+                "Commits.commit(storage, WritePlan.of(writes, stored, token, maxBytes).batch(),"
                     + " deadline);\n"
-                    + SETTLED),
+                    + RESOLVE),
         Mutant.ofEngine(
-                "any entry is taken for proof",
-                BLOCKING + "whatAnotherAttemptWroteIsNoProof",
+                "accepts any entry as proof",
+                BLOCKING + "entryOfAnotherAttemptIsNotProof",
                 "DDB-12/own-id")
-            .edit(WRITER, " && entry.writeId().equals(batch.writeId())", ""),
+            .edit(COMMITTER, " && entry.writeId().equals(batch.writeId())", ""),
         Mutant.ofEngine(
-                "any entry is taken for proof by whom no thread waits for",
-                LATER + "whatAnotherAttemptWroteIsNoProof",
+                "accepts any entry as proof on the fast path",
+                ASYNC + "entryOfAnotherAttemptIsNotProof",
                 "DDB-12/own-id")
-            .edit(WRITER, " && entry.writeId().equals(batch.writeId())", ""),
+            .edit(COMMITTER, " && entry.writeId().equals(batch.writeId())", ""),
         Mutant.ofEngine(
-                "all attempts have one write id",
-                BLOCKING + "whatAnotherAttemptWroteIsNoProof",
+                "reuses one write ID for all attempts",
+                BLOCKING + "entryOfAnotherAttemptIsNotProof",
                 "DDB-12/own-id")
             .edit(
-                "write/Plan.java",
+                "write/WritePlan.java",
                 "private final WriteId writeId = WriteId.fresh();",
                 "private static final WriteId ONE = WriteId.fresh();\n"
                     + "  private final WriteId writeId = ONE;"),
         Mutant.ofEngine(
-                "no proof is taken for 'not applied'", BLOCKING + WITHOUT_PROOF, "DDB-12/no-proof")
-            .edit(WRITER, UNPROVED, UNPROVED.replace("OutcomeUnknown", "Transient")),
+                "reports an unproved write as not applied",
+                BLOCKING + WITHOUT_PROOF,
+                "DDB-12/no-proof")
+            .edit(COMMITTER, UNPROVED, UNPROVED.replace("OutcomeUnknown", "Transient")),
         Mutant.ofEngine(
-                "a missing entry is taken for proof of a delete",
-                BLOCKING + "anUnknownDeleteIsNotProvedByAbsence",
+                "accepts a missing entry as proof of a delete",
+                BLOCKING + "absenceDoesNotProveDelete",
                 "DDB-12/absence-is-no-proof")
-            .edit(WRITER, LOOKS, "if (puts.isEmpty()) {\n return plan.written();\n}\n" + LOOKS),
+            .edit(
+                COMMITTER,
+                PROOF_CONDITION,
+                "if (puts.isEmpty()) {\n return plan.results();\n}\n" + PROOF_CONDITION),
         Mutant.ofEngine(
-                "an old item that nobody knows is answered",
-                BLOCKING + "anUnknownPutWhoseOldItemIsWantedCannotBeAnswered",
+                "reports success without the requested old image",
+                BLOCKING + "returns500WhenRequestedOldImageIsLost",
                 "DDB-12/old-item")
-            .edit(WRITER, LOOKS, "if (!puts.isEmpty()) {"),
+            .edit(COMMITTER, PROOF_CONDITION, "if (!puts.isEmpty()) {"),
         Mutant.ofEngine(
-                "a writer that never locks its item",
-                "io.stillpoint.engine.dispatch.TwoServersTest#"
-                    + "aWriterThatIsAlwaysOvertakenLocksTheItemFirst",
+                "never locks a contended item",
+                "io.stillpoint.engine.dispatch.TwoServersTest#" + "locksItemAfterRepeatedConflicts",
                 "DDB-4/lock-first")
-            .edit(WRITER, "overtaken < LockedKeys.AFTER ? null", "true ? null"));
+            .edit(COMMITTER, "conflicts < CONFLICTS_BEFORE_LOCKING ? null", "true ? null"));
   }
 }

@@ -384,7 +384,7 @@ class GroupSwapTest {
   private int readUntilStopped(AtomicBoolean stopped) {
     int reads = 0;
     while (!stopped.get()) {
-      Client.Answer response = server.client.send("TransactGetItems", read(1));
+      Client.Reply response = server.client.send("TransactGetItems", read(1));
       if (succeeded(response)) {
         List<Integer> values = values(response.text().replace('"', '\''));
         assertEquals(
@@ -396,7 +396,7 @@ class GroupSwapTest {
   }
 
   /** Returns true for 200 and false for 503. Any other status fails the test. */
-  private static boolean succeeded(Client.Answer response) {
+  private static boolean succeeded(Client.Reply response) {
     assertTrue(response.status() == 200 || response.status() == 503, response::text);
     return response.status() == 200;
   }

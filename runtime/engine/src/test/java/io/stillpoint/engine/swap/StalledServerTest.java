@@ -35,8 +35,8 @@ class StalledServerTest {
   private final Map<String, TestBackend> instances =
       Map.of(
           "local", TestBackend.inMemory(),
-          "left", TestBackend.inMemory().through(this::stalling),
-          "right", TestBackend.inMemory().through(this::stalling));
+          "left", TestBackend.inMemory().decorate(this::stalling),
+          "right", TestBackend.inMemory().decorate(this::stalling));
   private final AtomicReference<StaleState> staleState = new AtomicReference<>();
   private final AtomicReference<Breakpoint> breakpoint = new AtomicReference<>();
   private final AtomicReference<Stall> stall = new AtomicReference<>();

@@ -174,7 +174,7 @@ class SwapTest {
     Set<TableId> polled = ConcurrentHashMap.newKeySet();
     server.close();
     instances.computeIfPresent(
-        "left", (name, left) -> left.through(real -> withDeferredDrops(real, inUse, polled)));
+        "left", (name, left) -> left.decorate(real -> withDeferredDrops(real, inUse, polled)));
     server = open();
     List<String> many = IntStream.rangeClosed(1, 8).mapToObj(i -> "Song" + i).toList();
     many.forEach(server::create);

@@ -78,7 +78,7 @@ class SwapThrottlingTest {
         Map.of(
             "local", TestBackend.inMemory(),
             "left", TestBackend.inMemory(),
-            "right", TestBackend.inMemory().through(this::slowerThanWriters));
+            "right", TestBackend.inMemory().decorate(this::slowerThanWriters));
     ExecutorService clients = Executors.newFixedThreadPool(WRITERS);
     server =
         new SwapServer(

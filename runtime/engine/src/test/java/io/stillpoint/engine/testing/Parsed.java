@@ -3,16 +3,16 @@ package io.stillpoint.engine.testing;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.json.JsonReader;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 
-/** Reads JSON with as much memory as it likes. */
+/** Parses JSON without a memory limit. */
 public final class Parsed {
-  private static final SharedMemory MEMORY = SharedMemory.ofRequests(Long.MAX_VALUE);
+  private static final MemoryBudget MEMORY = MemoryBudget.forRequests(Long.MAX_VALUE);
 
   private Parsed() {}
 
   public static Json.Obj json(Bytes text) {
-    try (SharedMemory.Grant memory = MEMORY.grant()) {
+    try (MemoryBudget.Reservation memory = MEMORY.newReservation()) {
       return JsonReader.parse(text, memory);
     }
   }

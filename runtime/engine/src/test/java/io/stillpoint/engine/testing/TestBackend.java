@@ -22,7 +22,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** An instance without a framework, which outlives the engines that tests start on it. */
+/** Runs a backend instance without OSGi. Tests can start and stop several engines on it. */
 public final class TestBackend implements AutoCloseable {
   private static final Duration DELAY = Duration.ofMillis(20);
 
@@ -34,7 +34,7 @@ public final class TestBackend implements AutoCloseable {
 
   private TestBackend(Settings settings) {
     CompletableFuture<Void> serving = new CompletableFuture<>();
-    SqliteInstance instance = SqliteInstance.start(settings, told(serving)::accept);
+    SqliteInstance instance = SqliteInstance.start(settings, statusListener(serving)::accept);
     await(serving, "SQLite serves " + settings.location());
     storage = instance.storage();
     coordination = instance.coordination();
@@ -45,7 +45,7 @@ public final class TestBackend implements AutoCloseable {
 
   private TestBackend(io.stillpoint.postgres.Settings settings) {
     CompletableFuture<Void> serving = new CompletableFuture<>();
-    PostgresInstance instance = PostgresInstance.start(settings, told(serving)::accept);
+    PostgresInstance instance = PostgresInstance.start(settings, statusListener(serving)::accept);
     await(serving, "PostgreSQL serves " + settings.location());
     storage = instance.storage();
     coordination = instance.coordination();
@@ -62,7 +62,8 @@ public final class TestBackend implements AutoCloseable {
     close = other.close;
   }
 
-  private static BiConsumer<InstanceStatus, String> told(CompletableFuture<Void> serving) {
+  private static BiConsumer<InstanceStatus, String> statusListener(
+      CompletableFuture<Void> serving) {
     return (status, reason) -> {
       if (status == InstanceStatus.SERVING) {
         serving.complete(null);
@@ -76,24 +77,24 @@ public final class TestBackend implements AutoCloseable {
     try {
       serving.get(20, TimeUnit.SECONDS);
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
-      throw new AssertionError("waited at most 20 s in vain until " + what, e);
+      throw new AssertionError("failed or timed out after 20 s waiting until " + what, e);
     }
   }
 
-  /** An empty one in memory. */
+  /** Starts an empty in-memory SQLite instance. */
   public static TestBackend inMemory() {
     return new TestBackend(new Settings("local", null, DELAY, 8, 1));
   }
 
-  /** One in a file, with whatever that holds. */
+  /** Starts a SQLite instance on a new or existing file. */
   public static TestBackend inFile(Path file) {
     return new TestBackend(new Settings("local", file, DELAY, 8, 2));
   }
 
   /**
-   * One on PostgreSQL.
+   * Starts a PostgreSQL instance.
    *
-   * @param catalog the catalog's own database; null if it lies with the data
+   * @param catalog a separate catalog database, or null to use the data database
    */
   public static TestBackend onPostgres(Address data, Address catalog) {
     io.stillpoint.postgres.Settings shared =
@@ -101,18 +102,18 @@ public final class TestBackend implements AutoCloseable {
     return new TestBackend(catalog == null ? shared : shared.withCatalog(catalog));
   }
 
-  /** The same instance, whose tables are reached through something else. */
-  public TestBackend through(UnaryOperator<StorageEngine> way) {
-    return new TestBackend(this, way.apply(storage));
+  /** Returns a view of this instance with decorated storage. */
+  public TestBackend decorate(UnaryOperator<StorageEngine> decorator) {
+    return new TestBackend(this, decorator.apply(storage));
   }
 
   /**
-   * The same instance, where something happens before each call of a method of its storage.
+   * Returns a view of this instance that runs a hook before each call of a storage method.
    *
-   * @param first told the call's deadline; may block or throw
+   * @param hook receives the call's deadline; may block or throw
    */
-  public TestBackend before(String method, Consumer<Deadline> first) {
-    return through(
+  public TestBackend before(String method, Consumer<Deadline> hook) {
+    return decorate(
         real ->
             (StorageEngine)
                 Proxy.newProxyInstance(
@@ -120,7 +121,7 @@ public final class TestBackend implements AutoCloseable {
                     new Class<?>[] {StorageEngine.class},
                     (proxy, called, arguments) -> {
                       if (called.getName().equals(method)) {
-                        first.accept((Deadline) arguments[arguments.length - 1]);
+                        hook.accept((Deadline) arguments[arguments.length - 1]);
                       }
                       try {
                         return called.invoke(real, arguments);

@@ -49,24 +49,24 @@ class KeyLocksTest {
   }
 
   @Test
-  void oneWriterOfAKeyAtATimeAndNoWaitWithoutBound() throws Exception {
+  void exclusiveLockBlocksOthersUntilTimeout() throws Exception {
     KeyLocks.Held held = locks.lock(List.of(key("a"), key("b")), false, millis(1000));
-    List<RuntimeException> refused = Collections.synchronizedList(new ArrayList<>());
+    List<RuntimeException> failures = Collections.synchronizedList(new ArrayList<>());
     Thread other =
         start(
             () ->
-                refused.add(
+                failures.add(
                     assertThrows(
                         TransientException.class,
                         () -> locks.lock(List.of(key("b")), false, millis(50)))));
     other.join();
-    assertEquals(1, refused.size());
+    assertEquals(1, failures.size());
     held.close();
     locks.lock(List.of(key("b")), false, millis(1000)).close();
   }
 
   @Test
-  void blindWritersShareButQueueBehindOneThatWaits() throws Exception {
+  void sharedLocksQueueBehindExclusiveWaiter() throws Exception {
     KeyLocks.Held first = locks.lock(List.of(key("a")), true, millis(1000));
     Thread sharer = start(() -> locks.lock(List.of(key("a")), true, millis(1000)).close());
     sharer.join();

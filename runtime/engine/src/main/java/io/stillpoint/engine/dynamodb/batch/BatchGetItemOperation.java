@@ -2,7 +2,7 @@ package io.stillpoint.engine.dynamodb.batch;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.dynamodb.Call;
-import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
@@ -20,7 +20,7 @@ import java.util.List;
  * Maps BatchGetItem requests and responses. Keys that {@link ItemReader#getBatch} did not read
  * become {@code UnprocessedKeys}.
  */
-public record BatchGetItemOperation(ItemEngine engine) implements Operation {
+public record BatchGetItemOperation(DataPlane engine) implements Operation {
   /** Initial buffer space for everything except the items. */
   private static final int ENVELOPE_BYTES = 16 * 1024;
 
@@ -28,7 +28,7 @@ public record BatchGetItemOperation(ItemEngine engine) implements Operation {
   public Call parse(Caller caller, Json.Obj body) {
     BatchGetItem request = BatchGetItem.from(body);
     List<KeyLookup> lookups = request.tables().stream().map(this::bind).toList();
-    return Call.on(
+    return Call.blocking(
         lookups.stream().map(KeyLookup::table).toList(),
         (deadline, memory) ->
             response(

@@ -4,7 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.CollectionMetrics;
-import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
@@ -14,13 +14,13 @@ import io.stillpoint.engine.model.BatchWriteItem;
 import io.stillpoint.engine.model.ReturnItemCollectionMetrics;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.write.Check;
 import io.stillpoint.engine.write.DeleteAction;
 import io.stillpoint.engine.write.ItemAction;
 import io.stillpoint.engine.write.ItemWriter.BatchResult;
 import io.stillpoint.engine.write.ItemWriter.TableBatch;
+import io.stillpoint.engine.write.Precondition;
 import io.stillpoint.engine.write.PutAction;
-import io.stillpoint.engine.write.Written;
+import io.stillpoint.engine.write.WriteResult;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,13 +28,13 @@ import java.util.List;
  * Maps BatchWriteItem requests and responses. Only writes that were definitely not applied become
  * {@code UnprocessedItems}; an unknown outcome fails the whole request.
  */
-public record BatchWriteItemOperation(ItemEngine engine) implements Operation {
+public record BatchWriteItemOperation(DataPlane engine) implements Operation {
   @Override
   public Call parse(Caller caller, Json.Obj body) {
     BatchWriteItem request = BatchWriteItem.from(body);
     List<TableBatch> batches =
         request.tables().stream().map(BatchWriteItemOperation::toBatch).toList();
-    return Call.on(
+    return Call.blocking(
         batches.stream().map(TableBatch::table).toList(),
         (deadline, memory) -> run(caller.account(), request, batches, deadline));
   }
@@ -44,8 +44,8 @@ public record BatchWriteItemOperation(ItemEngine engine) implements Operation {
     for (BatchWriteItem.Write write : writes.writes()) {
       actions.add(
           write instanceof BatchWriteItem.Put put
-              ? new PutAction(StoredItem.of(put.item()), Check.NONE)
-              : new DeleteAction(((BatchWriteItem.Delete) write).key(), Check.NONE));
+              ? new PutAction(StoredItem.of(put.item()), Precondition.NONE)
+              : new DeleteAction(((BatchWriteItem.Delete) write).key(), Precondition.NONE));
     }
     return new TableBatch(writes.table(), actions);
   }
@@ -61,7 +61,7 @@ public record BatchWriteItemOperation(ItemEngine engine) implements Operation {
       if (!result.unprocessed().isEmpty()) {
         writeUnprocessed(out, result);
       }
-      for (Written write : result.applied()) {
+      for (WriteResult write : result.applied()) {
         capacity.addWrite(result.table(), CapacityUnits.Access.WRITE, write);
         metrics.add(result.table(), write);
       }

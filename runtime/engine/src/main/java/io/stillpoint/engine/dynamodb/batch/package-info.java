@@ -1,2 +1,2 @@
-/** BatchGetItem and BatchWriteItem: many items in one request, each by itself (DDB-4). */
+/** Maps BatchGetItem and BatchWriteItem requests and responses (DDB-4). */
 package io.stillpoint.engine.dynamodb.batch;

@@ -3,7 +3,7 @@ package io.stillpoint.engine.dynamodb.capacity;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.model.ReturnConsumedCapacity;
 import io.stillpoint.engine.model.TableRef;
-import io.stillpoint.engine.write.Written;
+import io.stillpoint.engine.write.WriteResult;
 import io.stillpoint.format.table.IndexDefinition;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -35,7 +35,7 @@ public final class CapacityReport {
   /**
    * Adds a write and its index updates. The result must include the old image, if there was one.
    */
-  public void addWrite(TableRef table, CapacityUnits.Access access, Written result) {
+  public void addWrite(TableRef table, CapacityUnits.Access access, WriteResult result) {
     if (isRequested()) {
       WriteCapacity.add(of(table), access, result);
     }

@@ -3,54 +3,53 @@ package io.stillpoint.engine.dynamodb.capacity;
 import java.math.BigDecimal;
 
 /**
- * How many capacity units an access of some size takes, counted in halves so that sums are exact
- * (Amazon DynamoDB Developer Guide, "DynamoDB read and write operations").
+ * Computes capacity units (Amazon DynamoDB Developer Guide, "DynamoDB read and write operations").
+ * Amounts are counted in half units so that sums are exact.
  */
 public final class CapacityUnits {
-  private static final long READ_UNIT = 4096;
-  private static final long WRITE_UNIT = 1024;
+  private static final long READ_BLOCK_BYTES = 4096;
+  private static final long WRITE_BLOCK_BYTES = 1024;
 
-  /** How a request touches an item, which decides what a unit pays for. */
+  /** The kinds of access, each with its own rate. */
   public enum Access {
     /** Half a unit for each 4 KB. */
-    EVENTUAL_READ(1, READ_UNIT),
+    EVENTUAL_READ(1, READ_BLOCK_BYTES),
     /** One unit for each 4 KB. */
-    CONSISTENT_READ(2, READ_UNIT),
+    CONSISTENT_READ(2, READ_BLOCK_BYTES),
     /** Two units for each 4 KB: one to prepare and one to read. */
-    TRANSACTIONAL_READ(4, READ_UNIT),
+    TRANSACTIONAL_READ(4, READ_BLOCK_BYTES),
     /** One unit for each KB. */
-    WRITE(2, WRITE_UNIT),
+    WRITE(2, WRITE_BLOCK_BYTES),
     /** Two units for each KB: one to prepare and one to commit. */
-    TRANSACTIONAL_WRITE(4, WRITE_UNIT);
+    TRANSACTIONAL_WRITE(4, WRITE_BLOCK_BYTES);
 
-    private final int halves;
-    private final long unit;
+    private final int halfUnits;
+    private final long blockBytes;
 
-    Access(int halves, long unit) {
-      this.halves = halves;
-      this.unit = unit;
+    Access(int halfUnits, long blockBytes) {
+      this.halfUnits = halfUnits;
+      this.blockBytes = blockBytes;
     }
   }
 
   private CapacityUnits() {}
 
-  /** A read's kind by the request's ConsistentRead. */
+  /** Returns the kind of a non-transactional read. */
   public static Access read(boolean consistent) {
     return consistent ? Access.CONSISTENT_READ : Access.EVENTUAL_READ;
   }
 
   /**
-   * Half units of one access.
+   * Returns the cost of one access in half units.
    *
-   * @param size the DynamoDB size in bytes that it touches; 0, an item that is not there, counts as
-   *     one unit's worth
+   * @param size the DynamoDB size in bytes; a missing item (0) costs as much as the smallest item
    */
-  public static long halves(Access access, long size) {
-    return access.halves * Math.max(1, (size + access.unit - 1) / access.unit);
+  public static long halfUnits(Access access, long size) {
+    return access.halfUnits * Math.max(1, (size + access.blockBytes - 1) / access.blockBytes);
   }
 
-  /** Units as the service writes them: {@code 0.5}, {@code 1.0}. */
-  static BigDecimal units(long halves) {
-    return BigDecimal.valueOf(halves * 5, 1);
+  /** Converts half units to DynamoDB's notation, such as {@code 0.5} or {@code 1.0}. */
+  static BigDecimal units(long halfUnits) {
+    return BigDecimal.valueOf(halfUnits * 5, 1);
   }
 }

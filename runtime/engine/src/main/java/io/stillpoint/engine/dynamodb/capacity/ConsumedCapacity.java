@@ -6,85 +6,85 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a request consumed on one table, its local and its global indexes (DynamoDB API,
- * ConsumedCapacity). Not thread-safe.
+ * Totals the capacity that a request consumed on one table and its indexes, in half units (API
+ * Reference, ConsumedCapacity). Not thread-safe.
  */
 final class ConsumedCapacity {
   private final String tableName;
   private final Map<String, Long> local = new TreeMap<>();
   private final Map<String, Long> global = new TreeMap<>();
   private long table;
-  private long reads;
-  private long writes;
+  private long transactionalReads;
+  private long transactionalWrites;
 
   ConsumedCapacity(String tableName) {
     this.tableName = tableName;
   }
 
-  /** Adds an access to an index. */
+  /** Adds an access of {@code size} bytes to an index, or to the table if the index is null. */
   void add(IndexDefinition index, CapacityUnits.Access access, long size) {
     if (index == null) {
-      table += counted(access, size);
+      table += charge(access, size);
       return;
     }
     Map<String, Long> indexes = index.kind() == IndexDefinition.Kind.LOCAL ? local : global;
-    indexes.merge(index.name(), counted(access, size), Long::sum);
+    indexes.merge(index.name(), charge(access, size), Long::sum);
   }
 
-  private long counted(CapacityUnits.Access access, long size) {
-    long halves = CapacityUnits.halves(access, size);
+  private long charge(CapacityUnits.Access access, long size) {
+    long halfUnits = CapacityUnits.halfUnits(access, size);
     if (access == CapacityUnits.Access.TRANSACTIONAL_READ) {
-      reads += halves;
+      transactionalReads += halfUnits;
     } else if (access == CapacityUnits.Access.TRANSACTIONAL_WRITE) {
-      writes += halves;
+      transactionalWrites += halfUnits;
     }
-    return halves;
+    return halfUnits;
   }
 
   /**
-   * Writes the object.
+   * Writes the totals as a JSON object.
    *
-   * @param indexes whether to break it down by table and index (ReturnConsumedCapacity=INDEXES)
+   * @param indexes whether to include the breakdown by table and index
    */
   void write(JsonWriter out, boolean indexes) {
     out.object().member("TableName", tableName);
-    units(out, table + sum(local) + sum(global));
+    writeUnits(out, table + sum(local) + sum(global));
     if (indexes) {
       out.name("Table").object();
-      units(out, table);
+      writeUnits(out, table);
       out.endObject();
-      indexes(out, "LocalSecondaryIndexes", local);
-      indexes(out, "GlobalSecondaryIndexes", global);
+      writeIndexes(out, "LocalSecondaryIndexes", local);
+      writeIndexes(out, "GlobalSecondaryIndexes", global);
     }
     out.endObject();
   }
 
-  private void indexes(JsonWriter out, String name, Map<String, Long> indexes) {
+  private void writeIndexes(JsonWriter out, String name, Map<String, Long> indexes) {
     if (indexes.isEmpty()) {
       return;
     }
     out.name(name).object();
     indexes.forEach(
-        (index, halves) -> {
+        (index, halfUnits) -> {
           out.name(index).object();
-          units(out, halves);
+          writeUnits(out, halfUnits);
           out.endObject();
         });
     out.endObject();
   }
 
-  /** Transactions name reads and writes apart as well, as the service does. */
-  private void units(JsonWriter out, long halves) {
-    out.name("CapacityUnits").value(CapacityUnits.units(halves));
-    if (reads > 0) {
-      out.name("ReadCapacityUnits").value(CapacityUnits.units(halves));
+  /** Writes an amount. For transactions, DynamoDB repeats it as read or write units. */
+  private void writeUnits(JsonWriter out, long halfUnits) {
+    out.name("CapacityUnits").value(CapacityUnits.units(halfUnits));
+    if (transactionalReads > 0) {
+      out.name("ReadCapacityUnits").value(CapacityUnits.units(halfUnits));
     }
-    if (writes > 0) {
-      out.name("WriteCapacityUnits").value(CapacityUnits.units(halves));
+    if (transactionalWrites > 0) {
+      out.name("WriteCapacityUnits").value(CapacityUnits.units(halfUnits));
     }
   }
 
-  private static long sum(Map<String, Long> halves) {
-    return halves.values().stream().mapToLong(Long::longValue).sum();
+  private static long sum(Map<String, Long> halfUnits) {
+    return halfUnits.values().stream().mapToLong(Long::longValue).sum();
   }
 }

@@ -1,2 +1,2 @@
-/** Capacity units by the service's rules: counted and shown, never enforced. */
+/** Computes and reports consumed capacity by DynamoDB's rules. Capacity is never enforced. */
 package io.stillpoint.engine.dynamodb.capacity;

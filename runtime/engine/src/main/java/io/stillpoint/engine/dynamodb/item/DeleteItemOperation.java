@@ -1,25 +1,25 @@
 package io.stillpoint.engine.dynamodb.item;
 
 import io.stillpoint.engine.dynamodb.Call;
-import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.DeleteItem;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.write.Check;
 import io.stillpoint.engine.write.DeleteAction;
+import io.stillpoint.engine.write.Precondition;
 
 /** Maps DeleteItem requests to {@link DeleteAction}. */
-public record DeleteItemOperation(ItemEngine engine) implements Operation {
+public record DeleteItemOperation(DataPlane engine) implements Operation {
   @Override
   public Call parse(Caller caller, Json.Obj body) {
     DeleteItem request = DeleteItem.from(body);
     RequestExpressions binder = engine.binder(request.attributes());
-    Check precondition =
-        binder.check(request.conditionExpression(), request.onConditionCheckFailure());
+    Precondition precondition =
+        binder.precondition(request.conditionExpression(), request.onConditionCheckFailure());
     binder.requireAllUsed();
-    return new SingleWrite(
+    return new SingleWriteCall(
         engine,
         caller.account(),
         request.table(),

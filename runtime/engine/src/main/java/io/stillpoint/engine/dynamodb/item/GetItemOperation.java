@@ -3,14 +3,14 @@ package io.stillpoint.engine.dynamodb.item;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.dynamodb.Call;
-import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
 import io.stillpoint.engine.expression.Projection;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.model.GetItem;
 import io.stillpoint.engine.model.ReturnConsumedCapacity;
 import io.stillpoint.engine.model.TableRef;
@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /** Maps GetItem requests and responses. */
-public record GetItemOperation(ItemEngine engine) implements Operation {
+public record GetItemOperation(DataPlane engine) implements Operation {
   @Override
   public Call parse(Caller caller, Json.Obj body) {
     GetItem request = GetItem.from(body);
@@ -44,12 +44,12 @@ public record GetItemOperation(ItemEngine engine) implements Operation {
     }
 
     @Override
-    public Bytes run(Deadline deadline, SharedMemory.Grant memory) {
+    public Bytes run(Deadline deadline, MemoryBudget.Reservation memory) {
       return response(reader.get(account, lookup, deadline));
     }
 
     @Override
-    public CompletionStage<Bytes> begin(Deadline deadline, Executor blocking) {
+    public CompletionStage<Bytes> tryRunAsync(Deadline deadline, Executor blocking) {
       CompletionStage<List<ReadItem>> read = reader.tryGetAsync(account, lookup, deadline);
       return read == null ? null : read.thenApply(this::response);
     }

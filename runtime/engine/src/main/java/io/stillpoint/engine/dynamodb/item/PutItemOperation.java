@@ -1,26 +1,26 @@
 package io.stillpoint.engine.dynamodb.item;
 
 import io.stillpoint.engine.dynamodb.Call;
-import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.PutItem;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.write.Check;
+import io.stillpoint.engine.write.Precondition;
 import io.stillpoint.engine.write.PutAction;
 
 /** Maps PutItem requests to {@link PutAction}. */
-public record PutItemOperation(ItemEngine engine) implements Operation {
+public record PutItemOperation(DataPlane engine) implements Operation {
   @Override
   public Call parse(Caller caller, Json.Obj body) {
     PutItem request = PutItem.from(body);
     RequestExpressions binder = engine.binder(request.attributes());
-    Check precondition =
-        binder.check(request.conditionExpression(), request.onConditionCheckFailure());
+    Precondition precondition =
+        binder.precondition(request.conditionExpression(), request.onConditionCheckFailure());
     binder.requireAllUsed();
-    return new SingleWrite(
+    return new SingleWriteCall(
         engine,
         caller.account(),
         request.table(),

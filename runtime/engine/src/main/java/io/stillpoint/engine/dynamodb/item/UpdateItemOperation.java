@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.item;
 
 import io.stillpoint.engine.dynamodb.Call;
-import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
 import io.stillpoint.engine.error.ServiceException;
@@ -9,25 +9,25 @@ import io.stillpoint.engine.expression.UpdateProgram;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.UpdateItem;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.write.Check;
+import io.stillpoint.engine.write.Precondition;
 import io.stillpoint.engine.write.UpdateAction;
 import io.stillpoint.format.item.ItemSize;
 
 /** Maps UpdateItem requests to {@link UpdateAction}. */
-public record UpdateItemOperation(ItemEngine engine) implements Operation {
+public record UpdateItemOperation(DataPlane engine) implements Operation {
   @Override
   public Call parse(Caller caller, Json.Obj body) {
     UpdateItem request = UpdateItem.from(body);
     RequestExpressions binder = engine.binder(request.attributes());
     UpdateProgram program = binder.update(request.updateExpression());
-    Check precondition =
-        binder.check(request.conditionExpression(), request.onConditionCheckFailure());
+    Precondition precondition =
+        binder.precondition(request.conditionExpression(), request.onConditionCheckFailure());
     binder.requireAllUsed();
     if (program != null && program.assignedBytes() > ItemSize.MAX_ITEM_SIZE) {
       // Observed in DynamoDB: this check precedes the condition and ignores the stored item.
       throw ServiceException.validation(UpdateAction.TOO_LARGE);
     }
-    return new SingleWrite(
+    return new SingleWriteCall(
         engine,
         caller.account(),
         request.table(),

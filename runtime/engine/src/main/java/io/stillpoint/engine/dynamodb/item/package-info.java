@@ -1,2 +1,2 @@
-/** GetItem, PutItem, UpdateItem and DeleteItem (DDB-2). */
+/** Maps GetItem, PutItem, UpdateItem and DeleteItem requests and responses (DDB-2). */
 package io.stillpoint.engine.dynamodb.item;

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.query;
 
 import io.stillpoint.engine.dynamodb.Call;
-import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
 import io.stillpoint.engine.expression.Condition;
@@ -18,7 +18,7 @@ import io.stillpoint.engine.request.Caller;
 import java.util.List;
 
 /** Maps Query requests to {@link RangeReader#query}. */
-public record QueryOperation(ItemEngine engine) implements Operation {
+public record QueryOperation(DataPlane engine) implements Operation {
   @Override
   public Call parse(Caller caller, Json.Obj body) {
     Query request = Query.from(body);
@@ -39,7 +39,7 @@ public record QueryOperation(ItemEngine engine) implements Operation {
             projection,
             request.limit(),
             request.exclusiveStartKey());
-    return Call.on(
+    return Call.blocking(
         List.of(request.table()),
         (deadline, memory) -> {
           ItemPage page =

@@ -2,7 +2,7 @@ package io.stillpoint.engine.dynamodb.query;
 
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.engine.dynamodb.Call;
-import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
 import io.stillpoint.engine.expression.Condition;
@@ -17,7 +17,7 @@ import io.stillpoint.engine.request.Caller;
 import java.util.List;
 
 /** Maps Scan requests to {@link RangeReader#scan}. */
-public record ScanOperation(ItemEngine engine) implements Operation {
+public record ScanOperation(DataPlane engine) implements Operation {
   @Override
   public Call parse(Caller caller, Json.Obj body) {
     Scan request = Scan.from(body);
@@ -39,7 +39,7 @@ public record ScanOperation(ItemEngine engine) implements Operation {
             projection,
             request.limit(),
             request.exclusiveStartKey());
-    return Call.on(
+    return Call.blocking(
         List.of(request.table()),
         (deadline, memory) -> {
           ItemPage page = engine.ranges().scan(caller.account(), spec, segment, memory, deadline);

@@ -1,2 +1,2 @@
-/** Query and Scan: ranges over tables and indexes, page by page (DDB-3). */
+/** Maps Query and Scan requests and responses (DDB-3). */
 package io.stillpoint.engine.dynamodb.query;

@@ -11,9 +11,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * SHA-256 of what a TransactWriteItems does: its actions in order, with items, keys and values in
- * canonical JSON, so that another spelling of a number or another order of members is the same
- * request. What a request only asks to be told (consumed capacity, metrics) does not count.
+ * Computes the SHA-256 digest that identifies a TransactWriteItems request for idempotency.
+ *
+ * <p>The digest covers the actions in order. Values are hashed as canonical JSON, so number
+ * notation and member order do not matter. The options for consumed capacity and collection metrics
+ * are excluded. Digests are stored with tokens, so this encoding must not change.
  */
 final class RequestDigest {
   private final MessageDigest sha;
@@ -22,7 +24,7 @@ final class RequestDigest {
     try {
       sha = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("This Java runtime lacks SHA-256", e);
     }
   }
 
@@ -61,7 +63,9 @@ final class RequestDigest {
     return add(CanonicalJson.encode(attributes));
   }
 
-  /** Each part after its length: no two requests run together into the same bytes. */
+  /**
+   * Adds a length-prefixed part, so that different requests cannot yield the same byte sequence.
+   */
   private RequestDigest add(Bytes part) {
     add(part.length());
     sha.update(part.array());

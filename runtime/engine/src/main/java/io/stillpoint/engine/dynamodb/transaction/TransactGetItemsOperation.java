@@ -2,7 +2,7 @@ package io.stillpoint.engine.dynamodb.transaction;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.dynamodb.Call;
-import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
@@ -16,12 +16,12 @@ import io.stillpoint.engine.request.Caller;
 import java.util.List;
 
 /** Maps TransactGetItems requests and responses. */
-public record TransactGetItemsOperation(ItemEngine engine) implements Operation {
+public record TransactGetItemsOperation(DataPlane engine) implements Operation {
   @Override
   public Call parse(Caller caller, Json.Obj body) {
     TransactGetItems request = TransactGetItems.from(body);
     List<KeyLookup> lookups = request.gets().stream().map(this::bind).toList();
-    return Call.on(
+    return Call.blocking(
         lookups.stream().map(KeyLookup::table).distinct().toList(),
         (deadline, memory) ->
             response(

@@ -4,7 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.CollectionMetrics;
-import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
@@ -18,20 +18,20 @@ import io.stillpoint.engine.model.ReturnItemCollectionMetrics;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.model.TransactWriteItems;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.write.Check;
 import io.stillpoint.engine.write.CheckAction;
 import io.stillpoint.engine.write.DeleteAction;
 import io.stillpoint.engine.write.ItemAction;
+import io.stillpoint.engine.write.Precondition;
 import io.stillpoint.engine.write.PutAction;
 import io.stillpoint.engine.write.Transaction;
 import io.stillpoint.engine.write.UpdateAction;
-import io.stillpoint.engine.write.Written;
+import io.stillpoint.engine.write.WriteResult;
 import io.stillpoint.format.item.ItemSize;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Maps TransactWriteItems requests and responses. */
-public record TransactWriteItemsOperation(ItemEngine engine) implements Operation {
+public record TransactWriteItemsOperation(DataPlane engine) implements Operation {
   /** Maximum total size of the items, keys and update values sent (Developer Guide, "Quotas"). */
   private static final long MAX_PAYLOAD_BYTES = 4L * 1024 * 1024;
 
@@ -56,7 +56,7 @@ public record TransactWriteItemsOperation(ItemEngine engine) implements Operatio
     Bytes digest = token == null ? null : RequestDigest.of(request);
     boolean wantsOld = request.returnConsumedCapacity() != ReturnConsumedCapacity.NONE;
     Transaction transaction = new Transaction(steps, token, digest, wantsOld);
-    return Call.on(
+    return Call.blocking(
         transaction.tables(),
         (deadline, memory) -> run(caller.account(), request, transaction, deadline));
   }
@@ -67,8 +67,8 @@ public record TransactWriteItemsOperation(ItemEngine engine) implements Operatio
         action instanceof TransactWriteItems.Update update
             ? binder.update(update.updateExpression())
             : null;
-    Check precondition =
-        binder.check(action.conditionExpression(), action.onConditionCheckFailure());
+    Precondition precondition =
+        binder.precondition(action.conditionExpression(), action.onConditionCheckFailure());
     binder.requireAllUsed();
     if (action instanceof TransactWriteItems.Put put) {
       return new PutAction(StoredItem.of(put.item()), precondition);
@@ -89,7 +89,7 @@ public record TransactWriteItemsOperation(ItemEngine engine) implements Operatio
         request.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE;
     for (int i = 0; i < result.items().size(); i++) {
       Transaction.Step step = transaction.steps().get(i);
-      Written item = result.items().get(i);
+      WriteResult item = result.items().get(i);
       if (result.replayed()) {
         // A replay is charged as a read of its items (API Reference, ClientRequestToken).
         long size = item.oldImage() == null ? 0 : item.oldImage().size();

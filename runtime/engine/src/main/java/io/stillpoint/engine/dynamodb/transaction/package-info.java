@@ -1,2 +1,2 @@
-/** TransactGetItems, TransactWriteItems and the tokens that make the latter idempotent (DDB-4). */
+/** Maps TransactGetItems and TransactWriteItems requests and responses (DDB-4). */
 package io.stillpoint.engine.dynamodb.transaction;

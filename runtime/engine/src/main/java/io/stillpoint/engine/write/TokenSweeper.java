@@ -27,12 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes client request tokens that are older than ten minutes, from tables that this server wrote
- * tokens into or was told of at its start. A token that is left behind takes a little room and does
- * no harm: its age is looked at wherever it is met. Thread safe.
+ * Deletes expired idempotency tokens from the tables it tracks. A missed token only wastes space,
+ * because every reader checks the expiry time. Thread-safe.
  */
-public final class TokenSweep {
-  private static final Logger LOG = LoggerFactory.getLogger(TokenSweep.class);
+public final class TokenSweeper {
+  private static final Logger LOG = LoggerFactory.getLogger(TokenSweeper.class);
   private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(5);
   private static final int PAGE_ENTRIES = 100;
   private static final long PAGE_BYTES = 1 << 18;
@@ -43,17 +42,17 @@ public final class TokenSweep {
   private final InstantSource clock;
   private final Set<Table> tables = ConcurrentHashMap.newKeySet();
 
-  public TokenSweep(TableAccess access, InstantSource clock) {
+  public TokenSweeper(TableAccess access, InstantSource clock) {
     this.access = access;
     this.clock = clock;
   }
 
-  /** Remembers a table that may have tokens. */
-  public void remember(String account, String name) {
+  /** Tracks a table until a sweep finds no tokens left in it. */
+  public void track(String account, String name) {
     tables.add(new Table(account, name));
   }
 
-  /** Looks through all tables that may have tokens, once. Blocks on backends. */
+  /** Sweeps each tracked table once, blocking on backends. */
   public void sweep() {
     for (Table table : List.copyOf(tables)) {
       if (Thread.currentThread().isInterrupted()) {
@@ -61,37 +60,38 @@ public final class TokenSweep {
       }
       Deadline deadline = Deadline.after(TABLE_TIMEOUT);
       try {
-        // Forgotten first: a token written meanwhile remembers the table again.
+        // Untrack first, so that a concurrent transaction's call to track() is not lost.
         tables.remove(table);
-        boolean left =
-            access.on(
+        boolean tokensRemain =
+            access.withTable(
                 table.account(),
                 TableRef.of(table.name()),
                 deadline,
-                (open, storage) -> sweep(open, storage, deadline));
-        if (left) {
+                (handle, storage) -> sweep(handle, storage, deadline));
+        if (tokensRemain) {
           tables.add(table);
         }
       } catch (ServiceException e) {
         switch (e.type()) {
-          case RESOURCE_NOT_FOUND -> LOG.debug("Table {} is gone with its tokens", table);
+          case RESOURCE_NOT_FOUND ->
+              LOG.debug("Skipped the token sweep of deleted table {}", table);
           default -> tables.add(table);
         }
       } catch (StorageException e) {
-        LOG.debug("Tokens of {} are swept later", table, e);
+        LOG.debug("Postponed the token sweep of {}", table, e);
         tables.add(table);
       }
     }
   }
 
-  /** Whether tokens are left that are not old enough. */
+  /** Deletes a table's expired tokens and returns whether any tokens may remain. */
   private boolean sweep(TableHandle table, StorageEngine storage, Deadline deadline) {
     if (table.definition().isPaused()) {
       return true;
     }
     Instant now = Instant.ofEpochMilli(clock.millis());
     EntryKey from = null;
-    boolean left = false;
+    boolean tokensRemain = false;
     while (true) {
       Page page =
           storage.range(
@@ -105,15 +105,15 @@ public final class TokenSweep {
                   false),
               deadline);
       for (Entry entry : page.entries()) {
-        if (!TokenEntry.read(entry).isOver(now)) {
-          left = true;
+        if (!TokenEntry.decode(entry).isExpired(now)) {
+          tokensRemain = true;
         } else if (!remove(table, storage, entry, deadline)) {
-          left = true;
+          tokensRemain = true;
         }
         from = entry.key().next();
       }
       if (!page.more() || page.entries().isEmpty()) {
-        return left;
+        return tokensRemain;
       }
     }
   }
@@ -122,7 +122,7 @@ public final class TokenSweep {
       TableHandle table, StorageEngine storage, Entry entry, Deadline deadline) {
     Expectation unchanged = Expectation.writtenBy(entry.writeId());
     Change delete = Change.delete(table.id(), Spaces.TOKENS, entry.key(), unchanged);
-    CommitOutcome outcome = Commits.commit(storage, Plan.of(table, delete).batch(), deadline);
+    CommitOutcome outcome = Commits.commit(storage, WritePlan.of(table, delete).batch(), deadline);
     return outcome instanceof CommitOutcome.Applied;
   }
 }

@@ -35,7 +35,7 @@ import java.util.concurrent.Executor;
  * <p>Thread-safe. All executors of a server share one committer, and therefore its {@link
  * KeyLocks}.
  */
-public final class BatchWriter {
+public final class WriteCommitter {
   /** Time allowed for resolving an unknown outcome, in addition to the request's deadline. */
   private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -54,14 +54,14 @@ public final class BatchWriter {
    * @param writes one or more writes to distinct items on this instance
    * @param token the transaction's idempotency token, or null
    * @return one result per write, in order
-   * @throws RefusedException if an action fails
-   * @throws ContendedException if conflicts continue until the deadline
+   * @throws ActionsFailedException if an action fails
+   * @throws WriteConflictException if conflicts continue until the deadline
    * @throws StaleRevisionException if a table's definition has changed or its writes are paused
    * @throws TransientException if the backend did not apply the batch
    * @throws OutcomeUnknownException if the backend may have applied the batch
    */
-  List<Written> write(
-      StorageEngine storage, List<ItemWrite> writes, TokenGuard token, Deadline deadline) {
+  List<WriteResult> write(
+      StorageEngine storage, List<ItemWrite> writes, IdempotencyGuard token, Deadline deadline) {
     requireNotPaused(writes);
     boolean shared = writes.stream().allMatch(ItemWrite::isBlind);
     List<ReadKey> keys = writes.stream().map(ItemWrite::address).toList();
@@ -84,13 +84,13 @@ public final class BatchWriter {
     }
   }
 
-  private List<Written> commitWithRetries(
-      StorageEngine storage, List<ItemWrite> writes, TokenGuard token, Deadline deadline) {
+  private List<WriteResult> commitWithRetries(
+      StorageEngine storage, List<ItemWrite> writes, IdempotencyGuard token, Deadline deadline) {
     // A single write cannot be split, so its size is left to the backend to check.
     long maxBytes = writes.size() == 1 ? Long.MAX_VALUE : storage.limits().maxBatchBytes();
     List<Entry> stored = readUnlessBlind(storage, writes, deadline);
     for (int conflicts = 0; ; conflicts++) {
-      Plan plan = Plan.of(writes, stored, token, maxBytes);
+      WritePlan plan = WritePlan.of(writes, stored, token, maxBytes);
       if (plan.isReadOnly()) {
         return plan.results();
       }
@@ -105,7 +105,7 @@ public final class BatchWriter {
           for (int i = 0; i < writes.size(); i++) {
             stored.set(i, writes.get(i).isBlind() ? null : held.entries().get(i));
           }
-          plan = Plan.of(writes, stored, token, maxBytes);
+          plan = WritePlan.of(writes, stored, token, maxBytes);
           if (plan.isReadOnly()) {
             return plan.results();
           }
@@ -117,7 +117,7 @@ public final class BatchWriter {
       } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
         Set<Integer> changed = refresh(plan, mismatch, stored);
         if (deadline.hasPassed()) {
-          throw new ContendedException(changed);
+          throw new WriteConflictException(changed);
         }
       } else if (outcome instanceof CommitOutcome.Unknown unknown) {
         return resolve(storage, plan, unknown);
@@ -136,7 +136,7 @@ public final class BatchWriter {
    * @return null if the backend has no locks or did not grant them in time
    */
   private static KeyLock tryLock(StorageEngine storage, Batch batch, Deadline deadline) {
-    List<ReadKey> keys = batch.changes().stream().map(BatchWriter::address).toList();
+    List<ReadKey> keys = batch.changes().stream().map(WriteCommitter::address).toList();
     long nanos = Math.min(MAX_LOCK_NANOS, deadline.remainingNanos());
     try {
       return storage
@@ -155,17 +155,17 @@ public final class BatchWriter {
    * @return the result, with the errors of {@link #write}; null if the key is locked and nothing
    *     was started
    */
-  CompletionStage<Written> submit(
+  CompletionStage<WriteResult> tryWriteAsync(
       StorageEngine storage, ItemWrite write, Deadline deadline, Executor blocking) {
     KeyLocks.Held held = locks.tryLockShared(write.address());
     if (held == null) {
       return null;
     }
-    CompletionStage<Written> stage = null;
+    CompletionStage<WriteResult> stage = null;
     try {
-      Plan plan = Plan.of(List.of(write), NOTHING_READ, null, Long.MAX_VALUE);
+      WritePlan plan = WritePlan.of(List.of(write), NOTHING_READ, null, Long.MAX_VALUE);
       stage =
-          Commits.submit(storage, plan.batch(), deadline)
+          Commits.commitAsync(storage, plan.batch(), deadline)
               .thenCompose(outcome -> complete(storage, plan, outcome, blocking))
               .whenComplete((result, failure) -> held.close());
       return stage;
@@ -176,13 +176,13 @@ public final class BatchWriter {
     }
   }
 
-  private static CompletionStage<Written> complete(
-      StorageEngine storage, Plan plan, CommitOutcome outcome, Executor blocking) {
+  private static CompletionStage<WriteResult> complete(
+      StorageEngine storage, WritePlan plan, CommitOutcome outcome, Executor blocking) {
     if (outcome instanceof CommitOutcome.Applied) {
       return CompletableFuture.completedStage(plan.results().get(0));
     }
     if (outcome instanceof CommitOutcome.Mismatch mismatch) {
-      throw new ContendedException(mismatch.failed().keySet());
+      throw new WriteConflictException(mismatch.failed().keySet());
     }
     if (outcome instanceof CommitOutcome.Unknown unknown) {
       try {
@@ -228,7 +228,7 @@ public final class BatchWriter {
    * that changed.
    */
   private static Set<Integer> refresh(
-      Plan plan, CommitOutcome.Mismatch mismatch, List<Entry> stored) {
+      WritePlan plan, CommitOutcome.Mismatch mismatch, List<Entry> stored) {
     Set<Integer> changed = new HashSet<>();
     for (int position : mismatch.failed().keySet()) {
       Entry current = mismatch.failed().get(position).entry();
@@ -237,7 +237,7 @@ public final class BatchWriter {
         changed.add(position);
       } else {
         // Tokens are the only derived changes that carry an expectation.
-        plan.token().learn(plan.changes().get(position).table().id(), current);
+        plan.token().observe(plan.changes().get(position).table().id(), current);
       }
     }
     return changed;
@@ -247,13 +247,13 @@ public final class BatchWriter {
    * Resolves an unknown outcome by finding a durable entry with the attempt's write ID. Finding
    * none proves nothing, because the attempt may still commit.
    */
-  private static List<Written> resolve(
-      StorageEngine storage, Plan plan, CommitOutcome.Unknown unknown) {
+  private static List<WriteResult> resolve(
+      StorageEngine storage, WritePlan plan, CommitOutcome.Unknown unknown) {
     Batch batch = plan.batch();
     List<ReadKey> puts =
         batch.changes().stream()
             .filter(change -> change.kind() == Change.Kind.PUT)
-            .map(BatchWriter::address)
+            .map(WriteCommitter::address)
             .toList();
     boolean oldImageLost = batch.changes().stream().anyMatch(Change::wantOld);
     if (!puts.isEmpty() && !oldImageLost) {

@@ -7,23 +7,23 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
 
 /**
- * Loads the API's classes before threads race for them.
+ * Loads shared classes eagerly to avoid a class loader leak.
  *
- * <p>Felix 7.0.5 leaves the thread that lost such a race in the class loader that it raced for
- * ({@code BundleClassLoader.m_classLocks}), and since Java 21 a thread that has ended still refers
- * to what it ran. The API's loader outlives an update of engine or backends, so their old classes
- * would stay in memory.
+ * <p>When two threads race to load a class, Felix 7.0.5 retains the losing thread in {@code
+ * BundleClassLoader.m_classLocks}. Since Java 21, a terminated thread still references its task.
+ * The API bundle's loader outlives updates of the engine and backends, so it would keep their old
+ * classes in memory.
  */
-final class SharedClasses {
-  private SharedClasses() {}
+final class ClassPreloader {
+  private ClassPreloader() {}
 
-  /** Does nothing where no framework runs. */
+  /** Loads all classes of the API bundle. Does nothing outside an OSGi framework. */
   static void load() {
     Bundle api;
     try {
       api = FrameworkUtil.getBundle(StorageEngine.class);
     } catch (NoClassDefFoundError e) {
-      // On a module path its classes need not even be there (RT-9).
+      // On the module path, the OSGi classes may be absent (RT-9).
       return;
     }
     if (api == null) {
@@ -34,7 +34,7 @@ final class SharedClasses {
       try {
         api.loadClass(name.replace('/', '.'));
       } catch (ClassNotFoundException e) {
-        throw new IllegalStateException("the API's bundle has no class " + name, e);
+        throw new IllegalStateException("Cannot load a class listed in the API bundle: " + name, e);
       }
     }
   }

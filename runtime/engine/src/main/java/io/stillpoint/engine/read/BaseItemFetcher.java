@@ -11,33 +11,40 @@ import io.stillpoint.format.entry.IndexEntry;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Fetches the items behind entries of a local index. */
-record ItemFetch(Source source, boolean consistent, StorageEngine storage, Deadline deadline) {
+/**
+ * Fetches full items from the table for entries of a local index that does not project all
+ * requested attributes.
+ */
+record BaseItemFetcher(
+    ReadSource source, boolean consistent, StorageEngine storage, Deadline deadline) {
 
   /**
-   * The items, each as of an instant at which its entry was in the index; null for an entry that
-   * has left it meanwhile.
+   * Returns the item for each index entry, or null where the entry has since been removed. Each
+   * item is a version that had this entry.
    */
-  List<StoredItem> items(List<Entry> entries) {
+  List<StoredItem> fetch(List<Entry> entries) {
     if (entries.isEmpty()) {
       return List.of();
     }
     List<IndexEntry> parsed =
         entries.stream().map(entry -> IndexEntry.read(entry.value())).toList();
-    List<Entry> items = read(parsed.stream().map(this::item).toList());
+    List<Entry> items = read(parsed.stream().map(this::itemKey).toList());
     List<StoredItem> result = new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
       Entry item = items.get(i);
-      boolean same = item != null && item.writeId().equals(parsed.get(i).baseWriteId());
-      result.add(StoredItem.of(same ? item : ofOneInstant(entries.get(i), parsed.get(i))));
+      boolean unchanged = item != null && item.writeId().equals(parsed.get(i).baseWriteId());
+      result.add(StoredItem.of(unchanged ? item : rereadAtomically(entries.get(i), parsed.get(i))));
     }
     return result;
   }
 
-  /** The item was written after its entry was read: looks at both again, at once. */
-  private Entry ofOneInstant(Entry entry, IndexEntry parsed) {
+  /**
+   * Rereads an index entry and its item atomically, because the item changed after the entry was
+   * read.
+   */
+  private Entry rereadAtomically(Entry entry, IndexEntry parsed) {
     List<Entry> both =
-        read(List.of(new ReadKey(table(), source.space(), entry.key()), item(parsed)));
+        read(List.of(new ReadKey(table(), source.space(), entry.key()), itemKey(parsed)));
     return both.get(0) == null ? null : both.get(1);
   }
 
@@ -45,7 +52,7 @@ record ItemFetch(Source source, boolean consistent, StorageEngine storage, Deadl
     return storage.read(List.of(source.table().at()), keys, consistent, deadline);
   }
 
-  private ReadKey item(IndexEntry entry) {
+  private ReadKey itemKey(IndexEntry entry) {
     return new ReadKey(table(), Spaces.ITEMS, entry.baseKey());
   }
 

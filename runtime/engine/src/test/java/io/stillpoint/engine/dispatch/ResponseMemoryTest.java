@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.json.Json;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -20,15 +20,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Large answers share a bounded memory: with little of it clients get less each, or a 503. */
+/** Tests that a short response budget yields smaller responses or a 503. */
 @Tag("DDB-10")
-class AnswerMemoryTest {
+class ResponseMemoryTest {
   private static final int ITEMS = 12;
   private static final int ITEM_BYTES = 300_000;
-  private static final Deadline SOON = Deadline.after(Duration.ofMinutes(1));
+  private static final Deadline DEADLINE = Deadline.after(Duration.ofMinutes(1));
 
   /** Room for three items of the largest size. */
-  private final SharedMemory memory = SharedMemory.ofAnswers(3 * SharedMemory.LARGEST_ITEM);
+  private final MemoryBudget memory = MemoryBudget.forResponses(3 * MemoryBudget.MAX_ITEM_BYTES);
 
   private Sqlite sqlite;
   private Server server;
@@ -42,7 +42,7 @@ class AnswerMemoryTest {
             Duration.ofSeconds(30),
             InstantSource.system(),
             64,
-            SharedMemory.ofRequests(),
+            MemoryBudget.forRequests(),
             memory);
     server.create("tab", true);
     String text = "x".repeat(ITEM_BYTES);
@@ -82,35 +82,38 @@ class AnswerMemoryTest {
         + "]}";
   }
 
-  private Json.Obj answer(String operation, String body) {
-    Client.Answer answer = server.send(operation, body);
-    assertEquals(200, answer.status(), answer::text);
-    return answer.body();
+  private Json.Obj response(String operation, String body) {
+    Client.Reply response = server.send(operation, body);
+    assertEquals(200, response.status(), response::text);
+    return response.body();
   }
 
   @Test
-  void aBatchLeavesKeysUnprocessed() {
-    Json.Obj answer = answer("BatchGetItem", "{'RequestItems':{'tab':{'Keys':[" + keys() + "]}}}");
-    int answered = ((Json.Arr) ((Json.Obj) answer.get("Responses")).get("tab")).elements().size();
-    Json.Obj left = (Json.Obj) ((Json.Obj) answer.get("UnprocessedKeys")).get("tab");
-    assertTrue(answered > 0 && answered < ITEMS, "answered " + answered);
-    assertEquals(ITEMS - answered, ((Json.Arr) left.get("Keys")).elements().size());
+  void batchGetLeavesKeysUnprocessed() {
+    Json.Obj response =
+        response("BatchGetItem", "{'RequestItems':{'tab':{'Keys':[" + keys() + "]}}}");
+    int returned = ((Json.Arr) ((Json.Obj) response.get("Responses")).get("tab")).elements().size();
+    Json.Obj unprocessed = (Json.Obj) ((Json.Obj) response.get("UnprocessedKeys")).get("tab");
+    assertTrue(returned > 0 && returned < ITEMS, "items returned: " + returned);
+    assertEquals(ITEMS - returned, ((Json.Arr) unprocessed.get("Keys")).elements().size());
   }
 
   @Test
-  void aPageEndsEarlyAndEveryItemComesAllTheSame() {
-    try (SharedMemory.Grant others = memory.grant().all(5 * SharedMemory.LARGEST_ITEM / 2, SOON)) {
-      Json.Obj first = answer("Query", QUERY + "}");
+  void endsPageEarlyWithoutLosingItems() {
+    try (MemoryBudget.Reservation others =
+        memory.newReservation().reserve(5 * MemoryBudget.MAX_ITEM_BYTES / 2, DEADLINE)) {
+      Json.Obj first = response("Query", QUERY + "}");
       assertEquals(1, ((Json.Arr) first.get("Items")).elements().size());
       assertEquals(ITEMS, server.pages("Query", QUERY).size());
-      assertEquals(5 * SharedMemory.LARGEST_ITEM / 2, others.bytes());
+      assertEquals(5 * MemoryBudget.MAX_ITEM_BYTES / 2, others.bytes());
     }
   }
 
   @Test
-  void withNothingLeftARequestIsRefusedAndLaterOnesAreNot() {
-    try (SharedMemory.Grant others = memory.grant().all(3 * SharedMemory.LARGEST_ITEM, SOON)) {
-      assertEquals(3 * SharedMemory.LARGEST_ITEM, others.bytes());
+  void rejectsLargeReadsUntilMemoryIsFreed() {
+    try (MemoryBudget.Reservation others =
+        memory.newReservation().reserve(3 * MemoryBudget.MAX_ITEM_BYTES, DEADLINE)) {
+      assertEquals(3 * MemoryBudget.MAX_ITEM_BYTES, others.bytes());
       for (String[] request :
           new String[][] {
             {"Query", QUERY + "}"},
@@ -118,31 +121,32 @@ class AnswerMemoryTest {
             {"BatchGetItem", "{'RequestItems':{'tab':{'Keys':[" + keys() + "]}}}"},
             {"TransactGetItems", gets(2)}
           }) {
-        Client.Answer refused = server.send(request[0], request[1]);
-        assertEquals(503, refused.status(), request[0]);
+        Client.Reply rejected = server.send(request[0], request[1]);
+        assertEquals(503, rejected.status(), request[0]);
         assertTrue(
-            refused.text().contains("Answers under way have 1200 of the 1200 KB"), refused::text);
+            rejected.text().contains("Responses in flight are using 1200 of the 1200 KB"),
+            rejected::text);
       }
-      // What is small goes on.
+      // Small reads need no reservation and still succeed.
       server.ok("GetItem", "{'TableName':'tab','Key':{'h':{'S':'a'},'r':{'N':'1'}}}");
       server.ok("Query", QUERY + ",'Select':'COUNT'}");
     }
-    // Every way out gave back what it had: all of it is there.
-    answer("TransactGetItems", gets(3));
-    answer("Query", QUERY + "}");
-    memory.grant().all(3 * SharedMemory.LARGEST_ITEM, SOON).close();
+    // The whole budget is free again: no path leaked a reservation.
+    response("TransactGetItems", gets(3));
+    response("Query", QUERY + "}");
+    memory.newReservation().reserve(3 * MemoryBudget.MAX_ITEM_BYTES, DEADLINE).close();
   }
 
-  /** A server on small items only, with 32 MB for answers as a heap of 256 MB has. */
-  private void onSmallItems(SharedMemory answers, FaultyStorage storage, Runnable test) {
+  /** Runs a test against a server whose table holds 100 small items. */
+  private void withSmallItems(MemoryBudget budget, FaultyStorage storage, Runnable test) {
     try (Server small =
         new Server(
             storage,
             Duration.ofSeconds(30),
             InstantSource.system(),
             64,
-            SharedMemory.ofRequests(),
-            answers)) {
+            MemoryBudget.forRequests(),
+            budget)) {
       server.close();
       server = small;
       server.create("small", true);
@@ -150,40 +154,42 @@ class AnswerMemoryTest {
         server.ok("PutItem", "{'TableName':'small','Item':{'h':{'S':'a'},'r':{'N':'" + i + "'}}}");
       }
       test.run();
-      assertEquals(0, answers.taken(), "every answer gives back what it had");
+      assertEquals(0, budget.reserved(), "bytes still reserved");
     }
   }
 
   @Test
-  void aTransactionOfSmallItemsNeedsNoMemoryForTheLargest() {
-    onSmallItems(
+  void readsSmallTransactionWithoutWorstCaseReservation() {
+    withSmallItems(
         memory,
         new FaultyStorage(sqlite.storage(), true),
         () -> {
-          try (SharedMemory.Grant others = memory.grant().all(1, SOON)) {
+          try (MemoryBudget.Reservation others = memory.newReservation().reserve(1, DEADLINE)) {
             assertEquals(1, others.bytes());
-            answer("TransactGetItems", gets(3).replace("tab", "small"));
-            answer("TransactGetItems", gets(100).replace("tab", "small"));
+            response("TransactGetItems", gets(3).replace("tab", "small"));
+            response("TransactGetItems", gets(100).replace("tab", "small"));
           }
         });
   }
 
   @Test
-  void smallReadsAtOnceAllHaveRoom() {
-    SharedMemory answers = SharedMemory.ofAnswers(32 << 20);
+  void admitsManyConcurrentSmallQueries() {
+    MemoryBudget budget = MemoryBudget.forResponses(32 << 20);
     CountDownLatch inStorage = new CountDownLatch(64);
     FaultyStorage storage = new FaultyStorage(sqlite.storage(), true);
     storage.beforeRange =
         (real, deadline) -> {
           inStorage.countDown();
           try {
-            assertTrue(inStorage.await(20, TimeUnit.SECONDS), "all are in storage at once");
+            assertTrue(
+                inStorage.await(20, TimeUnit.SECONDS),
+                "all queries reach the backend concurrently");
           } catch (InterruptedException e) {
             throw new AssertionError(e);
           }
         };
-    onSmallItems(
-        answers,
+    withSmallItems(
+        budget,
         storage,
         () -> {
           String query = QUERY.replace("tab", "small") + ",'Limit':1}";

@@ -24,65 +24,66 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Calls for an instance whose service is replaced by another on the same database. */
+/** Tests requests that arrive while an instance's service is replaced, as in a bundle update. */
 @Tag("RT-3")
-class HeldCallsTest {
+class SuspendedRequestsTest {
   private static final String PUT = "{'TableName':'Music','Item':{'h':{'S':'%s'}}}";
   private static final String GET = "{'TableName':'Music','Key':{'h':{'S':'%s'}}}";
   private static final int LIMIT = 4;
 
   @TempDir Path folder;
 
-  private static CompletableFuture<Response> begin(Server server, String operation, String body) {
-    CompletableFuture<Response> answer = new CompletableFuture<>();
+  private static CompletableFuture<Response> sendAsync(
+      Server server, String operation, String body) {
+    CompletableFuture<Response> response = new CompletableFuture<>();
     server
         .engine()
         .handler()
         .handle(
             new Request(Client.CALLER, operation, Bytes.utf8(body.replace('\'', '"')), "id"),
-            answer::complete);
-    return answer;
+            response::complete);
+    return response;
   }
 
-  private static int status(CompletableFuture<Response> answer) throws Exception {
-    return answer.get(20, TimeUnit.SECONDS).status();
+  private static int status(CompletableFuture<Response> response) throws Exception {
+    return response.get(20, TimeUnit.SECONDS).status();
   }
 
-  private static Deadline soon() {
+  private static Deadline defaultDeadline() {
     return Deadline.after(Duration.ofSeconds(10));
   }
 
   @Test
-  void callsUnderWayEndOnTheOldServiceAndParkedOnesBeginOnTheNew() throws Exception {
-    CountDownLatch held = new CountDownLatch(1);
-    CountDownLatch underWay = new CountDownLatch(1);
+  void drainsOldServiceAndResumesParkedRequestsOnNew() throws Exception {
+    CountDownLatch release = new CountDownLatch(1);
+    CountDownLatch started = new CountDownLatch(1);
     Sqlite first = Sqlite.inFile(folder.resolve("db"));
     FaultyStorage old = new FaultyStorage(first.storage(), true);
     old.onCommit =
         (real, batch, deadline) -> {
-          underWay.countDown();
-          await(held);
+          started.countDown();
+          await(release);
           return Commits.commit(real, batch, deadline);
         };
     try (Server server = new Server(old, Duration.ofSeconds(5), InstantSource.system(), LIMIT)) {
       server.create("Music", false);
-      CompletableFuture<Response> before = begin(server, "PutItem", PUT.formatted("before"));
-      assertTrue(underWay.await(10, TimeUnit.SECONDS), "waited for the commit under way");
+      CompletableFuture<Response> before = sendAsync(server, "PutItem", PUT.formatted("before"));
+      assertTrue(started.await(10, TimeUnit.SECONDS), "the first commit has started");
 
-      RequestSuspension hold =
+      RequestSuspension suspension =
           server
               .backends
               .suspensions()
               .suspend(Server.INSTANCE, RequestSuspensions.DEFAULT_TIMEOUT);
-      CompletableFuture<Response> after = begin(server, "PutItem", PUT.formatted("after"));
-      CompletableFuture<Response> read = begin(server, "GetItem", GET.formatted("before"));
-      assertEquals(2, hold.totalParked());
-      assertEquals(1, old.commits.get(), "what is parked has not begun");
+      CompletableFuture<Response> after = sendAsync(server, "PutItem", PUT.formatted("after"));
+      CompletableFuture<Response> read = sendAsync(server, "GetItem", GET.formatted("before"));
+      assertEquals(2, suspension.totalParked());
+      assertEquals(1, old.commits.get(), "parked requests have not started");
 
       CompletableFuture<Integer> drained =
-          CompletableFuture.supplyAsync(() -> drain(server, soon()));
-      assertFalse(drained.isDone(), "a call is under way");
-      held.countDown();
+          CompletableFuture.supplyAsync(() -> drain(server, defaultDeadline()));
+      assertFalse(drained.isDone(), "a request is in flight");
+      release.countDown();
       assertEquals(0, drained.get(10, TimeUnit.SECONDS), "calls left after the drain");
       assertEquals(200, status(before));
       server.backends.services().removeStorage(old);
@@ -91,14 +92,13 @@ class HeldCallsTest {
       try (Sqlite second = Sqlite.inFile(folder.resolve("db"))) {
         FaultyStorage fresh = new FaultyStorage(second.storage(), false);
         server.addInstance(Server.INSTANCE, fresh, LIMIT);
-        assertFalse(after.isDone(), "the hold lasts");
-        hold.close();
+        assertFalse(after.isDone(), "the instance is still suspended");
+        suspension.close();
         assertEquals(200, status(after));
         assertTrue(read.get(10, TimeUnit.SECONDS).body().utf8().contains("before"));
         assertEquals(1, fresh.commits.get());
         assertEquals(1, old.commits.get());
-        assertEquals(
-            0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "every place is free");
+        assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "permits in use");
         assertNull(server.backends.suspensions().find(Server.INSTANCE));
       }
     }
@@ -115,7 +115,7 @@ class HeldCallsTest {
   private static void await(CountDownLatch latch) {
     try {
       if (!latch.await(20, TimeUnit.SECONDS)) {
-        throw new AssertionError("waited 20 s for the test to let the commit go");
+        throw new AssertionError("the test did not release the commit within 20 s");
       }
     } catch (InterruptedException e) {
       throw new AssertionError(e);
@@ -123,122 +123,124 @@ class HeldCallsTest {
   }
 
   @Test
-  void moreCallsWaitForTheNewServiceThanItMayRunAtOnceAndNoneIsRefused() throws Exception {
+  void resumesMoreRequestsThanBulkheadLimit() throws Exception {
     Sqlite first = Sqlite.inFile(folder.resolve("db"));
     try (Server server =
         new Server(first.storage(), Duration.ofSeconds(5), InstantSource.system(), LIMIT)) {
       server.create("Music", false);
-      RequestSuspension hold =
+      RequestSuspension suspension =
           server
               .backends
               .suspensions()
               .suspend(Server.INSTANCE, RequestSuspensions.DEFAULT_TIMEOUT);
       List<CompletableFuture<Response>> parked = new ArrayList<>();
       for (int i = 0; i < 100; i++) {
-        parked.add(begin(server, "PutItem", PUT.formatted(i)));
+        parked.add(sendAsync(server, "PutItem", PUT.formatted(i)));
       }
-      assertEquals(0, drain(server, soon()));
+      assertEquals(0, drain(server, defaultDeadline()));
       server.backends.services().removeStorage(first.storage());
       first.close();
       try (Sqlite second = Sqlite.inFile(folder.resolve("db"))) {
         server.addInstance(Server.INSTANCE, new FaultyStorage(second.storage(), true), LIMIT);
-        hold.close();
+        suspension.close();
         for (CompletableFuture<Response> each : parked) {
-          assertEquals(200, status(each), "a call that waited finds a place");
+          assertEquals(200, status(each), "status of a resumed request");
         }
       }
-      assertFalse(hold.park(isLast -> true, 1), "a hold that has ended parks nothing");
+      assertFalse(suspension.park(isLast -> true, 1), "a closed suspension parks no requests");
     }
   }
 
   @Test
-  void callsAreParkedUpToANumberAndASize() {
+  void limitsParkedRequestsByCountAndSize() {
     try (Sqlite sqlite = Sqlite.inMemory();
         Server server = new Server(sqlite.storage())) {
       server.create("Music", false);
-      try (RequestSuspension hold =
+      try (RequestSuspension suspension =
           server
               .backends
               .suspensions()
               .suspend(Server.INSTANCE, RequestSuspensions.DEFAULT_TIMEOUT)) {
         for (int i = 0; i < 1_000; i++) {
-          assertTrue(hold.park(isLast -> true, 1));
+          assertTrue(suspension.park(isLast -> true, 1));
         }
-        assertRefused(server);
+        assertRejected(server);
       }
-      try (RequestSuspension hold =
+      try (RequestSuspension suspension =
           server
               .backends
               .suspensions()
               .suspend(Server.INSTANCE, RequestSuspensions.DEFAULT_TIMEOUT)) {
-        assertTrue(hold.park(isLast -> true, 64 << 20));
-        assertRefused(server);
+        assertTrue(suspension.park(isLast -> true, 64 << 20));
+        assertRejected(server);
       }
     }
   }
 
-  private static void assertRefused(Server server) {
-    String refused = server.fails("PutItem", PUT.formatted("x"));
+  private static void assertRejected(Server server) {
+    String error = server.fails("PutItem", PUT.formatted("x"));
     assertTrue(
-        refused.startsWith(
+        error.startsWith(
             "ServiceUnavailable: The bundle of the backend instance 'local' is being replaced, and"
                 + " as many requests wait for it as may: 1000, or 64 MB."),
-        refused);
+        error);
   }
 
-  /** Nobody ends the hold, and no service comes: the client gets the retryable error. */
+  /**
+   * If the suspension is never closed and no service appears, the client gets a retryable error.
+   */
   @Test
-  void aHoldEndsByItself() throws Exception {
+  void suspensionTimesOut() throws Exception {
     try (Sqlite sqlite = Sqlite.inMemory();
         Server server = new Server(sqlite.storage())) {
       server.create("Music", false);
       server.backends.suspensions().suspend(Server.INSTANCE, Duration.ofMillis(50));
       server.backends.services().removeStorage(server.storage);
-      CompletableFuture<Response> put = begin(server, "PutItem", PUT.formatted("a"));
-      Response answer = put.get(20, TimeUnit.SECONDS);
-      assertEquals(503, answer.status());
+      CompletableFuture<Response> put = sendAsync(server, "PutItem", PUT.formatted("a"));
+      Response response = put.get(20, TimeUnit.SECONDS);
+      assertEquals(503, response.status());
       assertTrue(
-          answer.body().utf8().contains("No backend instance 'local' is running."),
-          () -> answer.body().utf8());
+          response.body().utf8().contains("No backend instance 'local' is running."),
+          () -> response.body().utf8());
     }
   }
 
-  /** A call that came in by another instance, and finds its table on one that is held. */
+  /** Covers a request that was admitted through another instance before its table was located. */
   @Test
-  void aCallThatMeetsAHoldOnItsWayWaitsForTheSuccessor() throws Exception {
+  void leaseWaitsForReplacementService() throws Exception {
     Sqlite first = Sqlite.inFile(folder.resolve("other"));
     try (Sqlite home = Sqlite.inMemory();
         Server server = new Server(home.storage())) {
       server.addInstance("other", first.storage(), LIMIT);
       server.create("other", first.storage(), "Music", false);
-      RequestSuspension hold =
+      RequestSuspension suspension =
           server.backends.suspensions().suspend("other", RequestSuspensions.DEFAULT_TIMEOUT);
-      assertEquals(0, server.backends.suspensions().drain("other", soon()));
-      CompletableFuture<String> lent =
+      assertEquals(0, server.backends.suspensions().drain("other", defaultDeadline()));
+      CompletableFuture<String> leased =
           CompletableFuture.supplyAsync(
               () -> {
-                try (var lease = server.backends.lease("other", soon())) {
+                try (var lease = server.backends.lease("other", defaultDeadline())) {
                   return lease.properties().name();
                 }
               });
       server.backends.services().removeStorage(first.storage());
       first.close();
-      assertFalse(lent.isDone(), "there is nothing to lend");
+      assertFalse(leased.isDone(), "no service is available to lease");
       try (Sqlite second = Sqlite.inFile(folder.resolve("other"))) {
         server.addInstance("other", second.storage(), LIMIT);
-        hold.close();
-        assertEquals("other", lent.get(10, TimeUnit.SECONDS));
+        suspension.close();
+        assertEquals("other", leased.get(10, TimeUnit.SECONDS));
       }
     }
   }
 
   @Test
-  void anEngineThatStopsAnswersWhatIsParked() throws Exception {
+  void rejectsParkedRequestsOnShutdown() throws Exception {
     try (Sqlite sqlite = Sqlite.inMemory()) {
       Server server = new Server(sqlite.storage());
       server.create("Music", false);
       server.backends.suspensions().suspend(Server.INSTANCE, RequestSuspensions.DEFAULT_TIMEOUT);
-      CompletableFuture<Response> parked = begin(server, "PutItem", PUT.formatted("a"));
+      CompletableFuture<Response> parked = sendAsync(server, "PutItem", PUT.formatted("a"));
       server.close();
       assertEquals(503, status(parked));
     }

@@ -21,127 +21,128 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The same on a backend that answers commits later, so that no thread waits for them. */
-class LaterOutcomesTest extends OutcomesTest {
+/** Repeats the outcome tests on an asynchronous backend, and tests the non-blocking fast paths. */
+class AsyncOutcomesTest extends OutcomesTest {
   @Override
   boolean commitMayBlock() {
     return false;
   }
 
-  private CompletableFuture<Response> begin(Server server, String operation, String body) {
-    CompletableFuture<Response> answer = new CompletableFuture<>();
+  private CompletableFuture<Response> sendAsync(Server server, String operation, String body) {
+    CompletableFuture<Response> response = new CompletableFuture<>();
     server
         .engine()
         .handler()
         .handle(
             new Request(Client.CALLER, operation, Bytes.utf8(body.replace('\'', '"')), "id"),
-            answer::complete);
-    return answer;
+            response::complete);
+    return response;
   }
 
-  private static int status(CompletableFuture<Response> answer) throws Exception {
-    return answer.get(10, TimeUnit.SECONDS).status();
+  private static int status(CompletableFuture<Response> response) throws Exception {
+    return response.get(10, TimeUnit.SECONDS).status();
   }
 
   @Test
   @Tag("DDB-11")
-  void writesUnderWayTakeNoThreadAndAnUpdateOfTheirKeyWaitsForThem() throws Exception {
-    CountDownLatch held = new CountDownLatch(1);
+  void blindPutsUseNoWorkerAndBlockUpdateOfSameKey() throws Exception {
+    CountDownLatch release = new CountDownLatch(1);
     storage.onCommit =
         (real, batch, deadline) -> {
-          await(held);
+          await(release);
           return Commits.commit(real, batch, deadline);
         };
     List<CompletableFuture<Response>> puts = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      puts.add(begin(server, "PutItem", PUT));
+      puts.add(sendAsync(server, "PutItem", PUT));
     }
-    until("three commits are under way", () -> storage.commits.get() == 3);
-    assertEquals(0, workers(), "no thread waits for a commit");
-    CompletableFuture<Response> update = begin(server, "UpdateItem", ADD);
-    until("the update lines up on a thread of its own", () -> workers() == 1);
+    awaitCondition("three commits are in flight", () -> storage.commits.get() == 3);
+    assertEquals(0, busyWorkers(), "no thread waits for a commit");
+    CompletableFuture<Response> update = sendAsync(server, "UpdateItem", ADD);
+    awaitCondition("the update queues on a worker thread", () -> busyWorkers() == 1);
     assertTrue(!update.isDone(), "the update waits for the puts of its key");
-    held.countDown();
+    release.countDown();
     for (CompletableFuture<Response> put : puts) {
       assertEquals(200, status(put));
     }
     assertEquals(200, status(update));
     assertEquals("{'Item':{'h':{'S':'a'},'v':{'N':'2'}}}", server.ok("GetItem", GET));
-    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "every place is free");
+    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "permits in use");
   }
 
   @Test
-  void readsUnderWayTakeNoThread() throws Exception {
+  void getsUseNoWorker() throws Exception {
     server.ok("PutItem", PUT);
-    CountDownLatch held = new CountDownLatch(1);
+    CountDownLatch release = new CountDownLatch(1);
     AtomicInteger reads = new AtomicInteger();
     storage.beforeRead =
         real -> {
           reads.incrementAndGet();
-          await(held);
+          await(release);
         };
     List<CompletableFuture<Response>> gets = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      gets.add(begin(server, "GetItem", GET));
+      gets.add(sendAsync(server, "GetItem", GET));
     }
-    until("three reads are under way", () -> reads.get() == 3);
-    assertEquals(0, workers(), "no thread waits for a read");
-    held.countDown();
+    awaitCondition("three reads are in flight", () -> reads.get() == 3);
+    assertEquals(0, busyWorkers(), "no thread waits for a read");
+    release.countDown();
     for (CompletableFuture<Response> get : gets) {
       assertEquals(200, status(get));
     }
-    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "every place is free");
+    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "permits in use");
   }
 
   @Test
-  void aBackendThatNeverAnswersIsA500SoonAfterTheDeadline() throws Exception {
-    CountDownLatch held = new CountDownLatch(1);
+  void returns500WhenCommitNeverCompletes() throws Exception {
+    CountDownLatch release = new CountDownLatch(1);
     storage.onCommit =
         (real, batch, deadline) -> {
-          await(held);
+          await(release);
           return CommitOutcome.Applied.WITHOUT_OLD;
         };
-    Server hasty = new Server(storage, Duration.ofMillis(100), InstantSource.system());
-    hasty.tables.update(table, Server.INSTANCE);
-    assertEquals(500, status(begin(hasty, "PutItem", PUT)));
-    assertEquals(0, hasty.backends.bulkhead(Server.INSTANCE).inFlight(), "its place is free");
-    held.countDown();
-    hasty.close();
+    Server shortTimeout = new Server(storage, Duration.ofMillis(100), InstantSource.system());
+    shortTimeout.tables.update(table, Server.INSTANCE);
+    assertEquals(500, status(sendAsync(shortTimeout, "PutItem", PUT)));
+    assertEquals(0, shortTimeout.backends.bulkhead(Server.INSTANCE).inFlight(), "permits in use");
+    release.countDown();
+    shortTimeout.close();
   }
 
   @Test
   @Tag("DDB-11")
-  void anEngineThatStopsAnswersWhatIsUnderWayAndRefusesTheRest() throws Exception {
-    CountDownLatch held = new CountDownLatch(1);
+  void shutdownCompletesInFlightRequestsAndRejectsNew() throws Exception {
+    CountDownLatch release = new CountDownLatch(1);
     storage.onCommit =
         (real, batch, deadline) -> {
-          await(held);
+          await(release);
           return Commits.commit(real, batch, deadline);
         };
-    CompletableFuture<Response> put = begin(server, "PutItem", PUT);
+    CompletableFuture<Response> put = sendAsync(server, "PutItem", PUT);
     CompletableFuture<Void> closed = CompletableFuture.runAsync(server::close);
-    until("requests are refused", () -> begin(server, "GetItem", GET).join().status() == 503);
-    held.countDown();
+    awaitCondition(
+        "requests are rejected", () -> sendAsync(server, "GetItem", GET).join().status() == 503);
+    release.countDown();
     closed.get(10, TimeUnit.SECONDS);
     assertEquals(200, status(put));
   }
 
-  private static void until(String what, BooleanSupplier holds) {
+  private static void awaitCondition(String what, BooleanSupplier condition) {
     Deadline deadline = Deadline.after(Duration.ofSeconds(10));
-    while (!holds.getAsBoolean()) {
+    while (!condition.getAsBoolean()) {
       assertTrue(!deadline.hasPassed(), () -> "not within 10 s: " + what);
       Thread.onSpinWait();
     }
   }
 
-  /** Threads that run calls of an engine. */
-  private static long workers() {
+  /** Counts the worker threads that are running a call. */
+  private static long busyWorkers() {
     return Thread.getAllStackTraces().entrySet().stream()
         .filter(thread -> thread.getKey().getName().startsWith("stillpoint-call-"))
         .filter(
             thread ->
                 List.of(thread.getValue()).stream()
-                    .anyMatch(frame -> frame.getClassName().endsWith("Dispatcher$UnderWay")))
+                    .anyMatch(frame -> frame.getClassName().endsWith("Dispatcher$InFlightRequest")))
         .count();
   }
 }

@@ -4,18 +4,18 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.CollectionMetrics;
-import io.stillpoint.engine.dynamodb.ItemEngine;
+import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
 import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.memory.SharedMemory;
+import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.model.ReturnConsumedCapacity;
 import io.stillpoint.engine.model.ReturnItemCollectionMetrics;
 import io.stillpoint.engine.model.ReturnValues;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.write.ItemAction;
-import io.stillpoint.engine.write.Written;
+import io.stillpoint.engine.write.WriteResult;
 import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +26,8 @@ import java.util.concurrent.Executor;
  * Runs a parsed PutItem, UpdateItem or DeleteItem request and builds the response, which has the
  * same shape for all three.
  */
-record SingleWrite(
-    ItemEngine engine,
+record SingleWriteCall(
+    DataPlane engine,
     String account,
     TableRef table,
     ItemAction action,
@@ -43,18 +43,18 @@ record SingleWrite(
   }
 
   @Override
-  public CompletionStage<Bytes> begin(Deadline deadline, Executor blocking) {
+  public CompletionStage<Bytes> tryRunAsync(Deadline deadline, Executor blocking) {
     if (needsOldImage() || returnMetrics == ReturnItemCollectionMetrics.SIZE) {
       return null;
     }
-    CompletionStage<Written> write =
+    CompletionStage<WriteResult> write =
         engine.writer().tryWriteAsync(account, table, action, deadline, blocking);
     return write == null ? null : write.thenApply(result -> EMPTY_RESPONSE);
   }
 
   @Override
-  public Bytes run(Deadline deadline, SharedMemory.Grant memory) {
-    Written result = engine.writer().write(account, table, action, needsOldImage(), deadline);
+  public Bytes run(Deadline deadline, MemoryBudget.Reservation memory) {
+    WriteResult result = engine.writer().write(account, table, action, needsOldImage(), deadline);
     JsonWriter out = new JsonWriter(64).object();
     StoredItem attributes = returnedAttributes(result);
     if (attributes != null) {
@@ -76,7 +76,7 @@ record SingleWrite(
   }
 
   /** Returns the response's {@code Attributes}, or null to omit the member. */
-  private StoredItem returnedAttributes(Written result) {
+  private StoredItem returnedAttributes(WriteResult result) {
     return switch (returnValues) {
       case NONE -> null;
       case ALL_OLD -> result.oldImage();

@@ -15,20 +15,22 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * ExclusiveStartKey and LastEvaluatedKey: the place of an entry as attributes. For an index they
- * are the keys of index and table, which together name one entry exactly, also among many of one
- * index key.
+ * Converts between entry keys and the pagination keys {@code ExclusiveStartKey} and {@code
+ * LastEvaluatedKey}. Index keys are not unique, so a pagination key for an index also contains the
+ * table's key.
  */
-final class StartKey {
-  private StartKey() {}
+final class PaginationKeys {
+  private PaginationKeys() {}
 
   /**
-   * The entry's key that an ExclusiveStartKey stands for; there need not be such an entry.
+   * Converts an {@code ExclusiveStartKey} to an entry key, or null to null. The entry need not
+   * exist.
    *
-   * @throws io.stillpoint.engine.error.ServiceException if it is none of this source, in the
-   *     service's words
+   * @throws io.stillpoint.engine.error.ServiceException VALIDATION if the key does not match the
+   *     source's schema
    */
-  static EntryKey read(Source source, Map<String, AttributeValue> startKey, boolean isQuery) {
+  static EntryKey toEntryKey(
+      ReadSource source, Map<String, AttributeValue> startKey, boolean isQuery) {
     if (startKey == null) {
       return null;
     }
@@ -38,12 +40,8 @@ final class StartKey {
     return source.isIndex() ? IndexEntry.key(source.index(), key, startKey) : key;
   }
 
-  /**
-   * The LastEvaluatedKey of an entry.
-   *
-   * @param entry of an index with its value; of a table the key is enough
-   */
-  static Map<String, AttributeValue> of(Source source, Entry entry) {
+  /** Returns the {@code LastEvaluatedKey} for an entry. An index entry must include its value. */
+  static Map<String, AttributeValue> fromEntry(ReadSource source, Entry entry) {
     KeySchema base = source.table().definition().key();
     Map<String, AttributeValue> result = new LinkedHashMap<>();
     if (!source.isIndex()) {

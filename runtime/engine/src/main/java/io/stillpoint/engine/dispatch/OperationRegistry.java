@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The operations of the API by name. One that the API has but this version does not is an
- * UnknownOperationException that says so: it is what SDKs and tools expect of a server that lacks
- * an operation, and a ValidationException would blame the request's parameters.
+ * Looks up operations by API name. An unimplemented operation fails with {@code
+ * UnknownOperationException}, which SDKs and tools expect in that case; a {@code
+ * ValidationException} would wrongly blame the parameters.
  */
-final class Operations {
-  /** Operations of the API that this version does not have. */
-  private static final Set<String> NOT_YET =
+final class OperationRegistry {
+  /** DynamoDB operations that this version does not implement. */
+  private static final Set<String> UNIMPLEMENTED =
       Set.of(
           "BatchExecuteStatement",
           "CreateBackup",
@@ -55,19 +55,21 @@ final class Operations {
 
   private final Map<String, Operation> operations;
 
-  Operations(Map<String, Operation> operations) {
+  OperationRegistry(Map<String, Operation> operations) {
     this.operations = Map.copyOf(operations);
   }
 
   /**
-   * @throws ServiceException UNKNOWN_OPERATION if there is none such
+   * Returns the operation with the given name.
+   *
+   * @throws ServiceException UNKNOWN_OPERATION if there is none
    */
   Operation get(String name) {
     Operation operation = operations.get(name);
     if (operation == null) {
       throw new ServiceException(
           ErrorType.UNKNOWN_OPERATION,
-          NOT_YET.contains(name) ? name + " is not supported by this version" : "");
+          UNIMPLEMENTED.contains(name) ? name + " is not supported by this version" : "");
     }
     return operation;
   }

@@ -9,11 +9,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 /**
- * Lets several threads run one at a time, in an order that a seed decides: each stops at {@link
- * #next} until it is drawn. The same seed gives the same interleaving.
+ * Runs threads one at a time in a seeded random order. Each thread blocks in {@link #next} until it
+ * is scheduled, so a seed reproduces an interleaving.
  */
-public final class Turns {
-  private static final long PATIENCE_SECONDS = 20;
+public final class DeterministicScheduler {
+  private static final long TIMEOUT_SECONDS = 20;
 
   private static final ThreadLocal<Actor> SELF = new ThreadLocal<>();
 
@@ -25,7 +25,7 @@ public final class Turns {
   private static final class Actor {
     final String name;
     boolean waiting;
-    boolean drawn;
+    boolean scheduled;
     boolean ended;
     Throwable failure;
 
@@ -34,11 +34,11 @@ public final class Turns {
     }
   }
 
-  public Turns(Random random) {
+  public DeterministicScheduler(Random random) {
     this.random = random;
   }
 
-  /** Adds a thread, which begins when {@link #run} does. */
+  /** Adds a thread whose body starts once {@link #run} schedules it. */
   public void add(String name, Runnable body) {
     Actor actor = new Actor(name);
     actors.add(actor);
@@ -60,7 +60,7 @@ public final class Turns {
     thread.start();
   }
 
-  /** Waits for this thread's next turn; returns at once on threads that take no turns. */
+  /** Blocks until the current thread is scheduled. Returns immediately on an unmanaged thread. */
   public void next() {
     Actor actor = SELF.get();
     if (actor == null) {
@@ -69,9 +69,9 @@ public final class Turns {
     lock.lock();
     try {
       actor.waiting = true;
-      actor.drawn = false;
+      actor.scheduled = false;
       changed.signalAll();
-      await("its turn: " + actor.name, () -> actor.drawn);
+      await("the scheduler picks " + actor.name, () -> actor.scheduled);
       actor.waiting = false;
     } finally {
       lock.unlock();
@@ -88,13 +88,13 @@ public final class Turns {
     }
   }
 
-  /** Gives turns until every thread has ended; throws what one of them threw. */
+  /** Schedules the threads until all have finished, and fails if any of them threw. */
   public void run() {
     lock.lock();
     try {
       while (true) {
         await(
-            "every thread stands or has ended",
+            "every thread is waiting or finished",
             () -> actors.stream().allMatch(actor -> actor.waiting || actor.ended));
         List<Actor> ready = actors.stream().filter(actor -> !actor.ended).toList();
         if (ready.isEmpty()) {
@@ -102,7 +102,7 @@ public final class Turns {
         }
         Actor chosen = ready.get(random.nextInt(ready.size()));
         chosen.waiting = false;
-        chosen.drawn = true;
+        chosen.scheduled = true;
         changed.signalAll();
       }
     } finally {
@@ -116,11 +116,11 @@ public final class Turns {
   }
 
   private void await(String what, BooleanSupplier condition) {
-    long left = TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long left = TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     try {
       while (!condition.getAsBoolean()) {
         if (left <= 0) {
-          throw new AssertionError("waited in vain until " + what);
+          throw new AssertionError("timed out waiting until " + what);
         }
         left = changed.awaitNanos(left);
       }

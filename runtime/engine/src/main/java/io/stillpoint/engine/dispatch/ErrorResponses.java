@@ -21,30 +21,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns whatever a request failed with into its response. 503 says that it was surely not applied,
- * 500 that this is not known or that the server is at fault (STORAGE-CONTRACT, "Calls").
+ * Converts exceptions to DynamoDB error responses. Status 503 guarantees that the request was not
+ * applied; 500 means that the outcome is unknown or the server has a defect.
  */
-final class Failures {
-  private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
+final class ErrorResponses {
+  private static final Logger LOG = LoggerFactory.getLogger(ErrorResponses.class);
 
-  private Failures() {}
+  private ErrorResponses() {}
 
-  /** The response; what is a defect or a backend's trouble is logged here, once. */
-  static Response response(Request request, Throwable failure) {
+  /**
+   * Returns the response for a failure. Logs defects, backend faults and unknown outcomes, so that
+   * lower layers need not.
+   */
+  static Response of(Request request, Throwable failure) {
     if (failure instanceof ServiceException service) {
-      return response(service);
+      return of(service);
     }
     if (failure instanceof StorageException storage) {
-      return response(mapped(request, storage));
+      return of(translate(request, storage));
     }
     LOG.error("Request {} ({}) failed", request.id(), request.operation(), failure);
-    return response(
+    return of(
         new ServiceException(
             ErrorType.INTERNAL_SERVER_ERROR,
-            "An internal error; the server's log has it under request " + request.id() + "."));
+            "Internal server error. See the server log for request " + request.id() + "."));
   }
 
-  private static ServiceException mapped(Request request, StorageException failure) {
+  private static ServiceException translate(Request request, StorageException failure) {
     if (failure instanceof TransientException) {
       return error(ErrorType.SERVICE_UNAVAILABLE, failure.getMessage());
     }
@@ -61,7 +64,8 @@ final class Failures {
           failure);
       return error(
           ErrorType.INTERNAL_SERVER_ERROR,
-          "It is not known whether the request was applied; read before you send it again.");
+          "The request may or may not have been applied. Read the item before you send it"
+              + " again.");
     }
     if (failure instanceof TableNotFoundException) {
       return error(ErrorType.RESOURCE_NOT_FOUND, "Requested resource not found");
@@ -76,21 +80,19 @@ final class Failures {
       LOG.error("Request {} ({}) failed", request.id(), request.operation(), failure);
       return error(
           ErrorType.INTERNAL_SERVER_ERROR,
-          "The table's backend failed; the server's log has it under request "
-              + request.id()
-              + ".");
+          "The table's backend failed. See the server log for request " + request.id() + ".");
     }
-    throw new AssertionError("the family of errors is sealed", failure);
+    throw new AssertionError("Unhandled subclass of StorageException", failure);
   }
 
   private static ServiceException error(ErrorType type, String message) {
     return new ServiceException(type, message);
   }
 
-  private static Response response(ServiceException failure) {
+  private static Response of(ServiceException failure) {
     ErrorType type = failure.type();
     JsonWriter out = new JsonWriter().object().member("__type", type.wireName());
-    // The service spells it either way, by the layer that refuses; SDKs read both.
+    // DynamoDB capitalizes this member for some errors. SDKs accept both spellings.
     String name = failure instanceof TransactionCanceledException ? "Message" : "message";
     if (!failure.getMessage().isEmpty()) {
       out.member(name, failure.getMessage());

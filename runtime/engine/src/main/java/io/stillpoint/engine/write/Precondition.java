@@ -13,9 +13,9 @@ import java.util.Map;
  * @param condition null for an unconditional write
  * @param returnsItem whether the error for a failed condition includes the stored item
  */
-public record Check(Condition condition, boolean returnsItem) {
+public record Precondition(Condition condition, boolean returnsItem) {
   /** The precondition of an unconditional write. */
-  public static final Check NONE = new Check(null, false);
+  public static final Precondition NONE = new Precondition(null, false);
 
   boolean isPresent() {
     return condition != null;

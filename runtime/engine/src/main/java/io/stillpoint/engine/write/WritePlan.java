@@ -25,7 +25,7 @@ import java.util.TreeMap;
  * Builds the batch for one write attempt. The batch starts with one change per item, in request
  * order, followed by the changes of the {@link WriteContributors}. Not thread-safe.
  */
-final class Plan {
+final class WritePlan {
   /** Bounds the heap used by a transaction whose small updates rewrite large items. */
   private static final long MAX_ITEM_BYTES = 16L * 1024 * 1024;
 
@@ -34,13 +34,13 @@ final class Plan {
 
   private final WriteId writeId = WriteId.fresh();
   private final List<OwnedChange> changes = new ArrayList<>();
-  private final List<Written> results = new ArrayList<>();
-  private final TokenGuard token;
+  private final List<WriteResult> results = new ArrayList<>();
+  private final IdempotencyGuard token;
   private final long maxBytes;
   private long batchBytes;
   private long itemBytes;
 
-  private Plan(TokenGuard token, long maxBytes) {
+  private WritePlan(IdempotencyGuard token, long maxBytes) {
     this.token = token;
     this.maxBytes = maxBytes;
   }
@@ -50,12 +50,13 @@ final class Plan {
    *
    * @param stored the stored entry for each write; null where it is absent or the write is blind
    * @param token the transaction's idempotency token, or null
-   * @throws RefusedException if any action fails its condition or produces an invalid item
+   * @throws ActionsFailedException if any action fails its condition or produces an invalid item
    * @throws LimitExceededException as soon as the batch exceeds {@code maxBytes}, before the rest
    *     is allocated
    */
-  static Plan of(List<ItemWrite> writes, List<Entry> stored, TokenGuard token, long maxBytes) {
-    Plan plan = new Plan(token, maxBytes);
+  static WritePlan of(
+      List<ItemWrite> writes, List<Entry> stored, IdempotencyGuard token, long maxBytes) {
+    WritePlan plan = new WritePlan(token, maxBytes);
     SortedMap<Integer, ServiceException> errors = new TreeMap<>();
     for (int i = 0; i < writes.size(); i++) {
       try {
@@ -66,14 +67,14 @@ final class Plan {
     }
     plan.addDerivedChanges();
     if (!errors.isEmpty()) {
-      throw new RefusedException(errors);
+      throw new ActionsFailedException(errors);
     }
     return plan;
   }
 
   /** Plans a change to an entry that is its own owner, such as the removal of an expired token. */
-  static Plan of(TableHandle table, Change change) {
-    Plan plan = new Plan(null, Long.MAX_VALUE);
+  static WritePlan of(TableHandle table, Change change) {
+    WritePlan plan = new WritePlan(null, Long.MAX_VALUE);
     plan.add(change, table, change.key());
     plan.addDerivedChanges();
     return plan;
@@ -96,7 +97,7 @@ final class Plan {
         throw ServiceException.validation(
             "The items of the transaction are larger than 16 MB in total. Write fewer items.");
       }
-      value = effect.newImage().stored(key);
+      value = effect.newImage().entryValue(key);
     }
     boolean blind = write.isBlind();
     Expectation expected = blind ? Expectation.any() : Expectation.unchanged(stored);
@@ -105,7 +106,7 @@ final class Plan {
         new Change(table.id(), Spaces.ITEMS, key, expected, effect.kind(), value, wantOld),
         table,
         key);
-    results.add(new Written(table, key, old, effect));
+    results.add(new WriteResult(table, key, old, effect));
   }
 
   /** Adds a change on behalf of the item or token with the key {@code owner}. */
@@ -126,7 +127,7 @@ final class Plan {
   }
 
   /** Returns the transaction's idempotency token, or null. */
-  TokenGuard token() {
+  IdempotencyGuard token() {
     return token;
   }
 
@@ -154,17 +155,17 @@ final class Plan {
   }
 
   /** Returns the result that each item write has if the batch commits. */
-  List<Written> results() {
+  List<WriteResult> results() {
     return results;
   }
 
   /** Returns the results, including the old images that the backend returned for blind writes. */
-  List<Written> results(CommitOutcome.Applied applied) {
+  List<WriteResult> results(CommitOutcome.Applied applied) {
     for (int i = 0; i < results.size(); i++) {
       StoredItem old = StoredItem.of(applied.old().get(i));
       if (old != null) {
-        Written result = results.get(i);
-        results.set(i, new Written(result.table(), result.key(), old, result.effect()));
+        WriteResult result = results.get(i);
+        results.set(i, new WriteResult(result.table(), result.key(), old, result.effect()));
       }
     }
     return results;

@@ -5,12 +5,12 @@ import io.stillpoint.engine.error.ServiceException;
 import java.util.Set;
 
 /** Signals that a write conflicted with other writers until its deadline. Nothing was written. */
-final class ContendedException extends ServiceException {
+final class WriteConflictException extends ServiceException {
   private static final long serialVersionUID = 1L;
 
   private final transient Set<Integer> positions;
 
-  ContendedException(Set<Integer> positions) {
+  WriteConflictException(Set<Integer> positions) {
     super(
         ErrorType.SERVICE_UNAVAILABLE,
         "The write timed out because other writers kept changing the same item. Nothing was"

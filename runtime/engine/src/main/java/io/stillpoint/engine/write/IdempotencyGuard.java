@@ -21,16 +21,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps a transaction with a client request token from being applied twice: its batch writes the
- * token into every table that it writes, expecting none there. Serves one request.
+ * Prevents a transaction with an idempotency token from being applied twice. The transaction's
+ * batch writes the token to every table it modifies, on condition that no valid token is there.
+ * Single-use and not thread-safe.
  */
-final class TokenGuard {
-  /** The token is there, of the same request: that was applied. */
-  static final class AppliedBeforeException extends RuntimeException {
+final class IdempotencyGuard {
+  /** Signals that the same request has already been applied under this token. */
+  static final class AlreadyAppliedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private AppliedBeforeException() {
-      super("applied before", null, false, false);
+    private AlreadyAppliedException() {
+      super("already applied", null, false, false);
     }
   }
 
@@ -39,15 +40,14 @@ final class TokenGuard {
   private final List<TableHandle> tables;
   private final Map<TableId, Expectation> expectations = new LinkedHashMap<>();
 
-  /** Where the token of the same request was found, and what; null until then. */
-  private ReadKey place;
+  /** The location of the token that proved an earlier application; null until one is found. */
+  private ReadKey foundAt;
 
   private Entry found;
 
-  /**
-   * @param tables that the transaction writes
-   */
-  TokenGuard(String account, String token, Bytes digest, List<TableHandle> tables, Instant now) {
+  /** Creates a guard for a transaction that modifies {@code tables}. */
+  IdempotencyGuard(
+      String account, String token, Bytes digest, List<TableHandle> tables, Instant now) {
     this.key = TokenEntry.key(account, token);
     this.entry = new TokenEntry(digest, now);
     this.tables = tables;
@@ -55,17 +55,17 @@ final class TokenGuard {
   }
 
   /**
-   * Looks whether the token is there already.
+   * Checks that no table holds an unexpired copy of the token.
    *
-   * @throws AppliedBeforeException if the same request was applied
-   * @throws ServiceException IDEMPOTENT_PARAMETER_MISMATCH if another was
+   * @throws AlreadyAppliedException if the token was used for the same request
+   * @throws ServiceException IDEMPOTENT_PARAMETER_MISMATCH if it was used for a different request
    */
-  void look(StorageEngine storage, Deadline deadline) {
+  void requireUnused(StorageEngine storage, Deadline deadline) {
     List<ReadKey> keys =
         tables.stream().map(table -> new ReadKey(table.id(), Spaces.TOKENS, key)).toList();
     List<Entry> entries = storage.read(revisions(), keys, true, deadline);
     for (int i = 0; i < entries.size(); i++) {
-      learn(tables.get(i).id(), entries.get(i));
+      observe(tables.get(i).id(), entries.get(i));
     }
   }
 
@@ -74,22 +74,23 @@ final class TokenGuard {
   }
 
   /**
-   * Sees to it that what was applied before is as durable as what is acknowledged. It may be seen
-   * before.
+   * Confirms that the earlier transaction is durable. A commit can be visible before it is
+   * replicated.
    *
-   * @throws OutcomeUnknownException if that cannot be told
+   * @throws OutcomeUnknownException if durability cannot be confirmed
    */
   void requireDurable(StorageEngine storage, Deadline deadline) {
-    if (!Commits.isDurable(storage, revisions(), place, found, deadline)) {
-      throw new OutcomeUnknownException("what the same request did before may be lost yet");
+    if (!Commits.isDurable(storage, revisions(), foundAt, found, deadline)) {
+      throw new OutcomeUnknownException(
+          "Cannot confirm that the earlier request with this token is durable");
     }
   }
 
   /** Adds a conditional put of the token to each modified table. */
-  void addTo(Plan plan) {
+  void addTo(WritePlan plan) {
     for (TableHandle table : tables) {
       Expectation expected = expectations.get(table.id());
-      plan.add(Change.put(table.id(), Spaces.TOKENS, key, expected, entry.value()), table, key);
+      plan.add(Change.put(table.id(), Spaces.TOKENS, key, expected, entry.encode()), table, key);
     }
   }
 
@@ -97,19 +98,19 @@ final class TokenGuard {
    * Evaluates a table's stored token, which may be null. Throws if the token is still valid;
    * otherwise the next attempt expects to replace it.
    */
-  void learn(TableId table, Entry current) {
+  void observe(TableId table, Entry current) {
     if (current != null) {
-      TokenEntry there = TokenEntry.read(current);
-      if (!there.isOver(entry.time())) {
-        if (there.digest().equals(entry.digest())) {
-          place = new ReadKey(table, Spaces.TOKENS, key);
+      TokenEntry stored = TokenEntry.decode(current);
+      if (!stored.isExpired(entry.time())) {
+        if (stored.digest().equals(entry.digest())) {
+          foundAt = new ReadKey(table, Spaces.TOKENS, key);
           found = current;
-          throw new AppliedBeforeException();
+          throw new AlreadyAppliedException();
         }
         throw new ServiceException(
             ErrorType.IDEMPOTENT_PARAMETER_MISMATCH,
-            "The client request token was used within the last 10 minutes for a request with other"
-                + " parameters; use a new token");
+            "The client request token was used within the last 10 minutes for a request "
+                + "with different parameters; use a new token");
       }
     }
     expectations.put(table, Expectation.unchanged(current));

@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /** Signals that actions failed their conditions or produced invalid items. Nothing was written. */
-final class RefusedException extends RuntimeException {
+final class ActionsFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final transient SortedMap<Integer, ServiceException> errors;
 
-  RefusedException(SortedMap<Integer, ServiceException> errors) {
+  ActionsFailedException(SortedMap<Integer, ServiceException> errors) {
     super("rejected", null, false, false);
     this.errors = errors;
   }

@@ -11,7 +11,7 @@ import io.stillpoint.engine.model.StoredItem;
  * @param oldImage the item before the write; null if it did not exist, or if the write was blind
  *     and the caller did not request it
  */
-public record Written(TableHandle table, EntryKey key, StoredItem oldImage, Effect effect) {
+public record WriteResult(TableHandle table, EntryKey key, StoredItem oldImage, Effect effect) {
   /** Returns the item after the write, or null if it does not exist. */
   public StoredItem newImage() {
     return effect.newImage();

@@ -19,22 +19,22 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a Query or Scan reads: a table or one of its indexes.
+ * The table or index that a query or scan reads.
  *
- * @param index null for the table
+ * @param index null for the table itself
  */
-record Source(TableHandle table, IndexDefinition index) {
+record ReadSource(TableHandle table, IndexDefinition index) {
 
   /**
-   * Finds the source that a request names.
+   * Resolves an index name.
    *
-   * @param indexName null for the table
-   * @throws ServiceException VALIDATION if the table has no such index, or it cannot be read yet,
-   *     or not consistently
+   * @param indexName null for the table itself
+   * @throws ServiceException VALIDATION if the index does not exist, is backfilling, or does not
+   *     support consistent reads
    */
-  static Source of(TableHandle table, String indexName, boolean consistent) {
+  static ReadSource of(TableHandle table, String indexName, boolean consistent) {
     if (indexName == null) {
-      return new Source(table, null);
+      return new ReadSource(table, null);
     }
     IndexDefinition index = find(table, indexName);
     if (index == null) {
@@ -45,14 +45,14 @@ record Source(TableHandle table, IndexDefinition index) {
       throw ServiceException.validation(
           "Consistent reads are not supported on global secondary indexes");
     }
-    if (isBeingBuilt(index)) {
+    if (isBackfilling(index)) {
       throw ServiceException.validation(
           "Cannot read from backfilling global secondary index: " + indexName);
     }
-    return new Source(table, index);
+    return new ReadSource(table, index);
   }
 
-  private static boolean isBeingBuilt(IndexDefinition index) {
+  private static boolean isBackfilling(IndexDefinition index) {
     return index.backfilling() || index.status() == IndexStatus.CREATING;
   }
 
@@ -72,27 +72,27 @@ record Source(TableHandle table, IndexDefinition index) {
     return index == null ? Spaces.ITEMS : index.space();
   }
 
-  /** The key that conditions are on. */
+  /** Returns the key schema that key conditions refer to. */
   KeySchema key() {
     return index == null ? table.definition().key() : index.key();
   }
 
-  /** The attributes of a start key: the table's key, and the index's. */
-  Set<String> startKeyNames() {
+  /** Returns the names of the table's and the index's key attributes. */
+  Set<String> keyNames() {
     Set<String> names = new LinkedHashSet<>();
     table.definition().key().attributes().forEach(attribute -> names.add(attribute.name()));
     key().attributes().forEach(attribute -> names.add(attribute.name()));
     return names;
   }
 
-  /** Which of some attributes its entries do not show, in their order. */
-  List<String> notShown(Iterable<String> attributes) {
+  /** Returns those of the given attributes that this source does not store, in order. */
+  List<String> unprojected(Iterable<String> attributes) {
     List<String> missing = new ArrayList<>();
     if (index != null && index.projection().type() != Projection.Type.ALL) {
-      Set<String> shown = startKeyNames();
-      shown.addAll(index.projection().nonKeyAttributes());
+      Set<String> projected = keyNames();
+      projected.addAll(index.projection().nonKeyAttributes());
       for (String attribute : attributes) {
-        if (!shown.contains(attribute)) {
+        if (!projected.contains(attribute)) {
           missing.add(attribute);
         }
       }
@@ -108,11 +108,11 @@ record Source(TableHandle table, IndexDefinition index) {
         : StoredItem.of(EntryHeader.read(value).size(), IndexEntry.read(value).json());
   }
 
-  boolean showsAll() {
+  boolean projectsAll() {
     return index == null || index.projection().type() == Projection.Type.ALL;
   }
 
-  /** The attributes of {@link #key}, hash first. */
+  /** Returns the attributes of {@link #key}, partition key first. */
   List<KeyAttribute> keyAttributes() {
     return key().attributes();
   }

@@ -13,7 +13,7 @@ import io.stillpoint.engine.write.TransactionWriter;
  * The executors and caches that the item, query, batch and transaction operations share.
  * Thread-safe.
  */
-public record ItemEngine(
+public record DataPlane(
     ItemReader reader,
     RangeReader ranges,
     ItemWriter writer,
