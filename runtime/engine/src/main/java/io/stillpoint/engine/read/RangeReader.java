@@ -49,7 +49,10 @@ public final class RangeReader {
         (table, storage) -> {
           ReadSource source = ReadSource.of(table, spec.indexName(), spec.consistent());
           KeyCondition condition =
-keys.forKey(attribute(source.key().hash()), attribute(source.key().range())); EntryKey start = PaginationKeys.toEntryKey(source, spec.startKey(), true); KeyRange range = queryRange(source, condition, start, descending); requireNonKeyFilter(source, spec.filter());
+              keys.forKey(attribute(source.key().hash()), attribute(source.key().range()));
+          EntryKey start = PaginationKeys.toEntryKey(source, spec.startKey(), true);
+          KeyRange range = queryRange(source, condition, start, descending);
+          requireNonKeyFilter(source, spec.filter());
           PageReader reader = new PageReader(source, spec, storage);
           requireProjectedFilter(source, spec.filter());
           return reader.read(range, memory, deadline);

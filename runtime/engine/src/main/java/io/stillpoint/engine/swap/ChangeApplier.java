@@ -23,6 +23,7 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.index.IndexEntries;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.write.Commits;
+import io.stillpoint.engine.write.WriteContributors;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
 import java.util.ArrayList;
@@ -83,15 +84,19 @@ final class ChangeApplier {
   void replicate(LocatedTable source, LocatedTable target, List<Entry> dirty) {
     Delta delta = new Delta(target);
     int keysPerRead = KEYS_PER_READ;
+    List<Integer> spaces = new ArrayList<>(List.of(Spaces.ITEMS));
+    spaces.addAll(WriteContributors.verbatimSpaces(source.definition()));
     int to;
     for (int from = 0; from < dirty.size(); from = to) {
       to = Math.min(dirty.size(), from + keysPerRead);
       List<EntryKey> keys = dirty.subList(from, to).stream().map(Entry::key).toList();
-      List<Entry> onSource = read(source, keys);
-      List<Entry> onTarget = read(target, keys);
+      List<Entry> onSource = read(source, spaces, keys);
+      List<Entry> onTarget = read(target, spaces, keys);
       for (int i = 0; i < keys.size(); i++) {
         delta.addItem(onSource.get(i), onTarget.get(i));
-        delta.addToken(onSource.get(keys.size() + i), onTarget.get(keys.size() + i));
+      }
+      for (int i = keys.size(); i < onSource.size(); i++) {
+        delta.addVerbatim(spaces.get(i / keys.size()), onSource.get(i), onTarget.get(i));
       }
       long bytes =
           onSource.stream().filter(Objects::nonNull).mapToLong(e -> e.value().length()).sum();
@@ -119,12 +124,10 @@ final class ChangeApplier {
     }
   }
 
-  /**
-   * Reads the keys atomically. Returns all items, then all tokens, with null for absent entries.
-   */
-  private List<Entry> read(LocatedTable table, List<EntryKey> keys) {
+  /** Reads the keys atomically. Returns the entries space by space, with null where absent. */
+  private List<Entry> read(LocatedTable table, List<Integer> spaces, List<EntryKey> keys) {
     List<ReadKey> readKeys = new ArrayList<>();
-    for (int space : new int[] {Spaces.ITEMS, Spaces.TOKENS}) {
+    for (int space : spaces) {
       keys.forEach(key -> readKeys.add(new ReadKey(table.stored().id(), space, key)));
     }
     try (Lease<StorageEngine> lease = context.backends().lease(table.instance())) {
@@ -205,11 +208,11 @@ final class ChangeApplier {
       this.target = target;
     }
 
-    void addToken(Entry onSource, Entry onTarget) {
+    void addVerbatim(int space, Entry onSource, Entry onTarget) {
       if (onSource != null) {
-        put(Spaces.TOKENS, onSource);
+        put(space, onSource);
       } else if (onTarget != null) {
-        delete(Spaces.TOKENS, onTarget.key());
+        delete(space, onTarget.key());
       }
     }
 

@@ -3,7 +3,6 @@ package io.stillpoint.engine.swap;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -12,11 +11,8 @@ import io.stillpoint.engine.catalog.SwapRecords;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.catalog.TableLocator;
-import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -71,15 +67,6 @@ public record SwapContext(
               + " that is not the table being swapped");
     }
     return snapshot;
-  }
-
-  /** Returns the spaces that a swap copies and verifies, with the items last. */
-  static List<Integer> spaces(TableDefinition table) {
-    List<Integer> spaces = new ArrayList<>();
-    spaces.add(Spaces.TOKENS);
-    table.indexes().stream().map(IndexDefinition::space).forEach(spaces::add);
-    spaces.add(Spaces.ITEMS);
-    return spaces;
   }
 
   /** Returns the deadline for one backend or metadata store call. */

@@ -10,6 +10,7 @@ import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.transfer.BulkCopy;
+import io.stillpoint.engine.write.WriteContributors;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.format.table.TableSwap.Role;
 import io.stillpoint.support.concurrent.Backoff;
@@ -243,7 +244,7 @@ final class SwapJobHandler implements JobHandler {
               context.backends(),
               context.openSnapshot(source),
               source,
-              SwapContext.spaces(source.definition()),
+              WriteContributors.swappedSpaces(source.definition()),
               () -> onStep(SwapStep.LOADING));
     }
     boolean complete = initialLoad.copyTo(target, Deadline.after(STEP_DURATION));

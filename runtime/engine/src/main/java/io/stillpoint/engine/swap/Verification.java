@@ -9,6 +9,8 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.transfer.Checksum;
 import io.stillpoint.engine.transfer.SnapshotChecksums;
+import io.stillpoint.engine.write.WriteContributors;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,7 @@ final class Verification implements AutoCloseable {
   /** Bounds memory use. With more dirty keys than this, catch-up must run again first. */
   static final int MAX_DIRTY_KEYS = 20_000;
 
+  private final LocatedTable table;
   private final Copy source;
   private final Copy target;
   private final Predicate<Entry> needsReplication;
@@ -48,11 +51,13 @@ final class Verification implements AutoCloseable {
       INSTANCE
     }
 
-    /** The checksums of a space differ. */
+    /** The checksums of a space differ, or the source has data that a swap cannot transfer. */
     record Mismatch(String message) implements Result {}
   }
 
-  private Verification(Copy source, Copy target, Predicate<Entry> needsReplication) {
+  private Verification(
+      LocatedTable table, Copy source, Copy target, Predicate<Entry> needsReplication) {
+    this.table = table;
     this.source = source;
     this.target = target;
     this.needsReplication = needsReplication;
@@ -65,11 +70,12 @@ final class Verification implements AutoCloseable {
    */
   static Verification begin(
       SwapContext context, LocatedTable from, LocatedTable to, Predicate<Entry> needsReplication) {
-    List<Integer> spaces = SwapContext.spaces(from.definition());
-    Copy source = Copy.open(context, from, spaces);
+
+    Copy source = Copy.open(context, from, from.definition());
     try {
       Verification verification =
-          new Verification(source, Copy.open(context, to, spaces), needsReplication);
+          new Verification(
+              from, source, Copy.open(context, to, from.definition()), needsReplication);
       source = null;
       return verification;
     } finally {
@@ -86,8 +92,19 @@ final class Verification implements AutoCloseable {
 
   /** Continues the comparison until it is complete or the time slice ends. */
   Result read(Deadline until) {
-    if (!started && !readDirtyKeys()) {
-      return Result.TooManyDirty.INSTANCE;
+    if (!started) {
+      for (int space : table.stored().spaces()) {
+        if (!WriteContributors.isClaimed(table.definition(), space) && hasEntries(space)) {
+          return new Result.Mismatch(
+              "Space "
+                  + space
+                  + " of the table holds entries that no write contributor claims, so the swap"
+                  + " would lose them. Use the Stillpoint version that wrote them.");
+        }
+      }
+      if (!readDirtyKeys()) {
+        return Result.TooManyDirty.INSTANCE;
+      }
     }
     if (!source.checksums.read(dirty, until) || !target.checksums.read(dirty, until)) {
       return Result.More.INSTANCE;
@@ -96,9 +113,11 @@ final class Verification implements AutoCloseable {
       Checksum other = target.checksums.bySpace().get(sum.getKey());
       if (!sum.getValue().matches(other)) {
         return new Result.Mismatch(
-            "The checksums differ in "
-                + describeSpace(sum.getKey())
-                + ": '"
+            "The checksums differ in the "
+                + WriteContributors.describe(table.definition(), sum.getKey())
+                + " (space "
+                + sum.getKey()
+                + "): '"
                 + source.instance
                 + "' has "
                 + sum.getValue().count()
@@ -116,12 +135,14 @@ final class Verification implements AutoCloseable {
     return Result.Match.INSTANCE;
   }
 
-  private static String describeSpace(int space) {
-    return switch (space) {
-      case Spaces.ITEMS -> "the items";
-      case Spaces.TOKENS -> "the client request tokens";
-      default -> "the index in space " + space;
-    };
+  /**
+   * Returns whether the source has entries in a space. Every table has reserved spaces that are
+   * normally empty.
+   */
+  private boolean hasEntries(int space) {
+    try (EntryCursor cursor = source.snapshot.entries(space)) {
+      return cursor.next() != null;
+    }
   }
 
   /** Loads the keys to exclude. Returns false if there are too many. */
@@ -148,9 +169,11 @@ final class Verification implements AutoCloseable {
 
   /** The source or the target, with its snapshot and running checksums. */
   private record Copy(String instance, TableSnapshot snapshot, SnapshotChecksums checksums) {
-    static Copy open(SwapContext context, LocatedTable table, List<Integer> spaces) {
+    static Copy open(SwapContext context, LocatedTable table, TableDefinition definition) {
+      List<Integer> spaces = WriteContributors.swappedSpaces(definition);
       TableSnapshot snapshot = context.openSnapshot(table);
-      return new Copy(table.instance(), snapshot, new SnapshotChecksums(snapshot, spaces));
+      return new Copy(
+          table.instance(), snapshot, new SnapshotChecksums(snapshot, definition, spaces));
     }
   }
 }

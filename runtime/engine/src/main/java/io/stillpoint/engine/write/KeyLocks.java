@@ -75,7 +75,8 @@ final class KeyLocks {
       for (int index : indexes) {
         if (!held.tryAcquire(stripes[index], deadline.remainingNanos())) {
           throw new TransientException(
-              "Timed out waiting for other writes to the same item. Nothing was written; try again.");
+              "Other writers kept the item locked until the request timed out. Nothing was"
+                  + " written; send it again.");
         }
       }
       Held acquired = held;

@@ -13,7 +13,7 @@ final class WriteConflictException extends ServiceException {
   WriteConflictException(Set<Integer> positions) {
     super(
         ErrorType.SERVICE_UNAVAILABLE,
-        "The write timed out because other writers kept changing the same item. Nothing was"
+        "Other writers kept changing the same item until the request timed out. Nothing was"
             + " written; send it again.");
     this.positions = Set.copyOf(positions);
   }

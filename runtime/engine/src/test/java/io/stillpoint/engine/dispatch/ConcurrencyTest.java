@@ -209,9 +209,9 @@ class ConcurrencyTest {
             + "]}");
   }
 
-  private static int sum(Client.Reply response) {
+  private static int sum(Client.Reply reply) {
     int sum = 0;
-    for (Json response : ((Json.Arr) response.body().get("Responses")).elements()) {
+    for (Json response : ((Json.Arr) reply.body().get("Responses")).elements()) {
       Json.Obj item = (Json.Obj) ((Json.Obj) response).get("Item");
       sum += Integer.parseInt(((Json.Str) ((Json.Obj) item.get("v")).get("N")).value());
     }

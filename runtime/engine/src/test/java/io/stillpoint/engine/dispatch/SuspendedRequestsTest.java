@@ -181,8 +181,8 @@ class SuspendedRequestsTest {
     String error = server.fails("PutItem", PUT.formatted("x"));
     assertTrue(
         error.startsWith(
-            "ServiceUnavailable: The bundle of the backend instance 'local' is being replaced, and"
-                + " as many requests wait for it as may: 1000, or 64 MB."),
+            "ServiceUnavailable: The bundle of the backend instance 'local' is being replaced and"
+                + " the queue of waiting requests is full (limit: 1000 requests or 64 MB)."),
         error);
   }
 

@@ -50,7 +50,15 @@ final class SwapMutants {
                 "does not copy idempotency tokens",
                 TEST + "movesItemsIndexesAndTokensAndBack",
                 "RT-5/copies-equal")
-            .edit("swap/SwapContext.java", "spaces.add(Spaces.TOKENS);", ""),
+            .edit(
+                "write/WriteContributors.java",
+                "new ArrayList<>(verbatimSpaces(table))",
+                "new ArrayList<>()"),
+        Mutant.ofEngine(
+                "ignores entries in an unclaimed space",
+                TEST + "abortsOnEntriesInUnclaimedSpace",
+                "RT-5/unclaimed-space")
+            .edit("swap/Verification.java", "&& hasEntries(space)", "&& space < 0"),
         Mutant.ofEngine(
                 "allows related tables to be separated",
                 GROUP + "movesRelatedTablesOnlyTogether",
@@ -153,7 +161,7 @@ final class SwapMutants {
                 GROUP + "movesRelatedTablesOnlyTogether",
                 "RT-5/colocated")
             .edit(
-                "transaction/TransactWriteItemsOperation.java",
+                "write/TransactionWriter.java",
                 "if (tables.size() > 1) {",
                 "if (tables.size() > 100) {"));
   }

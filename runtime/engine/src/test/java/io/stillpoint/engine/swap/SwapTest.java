@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.RangeRequest;
@@ -489,6 +491,27 @@ class SwapTest {
     SwapSummary ended = awaitSettled();
     assertEquals("ENDED", ended.state(), "[RT-5/checksum] " + ended);
     assertTrue(ended.problem().contains("checksums differ in the items"), ended::toString);
+    assertEquals("left", server.servedBy("Music"));
+    assertNull(server.stored("right", "Music"));
+  }
+
+  @Test
+  void abortsOnEntriesInUnclaimedSpace() {
+    server.createWithItems("Music");
+    Entry entry =
+        new Entry(new EntryKey(Bytes.utf8("key"), Bytes.EMPTY), WriteId.fresh(), Bytes.EMPTY);
+    instances
+        .get("left")
+        .storage()
+        .load(
+            server.stored("left", "Music").at(),
+            Spaces.STATS,
+            List.of(entry),
+            Deadline.after(SwapServer.TIMEOUT));
+    swap("Music");
+    SwapSummary ended = awaitSettled();
+    assertEquals("ENDED", ended.state(), "[RT-5/unclaimed-space] " + ended);
+    assertTrue(ended.problem().contains("no write contributor claims"), ended::toString);
     assertEquals("left", server.servedBy("Music"));
     assertNull(server.stored("right", "Music"));
   }

@@ -143,7 +143,7 @@ public final class TestBackend implements AutoCloseable {
     return snapshots;
   }
 
-  /** Null on PostgreSQL, which has copies of its own. */
+  /** Returns the online copy service, or null on PostgreSQL, which does not provide one. */
   public OnlineCopy copies() {
     return copies;
   }

@@ -198,7 +198,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (exchange.counted) {
       // Replace the request body's reservation with one for the response.
       long bytes = response.body().length();
-long reserved = response.onRelease() == null ? bytes : 0; server.budget().addBytes(reserved - exchange.reservedBytes); exchange.reservedBytes = reserved; exchange.unreadBytes = bytes > LARGE_RESPONSE_BYTES ? bytes : 0; server.budget().addUnread(exchange.unreadBytes);
+      long reserved = response.onRelease() == null ? bytes : 0;
+      server.budget().addBytes(reserved - exchange.reservedBytes);
+      exchange.reservedBytes = reserved;
+      exchange.unreadBytes = bytes > LARGE_RESPONSE_BYTES ? bytes : 0;
+      server.budget().addUnread(exchange.unreadBytes);
     } else {
       // The connection has closed, or the request was rejected before it was counted.
       response.release();
