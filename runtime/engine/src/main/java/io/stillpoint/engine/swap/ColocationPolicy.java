@@ -81,9 +81,9 @@ public final class ColocationPolicy {
     return separated.isEmpty()
         ? List.of()
         : List.of(
-            "Transactions in the last 7 days wrote to '%s' together with '%s', but only "
-                + "'%s' would end up on '%s'. Move the tables together, for example with --group."
-                    .formatted(record.name(), separated, record.name(), record.finalInstance()));
+            ("Transactions in the last 7 days wrote to '%s' together with '%s', but only "
+                    + "'%s' would end up on '%s'. Move the tables together, for example with --group.")
+                .formatted(record.name(), separated, record.name(), record.finalInstance()));
   }
 
   /**
@@ -116,9 +116,9 @@ public final class ColocationPolicy {
     for (TableRegistration other : registrations(others)) {
       SwapRecord swap = swaps.get(other.table());
       if ((swap == null ? other.instance() : swap.finalInstance()).equals(record.source())) {
-        return "Waiting: transactions write this table together with '%s', which stays on "
-            + "'%s'. Move that table too, or abort this swap."
-                .formatted(other.name(), record.source());
+        return ("Waiting: transactions write this table together with '%s', which stays on "
+                + "'%s'. Move that table too, or abort this swap.")
+            .formatted(other.name(), record.source());
       }
       if (swap != null && swap.state() == State.MOVING && swap.readyRound() < record.readyRound()) {
         waitReason = "Waiting until '%s' is ready for cutover.".formatted(other.name());

@@ -56,9 +56,9 @@ public final class SwapRecovery {
     TableSwap swap = oldCopy.swap();
     if (!swap.serves() && !TargetProvisioner.wasComplete(swap)) {
       throw ServiceException.validation(
-          "'%s' has an incomplete copy of table '%s': it was still loading when '%s' lost"
-              + " the table. Restore a database backup."
-                  .formatted(record.target(), record.name(), record.source()));
+          ("'%s' has an incomplete copy of table '%s': it was still loading when '%s' lost"
+                  + " the table. Restore a database backup.")
+              .formatted(record.target(), record.name(), record.source()));
     }
     if (swap.role() != Role.SERVES) {
       oldCopy = context.locator().alter(oldCopy, swap.with(Role.SERVES), defaultDeadline());
