@@ -64,6 +64,7 @@
     <logback.version>1.5.38</logback.version>
     <netty.version>4.2.18.Final</netty.version>
     <jackson.version>2.20.0</jackson.version>
+    <picocli.version>4.7.7</picocli.version>
     <caffeine.version>3.2.2</caffeine.version>
     <sqlite.version>3.54.1.0</sqlite.version>
     <pgjdbc.version>42.7.14</pgjdbc.version>
@@ -278,6 +279,21 @@
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.datatype</groupId>
+        <artifactId>jackson-datatype-jdk8</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.datatype</groupId>
+        <artifactId>jackson-datatype-jsr310</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>info.picocli</groupId>
+        <artifactId>picocli</artifactId>
+        <version>${picocli.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>

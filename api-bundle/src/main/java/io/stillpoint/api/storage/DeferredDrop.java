@@ -6,24 +6,25 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A table, deleted or without some of its indexes, whose data could not be dropped when that was
- * last tried.
+ * Describes data of a deleted table or index that the latest attempt could not drop.
  *
- * @param holders whoever uses the data; empty if it is not another's use that is in the way
+ * @param since the time at which the drop became due
+ * @param holders the sessions that block the drop; empty if it failed for another reason
  */
-public record DeferredDrop(TableId table, List<Holder> holders) {
+public record DeferredDrop(TableId table, Instant since, List<Holder> holders) {
   public DeferredDrop {
     Objects.requireNonNull(table, "table");
+    Objects.requireNonNull(since, "since");
     holders = List.copyOf(holders);
   }
 
   /**
-   * Somebody who uses data that is to be dropped.
+   * Describes a database session's lock on the data, in the database's own terms.
    *
-   * @param session who it is, in the database's words: what an operator ends there
-   * @param data what is used, as the database names it
-   * @param mode how, in the database's words
-   * @param since when the use began; empty if the database does not say
+   * @param session identifies the session so that an operator can terminate it
+   * @param data the name of the locked object
+   * @param mode the lock mode
+   * @param since the start of the session's transaction, if the database reveals it
    */
   public record Holder(String session, String data, String mode, Optional<Instant> since) {
     public Holder {

@@ -3,11 +3,11 @@ package io.stillpoint.api.storage;
 import java.util.Objects;
 
 /**
- * One number of an instance as it is now, for operators: the shell and the metrics show it as it
- * is.
+ * Reports the current value of a backend-specific measurement, shown by {@code backend:info}.
  *
- * @param name letters, digits and {@code _}, with the unit as its last part: {@code log_bytes}
- * @param description half a sentence that says what it counts, and why one looks at it
+ * @param name an identifier of letters, digits and underscores. The suffix {@code _bytes} marks a
+ *     size and {@code _ms} a duration in milliseconds; any other value is shown as a count.
+ * @param description a short label for operators, such as "Write-ahead log size"
  */
 public record Gauge(String name, long value, String description) {
   public Gauge {

@@ -22,19 +22,16 @@ public final class CommandException extends RuntimeException {
     this.output = output;
   }
 
-  static CommandException failed(String message) {
+  /** Creates the exception for a command that failed. */
+  public static CommandException failed(String message) {
     return new CommandException(FAILED, "", message);
   }
 
   /**
    * Creates a failure that also has a result to print, such as a health report with a failed check.
    */
-  static CommandException failedWithOutput(String output, String message) {
+  public static CommandException failedWithOutput(String output, String message) {
     return new CommandException(FAILED, output, message);
-  }
-
-  static CommandException usage(Usage usage, String problem) {
-    return new CommandException(USAGE, "", problem + "\nUsage: " + usage.line());
   }
 
   /** Creates the exception for an invalid command line. */

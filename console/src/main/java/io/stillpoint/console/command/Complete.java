@@ -1,62 +1,106 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.engine.admin.BackendSummary;
-import io.stillpoint.engine.admin.SnapshotSummary;
+import io.stillpoint.engine.admin.Backends;
+import io.stillpoint.engine.admin.Snapshots;
+import io.stillpoint.engine.admin.Swaps;
+import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.plugins.BackendBundles;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import org.apache.felix.service.command.annotations.GogoCommand;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Reference;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 
 /**
- * {@code server:complete LINE}: what the interactive shell asks for at each Tab. One candidate a
- * line. It is not among the commands that {@code help} lists, since nobody types it.
+ * Prints the completions of a line's last word, one per line. The terminal client calls this
+ * command when the operator presses Tab.
+ *
+ * <p>Uses picocli's parser directly because {@code AutoComplete} neither tracks which positional
+ * argument comes next nor omits options already given.
  */
-@Component(service = Complete.class)
-@GogoCommand(scope = "server", function = "complete")
-public final class Complete {
+@Command(
+    name = "server:complete",
+    hidden = true,
+    header = "Completes a command line.",
+    footer = "  server:complete \"table:de\"")
+public final class Complete extends ReadOnlyCommand {
   private static final Logger LOG = LoggerFactory.getLogger(Complete.class);
 
-  private final Commands commands;
+  @Parameters(arity = "0..1", paramLabel = "LINE", description = "The text before the cursor.")
+  String line = "";
 
-  private final BackendBundles bundles;
-  private final Engine engine;
-
-  @Activate
-  public Complete(
-      @Reference Commands commands, @Reference BackendBundles bundles, @Reference Engine engine) {
-    this.commands = commands;
-    this.bundles = bundles;
-    this.engine = engine;
+  @Override
+  protected String execute(Shell shell) {
+    String command = line.substring(Math.max(line.lastIndexOf(';'), line.lastIndexOf('|')) + 1);
+    String[] words = command.stripLeading().split("\\s+", -1);
+    String prefix = words[words.length - 1];
+    return candidates(shell, words, prefix).stream()
+        .filter(word -> word.startsWith(prefix))
+        .distinct()
+        .sorted()
+        .collect(Collectors.joining("\n"));
   }
 
-  public String complete(String... words) {
-    String line = words.length == 0 ? "" : words[0];
-    return String.join("\n", new Completion(commands.usages(), this::names).of(line));
+  private static List<String> candidates(Shell shell, String[] words, String prefix) {
+    if (words.length == 1) {
+      return shell.visibleCommandNames();
+    }
+    if (!shell.commandNames().contains(words[0])) {
+      return List.of();
+    }
+    CommandLine parser = shell.parser(words[0]);
+    CommandSpec command = parser.getCommandSpec();
+    OptionSpec previous = command.optionsMap().get(words[words.length - 2]);
+    if (previous != null && previous.arity().min() > 0) {
+      return values(shell, previous);
+    }
+    // The line is incomplete, so missing arguments must not fail the parse.
+    command.parser().collectErrors(true);
+    ParseResult parsed = parser.parseArgs(Arrays.copyOfRange(words, 1, words.length - 1));
+    int position = parsed.matchedPositionals().size();
+    Optional<PositionalParamSpec> next =
+        command.positionalParameters().stream()
+            .filter(parameter -> !prefix.startsWith("-") && parameter.index().contains(position))
+            .findFirst();
+    List<String> candidates = new ArrayList<>();
+    next.ifPresent(parameter -> candidates.addAll(values(shell, parameter)));
+    // Offer options only once the required arguments are present or the word starts with a hyphen.
+    if (next.isEmpty() || !next.get().required() || parsed.hasMatchedPositional(next.get())) {
+      candidates.addAll(command.optionsMap().keySet());
+    }
+    candidates.removeAll(parsed.originalArgs());
+    return candidates;
   }
 
-  /** Completion is a help and no answer: where nothing can be asked, nothing is offered. */
-  private Collection<String> names(String kind) {
+  /** Returns the possible values of an argument; empty if it is free-form or the lookup fails. */
+  private static List<String> values(Shell shell, ArgSpec argument) {
     try {
-      return switch (kind) {
-        case Usage.TABLE -> engine.tables().names();
-        case Usage.INSTANCE ->
-            engine.backends().list().stream().map(BackendSummary::instance).toList();
-        case Usage.BACKEND -> bundles.backends();
-        case Usage.GROUP -> engine.swaps().groups();
-        case Usage.ID ->
-            engine.snapshots().list().stream()
-                .map(SnapshotSummary::id)
-                .map(String::valueOf)
+      return switch (argument.paramLabel()) {
+        case "COMMAND" -> shell.visibleCommandNames();
+        case "TABLE" -> shell.service(Tables.class).names();
+        case "INSTANCE" ->
+            shell.service(Backends.class).list().stream().map(BackendSummary::instance).toList();
+        case "BACKEND" -> shell.service(BackendBundles.class).backends();
+        case "GROUP" -> shell.service(Swaps.class).groups();
+        case "ID" ->
+            shell.service(Snapshots.class).list().stream()
+                .map(snapshot -> Long.toString(snapshot.id()))
                 .toList();
         default -> List.of();
       };
     } catch (RuntimeException e) {
-      LOG.debug("nothing to offer for {}", kind, e);
+      LOG.debug("Cannot complete {}", argument.paramLabel(), e);
       return List.of();
     }
   }

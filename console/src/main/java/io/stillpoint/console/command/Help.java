@@ -1,61 +1,34 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.console.output.TextTable;
-import java.util.List;
-import org.apache.felix.service.command.annotations.GogoCommand;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Reference;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
-/**
- * {@code help}: every command, by scope, with what it does. Alone in the scope that needs no name.
- */
-@Component(service = Help.class)
-@GogoCommand(scope = "help", function = "help")
-public final class Help {
-  static final Usage USAGE =
-      new Usage(
-          "help",
-          "[COMMAND]",
-          "Lists the commands of this server, or explains one.",
-          List.of("help", "help table:list"));
+/** Lists the commands or prints the usage of one. */
+@Command(
+    name = "help",
+    header = "Lists the commands, or explains one.",
+    footer = "  help table:list")
+public final class Help extends ReadOnlyCommand {
+  @Parameters(arity = "0..1", paramLabel = "COMMAND", description = "The command to explain.")
+  String command;
 
-  private final Commands commands;
-
-  @Activate
-  public Help(@Reference Commands commands) {
-    this.commands = commands;
-  }
-
-  public String help(String... words) {
-    Arguments arguments = Arguments.parse(USAGE, words);
-    if (arguments.wantsHelp()) {
-      return USAGE.text();
+  @Override
+  protected String execute(Shell shell) {
+    if (command != null) {
+      return shell.execute(command, "--help");
     }
-    return arguments.operandCount() == 0 ? all() : one(arguments.operand(0));
-  }
-
-  private String all() {
-    TextTable table = new TextTable("COMMAND", "WHAT IT DOES");
-    String scope = "";
-    for (Usage usage : commands.usages()) {
-      if (!usage.scope().equals(scope)) {
-        scope = usage.scope();
-        table.row("", "");
-      }
-      table.row(usage.shortLine(), usage.headline());
+    TextTable table = new TextTable("COMMAND", "DESCRIPTION");
+    for (String name : shell.visibleCommandNames()) {
+      CommandLine.Help usage = shell.parser(name).getHelp();
+      table.row(shortSynopsis(usage), usage.header());
     }
-    return table + "\n\nEach explains itself and its options with --help. 'exit' leaves the shell.";
+    return table + "\n\nRun COMMAND --help for options and examples, or 'exit' to leave the shell.";
   }
 
-  private String one(String name) {
-    return commands.usages().stream()
-        .filter(usage -> usage.name().equals(name))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                CommandException.failed(
-                    "There is no command " + name + ". 'help' lists those that there are."))
-        .text();
+  /** Omits optional options, which would make the list wider than a terminal. */
+  private static String shortSynopsis(CommandLine.Help usage) {
+    return usage.synopsis(0).replaceAll("\\s+\\[--[^]]*]", "").replaceAll("\\s+", " ");
   }
 }

@@ -1,80 +1,48 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.engine.admin.AdminException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /**
- * What every command does the same way: its words are sorted as its usage says, {@code --help} is
- * answered, what the engine refuses becomes the command's failure, and what changes something
- * leaves a line in the log (OPS-7).
+ * Base class of shell commands. picocli creates an instance for each invocation and sets its
+ * annotated fields.
  *
- * <p>A subclass has one public method of its function's name that takes the words and calls {@link
- * #run}: Gogo finds commands by the names of methods.
+ * <p>In a subclass's {@link Command} annotation, {@code header} is the one-line summary that {@code
+ * help} lists and {@code footer} holds the examples. {@link Complete} completes an argument
+ * according to its {@code paramLabel}.
  */
-abstract class ShellCommand implements Command {
-  /** A name of its own, so that an operator can send these lines elsewhere. */
-  private static final Logger AUDIT = LoggerFactory.getLogger("stillpoint.audit");
+@Command(
+    synopsisHeading = "Usage: ",
+    descriptionHeading = "%n",
+    parameterListHeading = "%nArguments:%n",
+    optionListHeading = "%nOptions:%n",
+    footerHeading = "%nExamples:%n",
+    usageHelpWidth = 100)
+public abstract class ShellCommand {
+  @Spec CommandSpec spec;
 
-  private final Usage usage;
-  private final boolean changes;
-
-  /**
-   * @param changes whether the command changes the server or writes files
-   */
-  ShellCommand(Usage usage, boolean changes) {
-    this.usage = usage;
-    this.changes = changes;
-  }
-
-  @Override
-  public final Usage usage() {
-    return usage;
-  }
+  @Option(names = "--help", usageHelp = true, description = "Show this help.")
+  boolean help;
 
   /**
-   * Does what was asked, and returns what to print.
+   * Runs the command and returns the text for standard output.
    *
-   * @throws CommandException if it cannot be done
-   * @throws AdminException if the engine says so
+   * @throws CommandException if the command fails
+   * @throws AdminException if the engine rejects the operation
    */
-  abstract String answer(Arguments arguments);
+  protected abstract String execute(Shell shell);
 
-  /** Whether a call changes something: most commands always do, or never. */
-  boolean changes(Arguments arguments) {
-    return changes;
+  /** Returns whether this invocation changes nothing and is therefore not audited. */
+  protected boolean isReadOnly() {
+    return false;
   }
 
-  final String run(String... words) {
-    Arguments arguments = Arguments.parse(usage, words);
-    if (arguments.wantsHelp()) {
-      return usage.text();
-    }
-    String outcome = "failed";
-    try {
-      String answer = answer(arguments);
-      outcome = "done";
-      return answer;
-    } catch (AdminException | CommandException e) {
-      outcome = "refused: " + e.getMessage();
-      throw e instanceof CommandException ? e : CommandException.failed(e.getMessage());
-    } finally {
-      if (changes(arguments)) {
-        // No command that changes something takes a secret among its words.
-        AUDIT.info(
-            "{}",
-            line(
-                String.join(
-                    " | ",
-                    usage.name() + " " + String.join(" ", words),
-                    outcome,
-                    "by " + Operator.name())));
-      }
-    }
-  }
-
-  /** One line, whatever the words hold. */
-  private static String line(String text) {
-    return text.replaceAll("\\p{Cntrl}+", " ");
+  /** Creates the error for invalid arguments, which the shell prints with the synopsis. */
+  protected final ParameterException usageError(String message) {
+    return new ParameterException(spec.commandLine(), message);
   }
 }

@@ -1,130 +1,92 @@
 package io.stillpoint.console.output;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.util.List;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategy;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.stillpoint.engine.admin.BackendDetails;
+import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.admin.SwapPlan;
+import java.time.Duration;
 import java.util.OptionalLong;
 
-/** JSON text for programs, and tables for people made of JSON that somebody else wrote. */
+/**
+ * Maps records to JSON, using component names as keys. An empty optional becomes null, an instant
+ * an ISO-8601 string, and a duration a number of milliseconds under a key ending in {@code Millis}.
+ */
 public final class Json {
-  private static final JsonFactory FACTORY = new JsonFactory();
+  private static final ObjectMapper MAPPER =
+      JsonMapper.builder()
+          .addModules(new Jdk8Module(), new JavaTimeModule())
+          .disable(
+              SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
+              SerializationFeature.WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS)
+          .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+          .propertyNamingStrategy(new DurationNaming())
+          .addMixIn(BackendDetails.class, InlineSummary.class)
+          .addMixIn(Progress.class, ProgressEstimates.class)
+          .addMixIn(SwapPlan.class, PlanEstimate.class)
+          .build();
 
   private Json() {}
 
-  /** Writes the fields of one row; start and end of its object are written for it. */
-  @FunctionalInterface
-  public interface Fields<R> {
-    void write(JsonGenerator json, R row) throws IOException;
-  }
-
-  /** One line: an array with an object for each row. */
-  public static <R> String array(List<R> rows, Fields<R> fields) {
-    StringWriter text = new StringWriter();
-    try (JsonGenerator json = FACTORY.createGenerator(text)) {
-      json.writeStartArray();
-      for (R row : rows) {
-        json.writeStartObject();
-        fields.write(json, row);
-        json.writeEndObject();
-      }
-      json.writeEndArray();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return text.toString();
-  }
-
-  /** One line: one object. */
-  public static <R> String object(R row, Fields<R> fields) {
-    StringWriter text = new StringWriter();
-    try (JsonGenerator json = FACTORY.createGenerator(text)) {
-      json.writeStartObject();
-      fields.write(json, row);
-      json.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return text.toString();
-  }
-
-  /** An array of texts. */
-  public static void texts(JsonGenerator json, String field, List<String> texts)
-      throws IOException {
-    json.writeArrayFieldStart(field);
-    for (String text : texts) {
-      json.writeString(text);
-    }
-    json.writeEndArray();
-  }
-
-  /** A number, or null where it is not known. */
-  public static void number(JsonGenerator json, String field, OptionalLong number)
-      throws IOException {
-    json.writeFieldName(field);
-    if (number.isPresent()) {
-      json.writeNumber(number.getAsLong());
-    } else {
-      json.writeNull();
+  /** Serializes a value as one line of JSON. */
+  static String write(Object value) {
+    try {
+      return MAPPER.writeValueAsString(value);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("Cannot serialize " + value.getClass().getName(), e);
     }
   }
 
   /**
-   * One number of a JSON text; 0 if there is none.
+   * Parses a JSON document.
    *
-   * @param pointer where it is, for example {@code /Table/ItemCount}
-   * @throws IllegalArgumentException if the text is not JSON
+   * @throws IllegalArgumentException if the text is not valid JSON
    */
-  public static long number(String text, String pointer) {
-    try (JsonParser parser = FACTORY.createParser(text)) {
-      for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-        if (token == JsonToken.VALUE_NUMBER_INT
-            && parser.getParsingContext().pathAsPointer().toString().equals(pointer)) {
-          return parser.getLongValue();
-        }
-      }
-      return 0;
-    } catch (IOException e) {
-      throw notJson(e);
+  public static JsonNode read(String text) {
+    try {
+      return MAPPER.readTree(text);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("Invalid JSON: " + e.getMessage(), e);
     }
   }
 
-  private static IllegalArgumentException notJson(IOException e) {
-    return new IllegalArgumentException("not JSON: " + e.getMessage(), e);
+  // Mix-ins keep Jackson annotations out of the engine's exported records.
+
+  interface InlineSummary {
+    @JsonUnwrapped
+    BackendSummary summary();
   }
 
-  /**
-   * Every scalar of a JSON text as one row of path and value, for example {@code
-   * KeySchema[0].AttributeName Artist}.
-   *
-   * @param dropped a prefix that is left out of every path that has it
-   * @throws IllegalArgumentException if the text is not JSON
-   */
-  public static String toTable(String text, String dropped) {
-    TextTable table = new TextTable("FIELD", "VALUE");
-    try (JsonParser parser = FACTORY.createParser(text)) {
-      for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-        if (token.isScalarValue()) {
-          // The pointer /a/0/b reads as a[0].b in what operators know from AWS's own tools.
-          String path =
-              parser
-                  .getParsingContext()
-                  .pathAsPointer()
-                  .toString()
-                  .substring(1)
-                  .replaceAll("/(\\d+)(?=/|$)", "[$1]")
-                  .replace('/', '.');
-          table.row(
-              path.startsWith(dropped) ? path.substring(dropped.length()) : path, parser.getText());
-        }
-      }
-    } catch (IOException e) {
-      throw notJson(e);
+  interface ProgressEstimates {
+    @JsonProperty
+    long perSecond();
+
+    @JsonProperty
+    OptionalLong secondsLeft();
+  }
+
+  interface PlanEstimate {
+    @JsonProperty
+    OptionalLong estimatedSeconds();
+  }
+
+  private static final class DurationNaming extends PropertyNamingStrategy {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public String nameForGetterMethod(MapperConfig<?> config, AnnotatedMethod method, String name) {
+      return method.getRawType() == Duration.class ? name + "Millis" : name;
     }
-    return table.toString();
   }
 }

@@ -1,69 +1,83 @@
 package io.stillpoint.console.output;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/**
- * Rows in columns that are as wide as their widest cell, two spaces apart. A heading that starts
- * with {@code #} stands over numbers, which are set flush right. A column without any content is
- * left out.
- */
+/** Lays out rows in aligned columns, omitting any column whose cells are all empty. */
 public final class TextTable {
   private final List<String[]> rows = new ArrayList<>();
-  private final boolean[] numeric;
+  private final String[] headings;
 
+  /** Creates a table. A {@code #} before a heading right-aligns the column and is not printed. */
   public TextTable(String... headings) {
-    numeric = new boolean[headings.length];
-    String[] head = headings.clone();
-    for (int i = 0; i < head.length; i++) {
-      numeric[i] = head[i].startsWith("#");
-      head[i] = numeric[i] ? head[i].substring(1) : head[i];
-    }
-    rows.add(head);
+    this.headings = headings.clone();
   }
 
-  /** Adds a row; control characters in a cell are shown as spaces, so that a row is one line. */
+  /** Creates a two-column table without headings, to be filled with {@link #field}. */
+  public static TextTable fields() {
+    return new TextTable("", "");
+  }
+
+  /** Adds a labeled value, unless the value is empty. */
+  public TextTable field(String label, String value) {
+    if (!value.isEmpty()) {
+      row(label + ":", value);
+    }
+    return this;
+  }
+
+  /** Adds a row. Control characters become spaces so that a cell cannot corrupt the terminal. */
   public void row(String... cells) {
-    if (cells.length != numeric.length) {
-      throw new IllegalArgumentException(cells.length + " cells in " + numeric.length + " columns");
+    if (cells.length != headings.length) {
+      throw new IllegalArgumentException(
+          "Expected " + headings.length + " cells but got " + cells.length);
     }
-    String[] row = new String[cells.length];
-    for (int i = 0; i < cells.length; i++) {
-      row[i] = cells[i].replaceAll("\\p{Cntrl}+", " ").strip();
-    }
-    rows.add(row);
+    rows.add(
+        Stream.of(cells)
+            .map(cell -> cell.replaceAll("\\p{Cntrl}+", " ").strip())
+            .toArray(String[]::new));
   }
 
-  /** A cell for a number that may not be known. */
-  public static String number(OptionalLong number) {
-    return number.isPresent() ? Long.toString(number.getAsLong()) : "?";
+  /** Joins tables with blank lines, skipping those without rows. */
+  public static String join(TextTable... tables) {
+    return Stream.of(tables)
+        .map(TextTable::toString)
+        .filter(text -> !text.isEmpty())
+        .collect(Collectors.joining("\n\n"));
   }
 
-  /** The heading and the rows, one line each, without trailing spaces or a last line break. */
+  /** Renders the table without a final line break; returns an empty string if it has no rows. */
   @Override
   public String toString() {
-    int[] widths = new int[numeric.length];
-    boolean[] used = new boolean[numeric.length];
-    for (int r = 0; r < rows.size(); r++) {
-      for (int i = 0; i < widths.length; i++) {
-        widths[i] = Math.max(widths[i], width(rows.get(r)[i]));
-        used[i] |= r > 0 && !rows.get(r)[i].isEmpty();
+    int[] widths = new int[headings.length];
+    Arrays.setAll(widths, this::columnWidth);
+    String[] titles =
+        Stream.of(headings).map(heading -> heading.replace("#", "")).toArray(String[]::new);
+    return Stream.concat(Stream.<String[]>of(titles), rows.stream())
+        .map(row -> formatRow(row, widths))
+        .filter(line -> !line.isEmpty())
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** Returns 0 for a column that is omitted. */
+  private int columnWidth(int column) {
+    int widest = rows.stream().mapToInt(row -> width(row[column])).max().orElse(0);
+    return widest == 0 ? 0 : Math.max(widest, width(headings[column].replace("#", "")));
+  }
+
+  private String formatRow(String[] row, int[] widths) {
+    StringJoiner line = new StringJoiner("  ");
+    for (int i = 0; i < row.length; i++) {
+      if (widths[i] > 0) {
+        String padding = " ".repeat(widths[i] - width(row[i]));
+        line.add(headings[i].startsWith("#") ? padding + row[i] : row[i] + padding);
       }
     }
-    List<String> lines = new ArrayList<>();
-    for (String[] row : rows) {
-      StringBuilder line = new StringBuilder();
-      for (int i = 0; i < row.length; i++) {
-        if (used[i]) {
-          String padding = " ".repeat(widths[i] - width(row[i]));
-          line.append(line.isEmpty() ? "" : "  ");
-          line.append(numeric[i] ? padding + row[i] : row[i] + padding);
-        }
-      }
-      lines.add(line.toString().stripTrailing());
-    }
-    return String.join("\n", lines);
+    return line.toString().stripTrailing();
   }
 
   private static int width(String cell) {

@@ -1,9 +1,11 @@
 package io.stillpoint.console.socket;
 
-import io.stillpoint.console.command.Operator;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 import org.apache.felix.service.command.CommandProcessor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +23,7 @@ final class Connection implements Runnable {
   private final SocketChannel channel;
   private final FrameChannel frames;
   private final CommandProcessor processor;
-  private final Runnable onClose;
+  private final Consumer<Connection> onClose;
 
   private volatile Thread worker;
 
@@ -30,7 +32,7 @@ final class Connection implements Runnable {
    *
    * @param onClose called once when the connection has ended
    */
-  Connection(SocketChannel channel, CommandProcessor processor, Runnable onClose) {
+  Connection(SocketChannel channel, CommandProcessor processor, Consumer<Connection> onClose) {
     this.channel = channel;
     this.frames = new FrameChannel(channel);
     this.processor = processor;
@@ -51,7 +53,7 @@ final class Connection implements Runnable {
       LOG.debug("Shell connection closed", e);
     } finally {
       close();
-      onClose.run();
+      onClose.accept(this);
     }
   }
 
@@ -61,17 +63,16 @@ final class Connection implements Runnable {
     }
     String user = PeerAuthorizer.userName(channel);
     Thread next =
-        new Thread(
+        Threads.create(
+            Thread.currentThread().getName() + "-command",
             () -> {
-              Operator.is(user);
+              Shell.setUser(user);
               try {
                 frames.writeExit(runner.run(line));
               } catch (IOException e) {
                 LOG.debug("Shell client disconnected before receiving the exit status", e);
               }
-            },
-            Thread.currentThread().getName() + "-command");
-    next.setDaemon(true);
+            });
     worker = next;
     next.start();
   }

@@ -1,5 +1,6 @@
 package io.stillpoint.console.socket;
 
+import io.stillpoint.console.GogoCommands;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -27,7 +28,11 @@ import org.slf4j.LoggerFactory;
  * Accepts shell connections on a Unix domain socket. If the framework property {@value
  * #RUN_DIRECTORY_PROPERTY} is not set, the server runs without a shell.
  */
-@Component(service = ShellSocket.class, immediate = true)
+@Component(
+    service = ShellSocket.class,
+    immediate = true,
+    // Accept clients only while the commands are registered.
+    reference = @Reference(name = "commands", service = GogoCommands.class))
 public final class ShellSocket {
   /** The framework property that holds the absolute path of the data folder's run directory. */
   public static final String RUN_DIRECTORY_PROPERTY = "stillpoint.run";
@@ -114,9 +119,8 @@ public final class ShellSocket {
       }
       return;
     }
-    Connection[] self = new Connection[1];
-    Connection connection = new Connection(channel, processor, () -> connections.remove(self[0]));
-    self[0] = connection;
+
+    Connection connection = new Connection(channel, processor, connections::remove);
     connections.add(connection);
     Threads.start("stillpoint-shell-" + connectionIds.incrementAndGet(), connection);
   }

@@ -3,46 +3,35 @@ package io.stillpoint.console.output;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class JsonTest {
-  @Test
-  void rows_become_objects() {
-    String json =
-        Json.array(
-            List.of(OptionalLong.of(7), OptionalLong.empty()),
-            (generator, row) -> {
-              generator.writeStringField("text", "\"ü\n");
-              Json.number(generator, "items", row);
-            });
+  record Row(String text, OptionalLong items) {}
 
+  record Timing(Optional<Instant> start, Duration pause) {}
+
+  @Test
+  void mapsRecordsToObjects() {
     assertEquals(
-        "[{\"text\":\"\\\"ü\\n\",\"items\":7},{\"text\":\"\\\"ü\\n\",\"items\":null}]", json);
+        "[{\"text\":\"\\\"ü\\n\",\"items\":7},{\"text\":\"\",\"items\":null}]",
+        Json.write(
+            List.of(new Row("\"ü\n", OptionalLong.of(7)), new Row("", OptionalLong.empty()))));
   }
 
   @Test
-  void a_document_becomes_paths_and_values() {
-    String text =
-        """
-        {"Table":{"TableName":"Music","ItemCount":0,"On":true,
-         "KeySchema":[{"AttributeName":"Artist"},{"AttributeName":"Song"}]},"Other":null}""";
-
+  void writesIsoInstantsAndMillisecondDurations() {
     assertEquals(
-        """
-        FIELD                       VALUE
-        TableName                   Music
-        ItemCount                   0
-        On                          true
-        KeySchema[0].AttributeName  Artist
-        KeySchema[1].AttributeName  Song
-        Other                       null""",
-        Json.toTable(text, "Table."));
+        "{\"start\":\"1970-01-01T00:00:00Z\",\"pauseMillis\":1500}",
+        Json.write(new Timing(Optional.of(Instant.EPOCH), Duration.ofMillis(1500))));
   }
 
   @Test
-  void what_is_no_json_is_refused() {
-    assertThrows(IllegalArgumentException.class, () -> Json.toTable("{\"a\":", ""));
+  void rejectsInvalidJson() {
+    assertThrows(IllegalArgumentException.class, () -> Json.read("{\"a\":"));
   }
 }

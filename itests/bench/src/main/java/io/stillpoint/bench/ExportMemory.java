@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Exports by a server with a heap of 128 MB: many items, and large ones behind small ones. */
 final class ExportMemory {
@@ -188,9 +190,10 @@ final class ExportMemory {
     }
   }
 
-  /** The number that a line of an export begins with: 1,000 items, … */
+  /** Returns the item count in a line of an export's output, or 0 if the line has none. */
   private static long number(String line) {
-    return Long.parseLong(line.split(" ", 2)[0].replace(",", ""));
+    Matcher count = Pattern.compile("([0-9][0-9,]*) item").matcher(line);
+    return count.find() ? Long.parseLong(count.group(1).replace(",", "")) : 0;
   }
 
   private static double megabytes(long bytes) {

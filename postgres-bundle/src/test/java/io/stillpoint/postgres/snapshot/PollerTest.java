@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -303,6 +304,8 @@ class PollerTest {
     try (Connection reader = drops.lockRelation(TableFixture.relation(table, 16), "ACCESS SHARE");
         Connection writer = drops.lockRelation(TableFixture.relation(table, 0), "ROW EXCLUSIVE")) {
       reader.setClientInfo("ApplicationName", "the reader");
+      // Allow for rounding to milliseconds.
+      Instant beforeDelete = Instant.now().minusMillis(2);
       defer(table);
       PollerState state =
           drops.awaitPoller(
@@ -318,6 +321,8 @@ class PollerTest {
           state.deferred().get(0).holders().stream()
               .allMatch(h -> h.session().matches("pid [1-9].*")));
       assertTrue(state.deferred().get(0).holders().stream().allMatch(h -> h.since().isPresent()));
+      Instant since = state.deferred().get(0).since();
+      assertTrue(since.isAfter(beforeDelete) && !since.isAfter(state.lastPass()), since::toString);
       Map<String, Long> gauges =
           fixture.storage().diagnostics().gauges().stream()
               .collect(Collectors.toMap(Gauge::name, Gauge::value));

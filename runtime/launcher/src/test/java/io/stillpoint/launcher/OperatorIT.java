@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator asks and does in the built server: backends, control plane, health. */
+/** Tests the backend, poller and health commands against the built server. */
 @Tag("OPS-1")
 @Tag("OPS-4")
 @Tag("OPS-7")
@@ -32,17 +32,17 @@ class OperatorIT {
   private static Installation stillpoint;
 
   @BeforeAll
-  static void serve() throws Exception {
+  static void startServer() throws Exception {
     stillpoint = Installation.built(folder);
     stillpoint.serve("--data", "d", "--port", "0");
   }
 
   @AfterAll
-  static void end() {
+  static void stopServer() {
     stillpoint.close();
   }
 
-  /** Runs lines in one session, whose status is the last one's. */
+  /** Runs the lines in one session and asserts the exit status of the last one. */
   private StillpointProcess shell(int status, String... lines) throws Exception {
     StillpointProcess shell = stillpoint.start("shell", "--data", "d");
     try (OutputStream in = shell.process().getOutputStream()) {
@@ -57,10 +57,11 @@ class OperatorIT {
   }
 
   @Test
-  void a_stopped_backend_is_diagnosed_and_started() throws Exception {
+  void stopsDiagnosesAndRestartsBackend() throws Exception {
     StillpointProcess refused = shell(1, "backend:stop sqlite");
     assertTrue(
-        refused.err().get(0).startsWith("The home instance is among them"), refused::transcript);
+        refused.err().get(0).startsWith("Cannot stop sqlite: it provides the home instance"),
+        refused::transcript);
     assertShows(shell(0, "backend:list"), "local +sqlite +SERVING.*");
     StillpointProcess mistaken = shell(1, "backend:stop local --yes");
     assertTrue(
@@ -68,13 +69,13 @@ class OperatorIT {
 
     StillpointProcess stopped =
         shell(1, "backend:stop sqlite --yes", "backend:list", "backend:diag local", "health:check");
-    assertShows(stopped, "local +sqlite +ABSENT.*backend:start sqlite starts it\\.");
+    assertShows(stopped, "local +sqlite +ABSENT.*backend:start sqlite\\.");
     assertShows(stopped, "Stopped io\\.stillpoint\\.sqlite .* Instances: local\\..*");
-    assertShows(stopped, "bundle +io\\.stillpoint\\.sqlite .*, STOPPED");
-    assertShows(stopped, "next step +backend:start sqlite");
-    assertShows(stopped, "home instance +WRONG .*");
-    assertShows(stopped, "instance local +WRONG .*");
-    assertShows(stopped, "tables +WRONG .*");
+    assertShows(stopped, "Bundle: +io\\.stillpoint\\.sqlite .*, STOPPED");
+    assertShows(stopped, "Next step: +Run backend:start sqlite\\.");
+    assertShows(stopped, "home instance +FAILED .*");
+    assertShows(stopped, "instance local +FAILED .*");
+    assertShows(stopped, "tables +FAILED .*");
     assertEquals("4 checks failed.", stopped.err().get(0));
 
     StillpointProcess started =
@@ -86,12 +87,12 @@ class OperatorIT {
             "health:check");
     assertShows(started, "Started .* Serving: local\\.");
     assertShows(started, ".*\"backend\":\"sqlite\",\"serving\":\\[\"local\"\\].*");
-    assertShows(started, "calls in flight +\\d+ of 64");
+    assertShows(started, "Calls in flight: +\\d+ of 64");
     assertShows(started, "home instance local +OK .*");
     List<String> log = Files.readAllLines(folder.resolve("d/log/stillpoint.log"));
     for (String audited :
         List.of(
-            "backend:stop sqlite | refused: The home",
+            "backend:stop sqlite | refused: Cannot stop",
             "backend:stop sqlite --yes | done",
             "backend:start sqlite | done")) {
       assertTrue(
@@ -100,7 +101,7 @@ class OperatorIT {
   }
 
   @Test
-  void a_configuration_that_no_backend_reads_is_a_row() throws Exception {
+  void listsConfigurationWithoutBackend() throws Exception {
     Path file = folder.resolve("d/etc/com.example.shelves-far.cfg");
     Files.writeString(file, "instance=far\n");
     StillpointProcess diag = awaitDiagnosis("far", "No installed backend reads");
@@ -111,37 +112,37 @@ class OperatorIT {
         shell(0, "backend:list"),
         "far +ABSENT +No installed backend reads .*com\\.example\\.shelves-far\\.cfg; .*");
     Files.delete(file);
-    awaitDiagnosis("far", "No configuration names an instance 'far'");
+    awaitDiagnosis("far", "Instance 'far' is not configured");
   }
 
   @Test
-  void a_configuration_is_diagnosed_without_its_values() throws Exception {
+  void diagnosisOmitsConfigurationValues() throws Exception {
     Path file = folder.resolve("d/etc/io.stillpoint.sqlite-bad.cfg");
     Files.writeString(file, "instance=bad\npath=/a/b\nreaders=0\npassword=hunter2\n");
     StillpointProcess diag = awaitDiagnosis("bad", "FAILED");
-    assertShows(diag, "keys set +instance, password, path, readers");
-    assertShows(diag, "reason +.*Invalid configuration: readers=0.*");
+    assertShows(diag, "Configured keys: +instance, password, path, readers");
+    assertShows(diag, "Reason: +.*Invalid configuration: readers=0.*");
     assertFalse(diag.transcript().contains("hunter2"), diag::transcript);
 
-    // Other tests count what is wrong.
+    // Remove the broken instance, because another test counts failed health checks.
     Files.delete(file);
-    awaitDiagnosis("bad", "No configuration names an instance 'bad'");
+    awaitDiagnosis("bad", "Instance 'bad' is not configured");
   }
 
-  /** Asks in one session, again and again, until an answer has the part. */
-  private StillpointProcess awaitDiagnosis(String instance, String part) throws Exception {
+  /** Repeats {@code backend:diag} in one session until the output contains the text. */
+  private StillpointProcess awaitDiagnosis(String instance, String text) throws Exception {
     StillpointProcess shell = stillpoint.start("shell", "--data", "d");
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     try (OutputStream in = shell.process().getOutputStream()) {
-      for (int asked = 1; !shell.transcript().contains(part); asked++) {
+      for (int attempts = 1; !shell.transcript().contains(text); attempts++) {
         assertTrue(
-            System.nanoTime() - began < TimeUnit.SECONDS.toNanos(30),
-            () -> "waited 30 s for '" + part + "'; " + shell.transcript());
+            System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(30),
+            () -> "waited 30 s for '" + text + "'; " + shell.transcript());
         in.write(
             ("backend:diag " + instance + "\npoller:status --json\n")
                 .getBytes(StandardCharsets.UTF_8));
         in.flush();
-        shell.awaitLines("{\"state\":", asked);
+        shell.awaitLines("{\"state\":", attempts);
       }
     }
     shell.awaitExit();
@@ -149,7 +150,7 @@ class OperatorIT {
   }
 
   @Test
-  void a_component_that_does_not_start_is_named_with_its_next_step() throws Exception {
+  void logsFailedComponentWithNextStep() throws Exception {
     Path log = folder.resolve("d/log");
     Path file = folder.resolve("d/etc/io.stillpoint.sqlite-unnamed.cfg");
     String line;
@@ -165,30 +166,31 @@ class OperatorIT {
         line);
   }
 
-  private static String awaitLog(WatchService changes, Path log, String part) throws Exception {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+  private static String awaitLog(WatchService changes, Path log, String text) throws Exception {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     while (true) {
       for (String line : Files.readAllLines(log)) {
-        if (line.contains(part)) {
+        if (line.contains(text)) {
           return line;
         }
       }
-      WatchKey key = changes.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-      assertNotNull(key, "waited 30 s for the log to say '" + part + "'");
+      WatchKey key = changes.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      assertNotNull(key, "waited 30 s for the log to say '" + text + "'");
       key.pollEvents();
       key.reset();
     }
   }
 
   @Test
-  void the_control_plane_says_what_woke_it() throws Exception {
+  void reportsPollerWakeReasons() throws Exception {
     StillpointProcess woken = shell(0, "poller:wake", "poller:status", "poller:status --json");
-    assertShows(woken, "woken by +.*operator \\d+.*start 1.*");
+    assertShows(woken, "poller:wake command +\\d+");
+    assertShows(woken, "Server startup +1");
     assertShows(woken, "\\{\"state\":.*\"wakes\":\\{.*\"operator\":\\d+.*");
   }
 
   @Test
-  void completion_knows_what_there_is() throws Exception {
+  void completesInstanceAndBackendNames() throws Exception {
     StillpointProcess offered =
         shell(0, "server:complete \"backend:info \"", "server:complete \"backend:stop sql\"");
     assertTrue(offered.out().contains("local"), offered::transcript);

@@ -71,7 +71,7 @@ class PluginsIT {
     serve();
     StillpointProcess updated = shell(0, "backend:update " + jar, "backend:info local");
     assertShows(updated, "Updated io\\.stillpoint\\.sqlite .* to 0\\.1\\.7\\. Serving: local\\.");
-    assertShows(updated, "bundle +io\\.stillpoint\\.sqlite 0\\.1\\.7");
+    assertShows(updated, "Bundle: +io\\.stillpoint\\.sqlite 0\\.1\\.7");
     StillpointProcess again = shell(1, "backend:update sqlite");
     assertEquals(
         SQLITE + " 0.1.7 runs already, of the same content. Nothing was changed.",
@@ -87,7 +87,7 @@ class PluginsIT {
                             + System.getProperty("user.name"))));
     stop();
     serve();
-    assertShows(shell(0, "backend:info local"), "bundle +io\\.stillpoint\\.sqlite 0\\.1\\.7");
+    assertShows(shell(0, "backend:info local"), "Bundle: +io\\.stillpoint\\.sqlite 0\\.1\\.7");
   }
 
   @Test
@@ -108,7 +108,8 @@ class PluginsIT {
     StillpointProcess dropped =
         stillpoint.awaitShown("d", "backend:quarantine", unlisted.getFileName().toString());
     assertTrue(dropped.transcript().contains("is not among the jars"), dropped::transcript);
-    assertShows(shell(0, "backend:info local"), "bundle +io\\.stillpoint\\.sqlite (?!0\\.1\\.7).*");
+    assertShows(
+        shell(0, "backend:info local"), "Bundle: +io\\.stillpoint\\.sqlite (?!0\\.1\\.7).*");
     Files.delete(unlisted);
     Files.writeString(settings, "trust.sha256=" + sha256 + "\n", StandardOpenOption.APPEND);
     shell(0, "backend:update " + jar);
@@ -151,7 +152,7 @@ class PluginsIT {
     for (String version : List.of("0.1.7", "0.1.8")) {
       OtherVersion.write(place, version);
       StillpointProcess updated = shell(0, "backend:update sqlite", "backend:info local");
-      assertShows(updated, "bundle +io\\.stillpoint\\.sqlite " + version.replace(".", "\\."));
+      assertShows(updated, "Bundle: +io\\.stillpoint\\.sqlite " + version.replace(".", "\\."));
       assertFalse(Files.exists(folder.resolve("d/deploy/" + SQLITE + ".jar")));
     }
   }

@@ -54,10 +54,11 @@ class ShellIT {
     assertEquals(List.of(), noEngine.out());
 
     StillpointProcess wrong = ended(2, "exec", "table:describe", "--data", "d");
-    assertEquals("Usage: table:describe TABLE [--account ACCOUNT] [--json]", wrong.err().get(1));
+    assertEquals(
+        "Usage: table:describe [--help] [--json] [--account=ACCOUNT] TABLE", wrong.err().get(1));
 
     StillpointProcess unknown = ended(127, "no:such", "--data", "d");
-    assertEquals("There is no such command: no:such", unknown.err().get(0));
+    assertEquals("Unknown command: no:such", unknown.err().get(0));
   }
 
   @Test
@@ -69,10 +70,10 @@ class ShellIT {
           {"exec", "table:describe", "--help", "--data=d"}
         }) {
       StillpointProcess help = ended(0, words);
-      assertTrue(help.out().get(0).startsWith("Shows one table"), help::transcript);
+      assertTrue(help.out().get(0).startsWith("Shows a table's"), help::transcript);
     }
     StillpointProcess unknown = ended(2, "backend:list", "--yaml", "--data", "d");
-    assertEquals("Unknown option --yaml.", unknown.err().get(0));
+    assertEquals("Unknown option: '--yaml'", unknown.err().get(0));
   }
 
   @Test
@@ -80,7 +81,7 @@ class ShellIT {
     // An operand too many is named in the answer, so it shows what arrived.
     StillpointProcess spaces = ended(2, "table:list", "two words; $HOME \"x\" ü", "--data", "d");
 
-    assertEquals("Unexpected word 'two words; $HOME \"x\" ü'.", spaces.err().get(0));
+    assertEquals("Unmatched argument at index 0: 'two words; $HOME \"x\" ü'", spaces.err().get(0));
   }
 
   @Test
@@ -140,7 +141,7 @@ class ShellIT {
     }
 
     assertEquals(2, shell.awaitExit(), shell::transcript);
-    assertEquals("Unexpected word 'nobody'.", shell.err().get(0));
+    assertEquals("Unmatched argument at index 1: 'nobody'", shell.err().get(0));
   }
 
   @Test
@@ -164,6 +165,7 @@ class ShellIT {
     Files.setPosixFilePermissions(
         folder.resolve("d"), PosixFilePermissions.fromString("rwx------"));
     assertEquals(
-        List.of("This server's shell is for the user that runs it, and for root."), other.err());
+        List.of("Permission denied: only the server's user and root can use the shell."),
+        other.err());
   }
 }

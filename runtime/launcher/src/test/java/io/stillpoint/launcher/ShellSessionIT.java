@@ -7,17 +7,12 @@ import io.stillpoint.launcher.testing.Installation;
 import io.stillpoint.launcher.testing.Requests;
 import io.stillpoint.launcher.testing.StillpointProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.jar.JarEntry;
-import java.util.jar.JarFile;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -27,109 +22,88 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * docs/operating/shell.md, which itests/bench/shell-session typed into a terminal: no command of the
- * console is missing from it, and each still answers as it says there.
+ * Checks that docs/operating/shell.md covers every command and matches the real output. Run
+ * itests/bench/shell-session to regenerate the guide.
  */
 @Tag("OPS-1")
 class ShellSessionIT {
   private static final String PROMPT = "    stillpoint> ";
-  private static final String ELSEWHERE = "    $ bin/stillpoint ";
+  private static final String BACKGROUND_PROMPT = "    $ bin/stillpoint ";
 
-  /** What the document calls the folder of the session. */
+  /** The guide's placeholder for the session's temporary folder. */
   private static final String FOLDER = "/srv/stillpoint";
 
   private static final int ITEMS = 30;
 
-  private static final Pattern SCOPE =
-      Pattern.compile("name=\"osgi.command.scope\"[^>]*value=\"([^\"]+)\"");
-  private static final Pattern FUNCTIONS =
-      Pattern.compile("name=\"osgi.command.function\"[^>]*>([^<]+)<");
-
   @TempDir Path folder;
 
   private Installation stillpoint;
-  private String place;
+  private String realFolder;
   private List<String> document;
 
   @BeforeEach
-  void read() throws IOException {
+  void readGuide() throws IOException {
     stillpoint = Installation.built(folder);
-    place = folder.toRealPath().toString();
+    realFolder = folder.toRealPath().toString();
     document =
-        Files.readAllLines(stillpoint.script().resolve("../../docs/operating/shell.md").normalize());
+        Files.readAllLines(
+            stillpoint.script().resolve("../../docs/operating/shell.md").normalize());
   }
 
   @AfterEach
-  void end() {
+  void stopServer() {
     stillpoint.close();
   }
 
   /**
-   * A command of the session.
+   * A command in the guide and its recorded output.
    *
-   * @param line as it was typed
-   * @param elsewhere whether it is one that runs on in another terminal
-   * @param answer what was shown
+   * @param background whether the command keeps running in another terminal
    */
-  private record Step(String line, boolean elsewhere, List<String> answer) {}
+  private record Step(String line, boolean background, List<String> output) {}
 
   private List<Step> steps() {
     List<Step> steps = new ArrayList<>();
-    // What a line became at a Tab was not entered.
-    boolean completes = false;
+    // Skip Tab completion examples: those lines were never executed.
+    boolean inCompletion = false;
     for (String line : document) {
       if (line.endsWith("[Tab]") || !line.startsWith("    ")) {
-        completes = line.endsWith("[Tab]");
-      } else if (!completes && line.startsWith(PROMPT)) {
+        inCompletion = line.endsWith("[Tab]");
+      } else if (!inCompletion && line.startsWith(PROMPT)) {
         steps.add(new Step(line.substring(PROMPT.length()), false, new ArrayList<>()));
-      } else if (!completes && line.startsWith(ELSEWHERE)) {
-        steps.add(new Step(line.substring(ELSEWHERE.length()), true, new ArrayList<>()));
-      } else if (!completes) {
-        steps.get(steps.size() - 1).answer().add(line.substring(4));
+      } else if (!inCompletion && line.startsWith(BACKGROUND_PROMPT)) {
+        steps.add(new Step(line.substring(BACKGROUND_PROMPT.length()), true, new ArrayList<>()));
+      } else if (!inCompletion) {
+        steps.get(steps.size() - 1).output().add(line.substring(4));
       }
     }
     return steps;
   }
 
   @Test
-  void every_command_of_the_console_is_in_it() throws Exception {
+  void guideCoversEveryCommand() throws Exception {
     Set<String> typed =
         steps().stream()
             .map(step -> step.line().split(" ", 2)[0])
             .collect(Collectors.toCollection(TreeSet::new));
-    Set<String> missing = registered();
+    Set<String> missing = registeredCommands();
     assertTrue(missing.size() > 15, () -> "the console's commands: " + missing);
-    // The one that is typed without its scope.
-    missing.removeIf(
-        command -> typed.contains(command) || typed.contains(command.replace("help:help", "help")));
+    missing.removeAll(typed);
     assertEquals(
         Set.of(),
         missing,
-        "commands without a row; add them to itests/bench/shell-session, run it");
+        "commands missing from the guide; add them to itests/bench/shell-session and run it");
     assertTrue(
-        document.stream().anyMatch(line -> line.endsWith("[Tab]")), "completion has its rows");
+        document.stream().anyMatch(line -> line.endsWith("[Tab]")),
+        "the guide shows Tab completion");
   }
 
-  /** Those that the components of the console's bundle declare to Gogo. */
-  private Set<String> registered() throws IOException {
-    Set<String> commands = new TreeSet<>();
-    Path bundle =
-        Path.of(System.getProperty("stillpoint.distribution"))
-            .resolve("bundles/4-entrances/stillpoint-console.jar");
-    try (JarFile jar = new JarFile(bundle.toFile())) {
-      for (JarEntry entry : jar.stream().filter(e -> e.getName().endsWith(".xml")).toList()) {
-        String component =
-            new String(jar.getInputStream(entry).readAllBytes(), StandardCharsets.UTF_8);
-        Matcher scope = SCOPE.matcher(component);
-        Matcher functions = FUNCTIONS.matcher(component);
-        if (scope.find() && functions.find()) {
-          for (String function : functions.group(1).strip().split("\\s+", -1)) {
-            commands.add(scope.group(1) + ":" + function);
-          }
-        }
-      }
-    }
-    return commands;
+  /** Returns the commands that a running server offers for completion. */
+  private Set<String> registeredCommands() throws Exception {
+    stillpoint.serve("--data", "d", "--port", "0");
+    StillpointProcess completion = stillpoint.start("server:complete", "--data", "d");
+    assertEquals(0, completion.awaitExit(), completion::transcript);
+    return new TreeSet<>(completion.out());
   }
 
   private void serveMusic() throws Exception {
@@ -157,11 +131,11 @@ class ShellSessionIT {
   }
 
   @Test
-  void each_answer_begins_as_it_did() throws Exception {
+  void outputMatchesGuide() throws Exception {
     serveMusic();
     for (Step step : steps()) {
-      String line = step.line().replace(FOLDER, place);
-      if (step.elsewhere()) {
+      String line = step.line().replace(FOLDER, realFolder);
+      if (step.background()) {
         stillpoint.start(
             Stream.concat(Stream.of(line.split(" ", -1)), data()).toArray(String[]::new));
         stillpoint.awaitShown("d", "snapshot:list", line.split(" ", -1)[2]);
@@ -173,16 +147,16 @@ class ShellSessionIT {
       StillpointProcess typed =
           stillpoint.start(Stream.concat(Stream.of("exec", line), data()).toArray(String[]::new));
       typed.awaitExit();
-      List<String> said =
-          Stream.concat(typed.err().stream(), typed.out().stream()).map(this::alike).toList();
-      List<String> wanted = step.answer().stream().map(this::alike).toList();
-      boolean whole = line.startsWith("help") || line.endsWith("--help");
-      for (String each : whole ? wanted : wanted.subList(0, 1)) {
+      List<String> actual =
+          Stream.concat(typed.err().stream(), typed.out().stream()).map(this::normalize).toList();
+      List<String> expected = step.output().stream().map(this::normalize).toList();
+      boolean compareAllLines = line.startsWith("help") || line.endsWith("--help");
+      for (String each : compareAllLines ? expected : expected.subList(0, 1)) {
         assertTrue(
-            said.contains(each),
+            actual.contains(each),
             () ->
                 step.line()
-                    + " no longer answers '"
+                    + " no longer prints '"
                     + each
                     + "'; run itests/bench/shell-session. "
                     + typed.transcript());
@@ -194,15 +168,19 @@ class ShellSessionIT {
     return Stream.of("--data", "d");
   }
 
-  /** Without what is of one day and one machine: figures, the folder, and the width of columns. */
-  private String alike(String line) {
-    return line.replace(place, FOLDER)
+  /** Masks what varies between runs, such as numbers, units, the folder and column widths. */
+  private String normalize(String line) {
+    return line.replace(realFolder, FOLDER)
         .replaceAll("\\d[\\d.,]*", "0")
         .replaceAll("\\s+", " ")
+        .replace("0 ms", "0 s")
+        .replaceAll("0 (Ki|Mi)B", "0 B")
+        // The swap's progress columns and the poller's state depend on timing.
+        .replaceAll("^(TABLE SERVED BY STATE|State:).*", "$1")
         .strip();
   }
 
-  /** The second instance, where the session moves its table. */
+  /** Configures the instance that the guide uses as the swap target. */
   private void addArchive() throws Exception {
     Files.writeString(
         folder.resolve("d/etc/io.stillpoint.sqlite-archive.cfg"),
@@ -210,32 +188,34 @@ class ShellSessionIT {
     stillpoint.awaitShown("d", "backend:info archive", "SERVING");
   }
 
-  /** Once a second, on standard error, so that the result can be told from it. */
+  /** Progress goes to standard error so that scripts can separate it from the result. */
   @Test
   @Tag("OPS-3")
-  void an_export_shows_how_far_it_is() throws Exception {
+  void exportPrintsProgress() throws Exception {
     serveMusic();
-    Path file = Path.of(place, "music.jsonl");
+    Path file = Path.of(realFolder, "music.jsonl");
     StillpointProcess export =
         stillpoint.start(
             "snapshot:export", "Music", file.toString(), "--rate", "10", "--data", "d");
     assertEquals(0, export.awaitExit(), export::transcript);
-    String progress = "\\d+ items, [\\d,]+ bytes, \\d+ items/s, \\d+\\.\\d s(, about \\d+ s left)?";
+    String progress =
+        "\\d+ items \\([\\d.]+ (Ki)?B\\) in [\\d.]+ s, \\d+ items/s(, about \\d+ s left)?";
     assertTrue(export.err().size() >= 3, export::transcript);
-    assertTrue(export.err().get(0).startsWith("This goes on when the shell closes"));
+    assertTrue(export.err().get(0).startsWith("The export continues if the shell closes"));
     List<String> shown = export.err().subList(1, export.err().size());
     shown.forEach(line -> assertTrue(line.matches(progress), export::transcript));
     int first = Integer.parseInt(shown.get(0).split(" ", 2)[0]);
     assertTrue(first > 0 && first < ITEMS, export::transcript);
-    assertTrue(export.out().get(0).startsWith(ITEMS + " items, "), export::transcript);
+    assertTrue(
+        export.out().get(0).matches("Exported: +" + ITEMS + " items .*"), export::transcript);
     assertEquals(ITEMS, Files.readAllLines(file).size());
   }
 
   @Test
   @Tag("OPS-3")
-  void an_export_goes_on_when_its_shell_is_killed() throws Exception {
+  void exportContinuesAfterShellIsKilled() throws Exception {
     serveMusic();
-    Path file = Path.of(place, "left.jsonl");
+    Path file = Path.of(realFolder, "left.jsonl");
     StillpointProcess export =
         stillpoint.start(
             "snapshot:export", "Music", file.toString(), "--rate", "10", "--data", "d");

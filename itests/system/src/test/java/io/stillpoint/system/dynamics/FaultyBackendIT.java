@@ -115,7 +115,7 @@ class FaultyBackendIT {
         rejection.getMessage().contains("'" + instance.name() + "' is in quarantine for ")
             && rejection.getMessage().contains(cause),
         rejection::getMessage);
-    assertTrue(((Duration) quarantineSummary(instance.name()).call("left")).toMillis() > 0);
+    assertTrue(((Duration) quarantineSummary(instance.name()).call("remaining")).toMillis() > 0);
   }
 
   private static void lift(FaultyInstance instance) {

@@ -95,7 +95,7 @@ class SwapIT {
 
   private static void assertCutOver(ServerProcess server, String on) throws Exception {
     String held = server.command("swap:status", "load", "--wait", "--json");
-    assertTrue(held.contains("\"on\":\"" + on + "\""), held);
+    assertTrue(held.contains("\"servingInstance\":\"" + on + "\""), held);
     assertTrue(held.contains("\"state\":\"CUT_OVER\""), held);
     String tables = server.command("table:list", "--json");
     assertTrue(tables.contains("\"name\":\"load\",\"instance\":\"" + on + "\""), tables);

@@ -52,11 +52,11 @@ class ContractRunIT {
       String output =
           execExpecting(
               0, data, "contract:run " + result + " pg --rows 'COORD-2/(normal|server-kill/)'");
-      assertTrue(output.contains("MATCH COORD-2/normal/PostgreSQL"), output);
-      assertTrue(output.contains("2 of 3 rows are what they were expected to be, 1 need"), output);
+      assertTrue(output.contains("PASS COORD-2/normal/PostgreSQL"), output);
+      assertTrue(output.contains("2 of 3 scenarios passed, 1 skipped"), output);
       assertEquals(4, Files.readAllLines(result.resolve("matrix.tsv")).size());
       output = execExpecting(1, data, "contract:run " + result);
-      assertTrue(output.contains("is there already; name a new folder."), output);
+      assertTrue(output.contains("already exists. Specify a new folder."), output);
       output = execExpecting(1, data, "contract:run " + result + "2 local");
       assertTrue(output.contains("There is no PostgreSQL instance 'local'"), output);
       assertTrue(ProcessHandle.of(server.pid()).isPresent(), "the server is still running");

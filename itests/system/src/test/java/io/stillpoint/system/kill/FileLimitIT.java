@@ -53,7 +53,7 @@ class FileLimitIT {
         assertEquals('H', client.getInputStream().read(), "an accepted connection gets a response");
       }
       String health = server.command("health:check");
-      assertFalse(health.contains("WRONG"), health);
+      assertFalse(health.contains("FAILED"), health);
       String log = Files.readString(data.resolve("log/stillpoint.log"));
       assertFalse(log.contains("Too many open files"), log);
       assertTrue(log.contains("The DynamoDB API listens"), log);

@@ -72,9 +72,9 @@ public final class ContractRun {
         matched
             + " of "
             + outcomes.size()
-            + " rows are what they were expected to be"
-            + (left == 0 ? "" : ", " + left + " need a database server of their own")
-            + ". The table: "
+            + " scenarios passed"
+            + (left == 0 ? "" : ", " + left + " skipped")
+            + ". Report: "
             + folder.resolve("matrix.tsv");
     if (matched == 0 || matched + left < outcomes.size()) {
       return result;

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -30,14 +31,19 @@ final class Matrix {
    * @param problem why the row did not run to completion, or an empty string
    */
   record Outcome(Row row, Map<String, String> reading, Verdict verdict, String problem) {
-    /** In a line, for people. */
-    String said() {
-      return verdict
-          + " "
-          + row.title()
-          + ": "
-          + (problem.isEmpty() ? reading : problem)
-          + (verdict == Verdict.MATCH ? "" : "; expected " + row.expected());
+    /** Formats the outcome as one line. Observed values appear only if they are unexpected. */
+    String summary() {
+      String difference =
+          (problem.isEmpty() ? "observed " + reading : problem) + "; expected " + row.expected();
+      return switch (verdict) {
+        case MATCH ->
+            "PASS "
+                + row.title()
+                + (row.isControl() ? ": the control detected the disabled safeguard" : "");
+        case NOT_RUN -> "SKIP " + row.title() + ": " + problem;
+        case MISMATCH -> "FAIL " + row.title() + ": " + difference;
+        case INCONCLUSIVE -> "INCONCLUSIVE " + row.title() + ": " + difference;
+      };
     }
   }
 
@@ -68,10 +74,11 @@ final class Matrix {
     List<Outcome> outcomes = new ArrayList<>();
     for (Row row : rows) {
       if (row.store() == Store.SQLITE || server != null) {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         Outcome outcome = run(row, folder.resolve("row" + outcomes.size()));
         outcomes.add(outcome);
-        progress.accept(outcome.said() + " (" + (System.nanoTime() - began) / 1_000_000 + " ms)");
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        progress.accept(String.format(Locale.ROOT, "%s (%.1f s)", outcome.summary(), seconds));
       }
     }
     return outcomes;
@@ -80,7 +87,7 @@ final class Matrix {
   /** Runs one row with its working files in the given folder. */
   Outcome run(Row row, Path folder) throws Exception {
     if (row.needsOwnServer() && !server.isDedicated()) {
-      return new Outcome(row, Map.of(), Verdict.NOT_RUN, "needs a database server of its own");
+      return new Outcome(row, Map.of(), Verdict.NOT_RUN, "requires a dedicated database server");
     }
     Files.createDirectories(folder);
     String problem = "";

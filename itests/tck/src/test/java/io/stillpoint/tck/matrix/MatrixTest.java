@@ -59,7 +59,7 @@ class MatrixTest {
     List<String> wrong =
         outcomes.stream()
             .filter(outcome -> outcome.verdict() != Verdict.MATCH)
-            .map(Matrix.Outcome::said)
+            .map(Matrix.Outcome::summary)
             .toList();
     assertEquals(List.of(), wrong);
     assertFalse(outcomes.isEmpty(), "no row matches " + ROWS);
@@ -123,5 +123,18 @@ class MatrixTest {
     assertEquals(Verdict.INCONCLUSIVE, RowEvaluator.evaluate(control, protectedRow.expected()));
     assertEquals(Verdict.MATCH, RowEvaluator.evaluate(protectedRow, protectedRow.expected()));
     assertEquals(Verdict.MISMATCH, RowEvaluator.evaluate(protectedRow, Map.of()));
+  }
+
+  @Test
+  @Tag("COORD-10")
+  void printsObservedValuesOnlyWhenUnexpected() {
+    Row control = row("COORD-1/blind-control/SQLite");
+    Map<String, String> reading = Map.of("lost updates", "140");
+    assertEquals(
+        "PASS COORD-1/blind-control/SQLite: the control detected the disabled safeguard",
+        new Matrix.Outcome(control, reading, Verdict.MATCH, "").summary());
+    String failure =
+        new Matrix.Outcome(row("COORD-1/cas/SQLite"), reading, Verdict.MISMATCH, "").summary();
+    assertTrue(failure.startsWith("FAIL COORD-1/cas/SQLite: observed {lost updates=140}"), failure);
   }
 }

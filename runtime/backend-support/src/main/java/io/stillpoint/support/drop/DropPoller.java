@@ -128,6 +128,7 @@ public final class DropPoller {
     Duration delay = IDLE_INTERVAL;
     boolean retrying = false;
     List<PendingDrop> pending = queue.pendingDrops(Deadline.after(CALL_TIMEOUT));
+    Instant listedAt = Instant.now();
     for (PendingDrop drop : pending) {
       if (!isRunning()) {
         break;
@@ -138,7 +139,8 @@ public final class DropPoller {
       }
       DropAttempt attempt = tryDrop(queue, drop.table());
       if (attempt.isDeferred()) {
-        remaining.add(new DeferredDrop(drop.table(), attempt.holders()));
+        Instant since = listedAt.plusMillis(drop.dueMillis());
+        remaining.add(new DeferredDrop(drop.table(), since, attempt.holders()));
         logHoldersOnce(drop.table(), attempt.holders());
       }
       if (attempt.shouldRetrySoon()) {

@@ -12,7 +12,8 @@ public interface DropQueue {
   /**
    * A table with work pending.
    *
-   * @param dueMillis the milliseconds until the earliest work is due; zero or less if it is due now
+   * @param dueMillis the milliseconds until the earliest work is due; negative by the time that it
+   *     is overdue
    */
   record PendingDrop(TableId table, long dueMillis) {}
 

@@ -1,7 +1,8 @@
 package io.stillpoint.engine.admin;
 
+import io.stillpoint.api.storage.Gauge;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 
@@ -39,12 +40,12 @@ public record BackendDetails(
     int slots,
     OptionalLong freeSlots,
     Duration controlPlaneDelay,
-    Map<String, Long> gauges) {
+    List<Gauge> gauges) {
   public BackendDetails {
     Objects.requireNonNull(summary, "summary");
     Objects.requireNonNull(contract, "contract");
     Objects.requireNonNull(updateMode, "updateMode");
     Objects.requireNonNull(controlPlaneDelay, "controlPlaneDelay");
-    gauges = Map.copyOf(gauges);
+    gauges = List.copyOf(gauges);
   }
 }

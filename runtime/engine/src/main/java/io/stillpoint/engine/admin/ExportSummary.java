@@ -1,6 +1,7 @@
 package io.stillpoint.engine.admin;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 
 /**
@@ -11,12 +12,19 @@ import java.util.Objects;
  * @param elapsed the time since the snapshot was opened
  * @param keyOrdered whether the items are in key order
  * @param marker the database's own identifier of the snapshot
+ * @param snapshotTime the time at which the snapshot was opened, by this server's clock
  */
 public record ExportSummary(
-    long items, long bytes, Duration elapsed, boolean keyOrdered, String marker) {
+    long items,
+    long bytes,
+    Duration elapsed,
+    boolean keyOrdered,
+    String marker,
+    Instant snapshotTime) {
   public ExportSummary {
     Objects.requireNonNull(elapsed, "elapsed");
     Objects.requireNonNull(marker, "marker");
+    Objects.requireNonNull(snapshotTime, "snapshotTime");
   }
 
   public double itemsPerSecond() {

@@ -66,6 +66,7 @@ public record PollerStatus(
    * empty if the cause is not a lock; the log then gives the cause.
    *
    * @param table the table name, or its ID if the backend no longer has its definition
+   * @param since the time at which the drop became due
    * @param session the blocking session, as the database identifies it
    * @param object the locked database object
    * @param lockMode the database's name for the lock mode
@@ -74,6 +75,7 @@ public record PollerStatus(
   public record Drop(
       String instance,
       String table,
+      Instant since,
       String session,
       String object,
       String lockMode,
@@ -81,6 +83,7 @@ public record PollerStatus(
     public Drop {
       Objects.requireNonNull(instance, "instance");
       Objects.requireNonNull(table, "table");
+      Objects.requireNonNull(since, "since");
       Objects.requireNonNull(session, "session");
       Objects.requireNonNull(object, "object");
       Objects.requireNonNull(lockMode, "lockMode");

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.admin;
 
-import java.util.Map;
+import io.stillpoint.api.storage.Gauge;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -10,10 +11,9 @@ import java.util.Objects;
  * @param freePermits the number of unused permits
  * @param gauges backend-specific measurements
  */
-public record SnapshotCapacity(
-    String instance, int permits, int freePermits, Map<String, Long> gauges) {
+public record SnapshotCapacity(String instance, int permits, int freePermits, List<Gauge> gauges) {
   public SnapshotCapacity {
     Objects.requireNonNull(instance, "instance");
-    gauges = Map.copyOf(gauges);
+    gauges = List.copyOf(gauges);
   }
 }

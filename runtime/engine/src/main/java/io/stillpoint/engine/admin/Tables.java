@@ -33,6 +33,13 @@ public interface Tables {
   String describeJson(String account, String name);
 
   /**
+   * Returns the name of the instance that holds a table.
+   *
+   * @throws AdminException if the table does not exist or the name registry cannot be read
+   */
+  String instanceOf(String account, String name);
+
+  /**
    * Returns the orphans of all instances, ordered by instance (DROP-11). An instance that cannot be
    * searched contributes one element that gives the reason.
    */

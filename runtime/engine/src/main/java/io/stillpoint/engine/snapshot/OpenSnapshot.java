@@ -6,6 +6,7 @@ import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
 import java.time.Duration;
+import java.time.Instant;
 
 /**
  * A table snapshot that the engine is reading. One thread reads; any thread may query the progress
@@ -19,6 +20,7 @@ public final class OpenSnapshot implements AutoCloseable {
   private final boolean keyOrdered;
   private final Runnable onClosed;
 
+  private final Instant openedAt = Instant.now();
   private final long startNanos = System.nanoTime();
   private volatile long items;
   private volatile String expiryReason;
@@ -68,6 +70,11 @@ public final class OpenSnapshot implements AutoCloseable {
 
   public Duration age() {
     return Duration.ofNanos(System.nanoTime() - startNanos);
+  }
+
+  /** Returns the time at which the snapshot was opened, by this server's clock. */
+  public Instant openedAt() {
+    return openedAt;
   }
 
   /** Returns whether items are guaranteed to arrive in key order. */

@@ -16,10 +16,8 @@ import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.settings.SettingsSource;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.LongFunction;
-import java.util.stream.Collectors;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -78,12 +76,10 @@ public final class BackendAdmin implements Backends {
                             + " to diagnose this one."));
     InstanceProperties properties = state.properties();
     Limits limits = null;
-    Map<String, Long> numbers = Map.of();
+    List<Gauge> gauges = List.of();
     try (Lease<StorageEngine> lease = directory.lease(instance)) {
       limits = lease.service().limits();
-      numbers =
-          lease.service().diagnostics().gauges().stream()
-              .collect(Collectors.toMap(Gauge::name, Gauge::value));
+      gauges = lease.service().diagnostics().gauges();
     } catch (ServiceException | StorageException e) {
       LOG.debug("Cannot read the limits of '{}'", instance, e);
     }
@@ -101,7 +97,7 @@ public final class BackendAdmin implements Backends {
         properties.slots(),
         limits == null ? OptionalLong.empty() : OptionalLong.of(limits.freeSlots()),
         properties.controlPlaneDelay(),
-        numbers);
+        gauges);
   }
 
   private BackendSummary summary(InstanceState state) {

@@ -53,7 +53,8 @@ final class DeferredDropReport {
 
   private static List<PollerStatus.Drop> rows(String instance, String table, DeferredDrop drop) {
     if (drop.holders().isEmpty()) {
-      return List.of(new PollerStatus.Drop(instance, table, "", "", "", Optional.empty()));
+      return List.of(
+          new PollerStatus.Drop(instance, table, drop.since(), "", "", "", Optional.empty()));
     }
     return drop.holders().stream()
         .map(
@@ -61,6 +62,7 @@ final class DeferredDropReport {
                 new PollerStatus.Drop(
                     instance,
                     table,
+                    drop.since(),
                     holder.session(),
                     holder.data(),
                     holder.mode(),

@@ -6,7 +6,6 @@ import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
@@ -33,7 +32,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +45,6 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -79,13 +76,13 @@ public final class SnapshotAdmin implements Snapshots {
       String account,
       String table,
       String instance,
-      Instant since,
       String holder,
       OpenSnapshot snapshot) {
     SnapshotSummary summary() {
       long items = snapshot.items();
       double rate = items / Math.max(1e-3, snapshot.age().toNanos() / 1e9);
-      return new SnapshotSummary(id, account, table, instance, since, items, rate, holder);
+      return new SnapshotSummary(
+          id, account, table, instance, snapshot.openedAt(), items, rate, holder);
     }
   }
 
@@ -152,7 +149,7 @@ public final class SnapshotAdmin implements Snapshots {
       if (isServing(TableSnapshots.definition(opened.table()).swap())) {
         long id = ids.incrementAndGet();
         OpenSnapshot snapshot = new OpenSnapshot(engine, opened, anyOrder, () -> open.remove(id));
-        open.put(id, new Listed(id, account, table, instance, Instant.now(), holder, snapshot));
+        open.put(id, new Listed(id, account, table, instance, holder, snapshot));
         return snapshot;
       }
       // A swap cut over after the table was located; locate it again.
@@ -198,11 +195,10 @@ public final class SnapshotAdmin implements Snapshots {
                 instance,
                 limits.permits(),
                 limits.freePermits(),
-                lease.service().diagnostics().gauges().stream()
-                    .collect(Collectors.toMap(Gauge::name, Gauge::value))));
+                lease.service().diagnostics().gauges()));
       } catch (ServiceException e) {
         // An unavailable instance has no capacity.
-        capacities.add(new SnapshotCapacity(instance, 0, 0, Map.of()));
+        capacities.add(new SnapshotCapacity(instance, 0, 0, List.of()));
       }
     }
     return capacities;
@@ -290,6 +286,11 @@ public final class SnapshotAdmin implements Snapshots {
 
   private static ExportSummary summary(OpenSnapshot snapshot, long bytes) {
     return new ExportSummary(
-        snapshot.items(), bytes, snapshot.age(), snapshot.keyOrdered(), snapshot.marker());
+        snapshot.items(),
+        bytes,
+        snapshot.age(),
+        snapshot.keyOrdered(),
+        snapshot.marker(),
+        snapshot.openedAt());
   }
 }

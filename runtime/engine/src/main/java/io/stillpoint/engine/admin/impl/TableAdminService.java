@@ -180,6 +180,18 @@ public final class TableAdminService implements Tables {
   }
 
   @Override
+  public String instanceOf(String account, String name) {
+    try {
+      return registry
+          .find(account, name, Deadline.after(TIMEOUT))
+          .orElseThrow(() -> AdminException.tableNotFound(account, name))
+          .instance();
+    } catch (StorageException | ServiceException e) {
+      throw new AdminException(e.getMessage());
+    }
+  }
+
+  @Override
   public List<OrphanSummary> orphans() {
     List<OrphanSummary> rows = new ArrayList<>();
     for (InstanceState instance : backends.instances()) {

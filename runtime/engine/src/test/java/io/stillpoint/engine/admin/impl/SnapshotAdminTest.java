@@ -158,8 +158,10 @@ class SnapshotAdminTest {
   void an_export_has_every_item_in_key_order() throws Exception {
     table("Numbers", 3000);
     Path file = folder.resolve("numbers.jsonl");
+    Instant before = Instant.now();
     ExportSummary done =
         snapshots.export(ExportRequest.of(ACCOUNT, "Numbers", file), sofar -> true);
+    assertFalse(done.snapshotTime().isBefore(before) || done.snapshotTime().isAfter(Instant.now()));
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < 3000; i++) {
       expected.add(String.format(Locale.ROOT, "{\"Item\":{\"n\":{\"N\":\"%d\"}}}", i));
@@ -218,7 +220,9 @@ class SnapshotAdminTest {
     assertEquals("local", shown.instance());
     assertTrue(shown.purpose().startsWith("export to "), shown.purpose());
     assertEquals(0, snapshots.capacities().get(0).freePermits());
-    assertTrue(snapshots.capacities().get(0).gauges().containsKey("log_bytes"));
+    assertTrue(
+        snapshots.capacities().get(0).gauges().stream()
+            .anyMatch(gauge -> gauge.name().equals("log_bytes")));
     AdminException full =
         assertThrows(
             AdminException.class,

@@ -60,6 +60,8 @@ class TableAdminServiceTest {
       assertEquals(0, summary.items().getAsLong());
       assertTrue(tables.describeJson(TestEngine.ACCOUNT, "FarAway").startsWith("{\"Table\":{"));
       assertThrows(AdminException.class, () -> tables.describeJson(TestEngine.ACCOUNT, "Missing"));
+      assertEquals("far", tables.instanceOf(TestEngine.ACCOUNT, "FarAway"));
+      assertThrows(AdminException.class, () -> tables.instanceOf(TestEngine.ACCOUNT, "Missing"));
 
       // Remove the table's instance and keep the home instance.
       engine.backends.services().removeStorage(far.storage());

@@ -1,0 +1,123 @@
+package io.stillpoint.console;
+
+import io.stillpoint.console.backend.BackendCopy;
+import io.stillpoint.console.backend.BackendDiag;
+import io.stillpoint.console.backend.BackendInfo;
+import io.stillpoint.console.backend.BackendInstall;
+import io.stillpoint.console.backend.BackendList;
+import io.stillpoint.console.backend.BackendQuarantine;
+import io.stillpoint.console.backend.BackendStart;
+import io.stillpoint.console.backend.BackendStop;
+import io.stillpoint.console.backend.BackendUninstall;
+import io.stillpoint.console.backend.BackendUpdate;
+import io.stillpoint.console.command.Complete;
+import io.stillpoint.console.command.Help;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.contract.ContractRun;
+import io.stillpoint.console.server.HealthCheck;
+import io.stillpoint.console.server.PollerStatusCommand;
+import io.stillpoint.console.server.PollerWake;
+import io.stillpoint.console.server.ServerStop;
+import io.stillpoint.console.snapshot.SnapshotClose;
+import io.stillpoint.console.snapshot.SnapshotExport;
+import io.stillpoint.console.snapshot.SnapshotList;
+import io.stillpoint.console.swap.BackendSwap;
+import io.stillpoint.console.swap.SwapAbort;
+import io.stillpoint.console.swap.SwapBack;
+import io.stillpoint.console.swap.SwapFinish;
+import io.stillpoint.console.swap.SwapRecover;
+import io.stillpoint.console.swap.SwapStatus;
+import io.stillpoint.console.table.TableDescribe;
+import io.stillpoint.console.table.TableList;
+import io.stillpoint.console.table.TableOrphans;
+import io.stillpoint.console.table.TableReclaim;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.felix.service.command.CommandProcessor;
+import org.apache.felix.service.command.Function;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.util.tracker.ServiceTracker;
+
+/** Registers each shell command as a Gogo function. To add a command, list its class here. */
+@Component(service = GogoCommands.class, immediate = true)
+public final class GogoCommands {
+  static final List<Class<? extends ShellCommand>> COMMANDS =
+      List.of(
+          BackendCopy.class,
+          BackendDiag.class,
+          BackendInfo.class,
+          BackendInstall.class,
+          BackendList.class,
+          BackendQuarantine.class,
+          BackendStart.class,
+          BackendStop.class,
+          BackendSwap.class,
+          BackendUninstall.class,
+          BackendUpdate.class,
+          Complete.class,
+          ContractRun.class,
+          HealthCheck.class,
+          Help.class,
+          PollerStatusCommand.class,
+          PollerWake.class,
+          ServerStop.class,
+          SnapshotClose.class,
+          SnapshotExport.class,
+          SnapshotList.class,
+          SwapAbort.class,
+          SwapBack.class,
+          SwapFinish.class,
+          SwapRecover.class,
+          SwapStatus.class,
+          TableDescribe.class,
+          TableList.class,
+          TableOrphans.class,
+          TableReclaim.class);
+
+  private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
+  private final Map<Class<?>, ServiceTracker<?, ?>> trackers = new ConcurrentHashMap<>();
+  private final BundleContext context;
+
+  @Activate
+  public GogoCommands(BundleContext context) {
+    this.context = context;
+    Shell shell = new Shell(COMMANDS, context, this::findService);
+    for (String name : shell.commandNames()) {
+      // Gogo requires a scope, so "help" is registered as help:help.
+      String[] parts = name.split(":", 2);
+      Map<String, String> properties =
+          Map.of(
+              CommandProcessor.COMMAND_SCOPE,
+              parts[0],
+              CommandProcessor.COMMAND_FUNCTION,
+              parts[parts.length - 1]);
+      Function function =
+          (session, arguments) ->
+              shell.execute(name, arguments.stream().map(String::valueOf).toArray(String[]::new));
+      registrations.add(
+          context.registerService(
+              Function.class, function, FrameworkUtil.asDictionary(properties)));
+    }
+  }
+
+  private Object findService(Class<?> type) {
+    ServiceTracker<?, ?> tracker =
+        trackers.computeIfAbsent(type, key -> new ServiceTracker<>(context, key, null));
+    tracker.open();
+    return tracker.getService();
+  }
+
+  @Deactivate
+  void deactivate() {
+    registrations.forEach(ServiceRegistration::unregister);
+    trackers.values().forEach(ServiceTracker::close);
+  }
+}

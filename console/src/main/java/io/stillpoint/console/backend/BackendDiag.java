@@ -1,0 +1,140 @@
+package io.stillpoint.console.backend;
+
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.ReadOnlyCommand;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.Backends;
+import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
+import io.stillpoint.plugins.BackendBundles;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Diagnoses an instance, including one that is configured but never registered with the engine. */
+@Command(
+    name = "backend:diag",
+    header = "Explains why an instance is not serving and what to do.",
+    footer = "  backend:diag local")
+public final class BackendDiag extends ReadOnlyCommand {
+  @Parameters(paramLabel = "INSTANCE", description = "The instance to diagnose.")
+  String instance;
+
+  @Mixin OutputFormat output;
+
+  /** The findings. Configuration values are left out because they may be secrets. */
+  record Diagnosis(
+      String instance,
+      String status,
+      String reason,
+      String bundle,
+      Optional<ConfiguredInstance> configuration,
+      List<String> componentProblems,
+      String nextStep) {}
+
+  @Override
+  protected String execute(Shell shell) {
+    List<BackendSummary> registered =
+        shell.service(Backends.class).list().stream()
+            .filter(row -> row.instance().equals(instance))
+            .toList();
+    return output.render(
+        diagnose(shell.service(BackendBundles.class), registered), BackendDiag::format);
+  }
+
+  /** {@code registered} has several elements if several services claim the instance name. */
+  private Diagnosis diagnose(BackendBundles bundles, List<BackendSummary> registered) {
+    String status =
+        registered.isEmpty()
+            ? Instances.ABSENT
+            : Formats.names(registered.stream().map(BackendSummary::status).toList());
+    String reason =
+        registered.stream()
+            .map(BackendSummary::reason)
+            .filter(text -> !text.isEmpty())
+            .findFirst()
+            .orElse("");
+    String advice =
+        reason.isEmpty()
+            ? "None. The instance is serving."
+            : "Fix the cause above. The server retries automatically and reloads changed files in etc/.";
+    for (BackendBundle backend : bundles.all()) {
+      for (ConfiguredInstance configured : bundles.configured(backend)) {
+        if (configured.instance().equals(instance)) {
+          List<String> problems = bundles.unsatisfied(backend, configured.pid());
+          return new Diagnosis(
+              instance,
+              status,
+              reason,
+              backend.title() + ", " + backend.state(),
+              Optional.of(configured),
+              problems,
+              registered.isEmpty() ? adviceForAbsentInstance(backend, problems) : advice);
+        }
+      }
+    }
+    if (registered.isEmpty()) {
+      throw unknownInstance(bundles);
+    }
+    return new Diagnosis(
+        instance, status, reason, registered.get(0).bundle(), Optional.empty(), List.of(), advice);
+  }
+
+  private static String adviceForAbsentInstance(
+      BackendBundle backend, List<String> componentProblems) {
+    if (backend.state().equals("UNRESOLVED")) {
+      return "The bundle requires a missing package. See log/stillpoint.log for its name.";
+    }
+    if (!backend.isActive()) {
+      return "Run backend:start " + backend.backend() + ".";
+    }
+    return componentProblems.isEmpty()
+        ? "The bundle is running but did not register the instance. See log/stillpoint.log."
+        : "Provide the missing service or fix the configuration.";
+  }
+
+  private CommandException unknownInstance(BackendBundles bundles) {
+    String problem =
+        bundles.withoutBundle().stream()
+            .filter(configured -> configured.instance().equals(instance))
+            .findFirst()
+            .map(Instances::missingBackendMessage)
+            .orElse(
+                "Instance '%s' is not configured. Create etc/<bundle>-<label>.cfg with the line instance=%s."
+                    .formatted(instance, instance));
+    String prefixes =
+        bundles.all().stream()
+            .map(backend -> backend.pid() + "-")
+            .sorted()
+            .collect(Collectors.joining(" or "));
+    return CommandException.failed(problem + " File names must begin with " + prefixes + ".");
+  }
+
+  private static String format(Diagnosis diagnosis) {
+    TextTable fields =
+        TextTable.fields()
+            .field("Instance", diagnosis.instance())
+            .field("Status", diagnosis.status())
+            .field("Reason", diagnosis.reason())
+            .field("Bundle", diagnosis.bundle());
+    diagnosis
+        .configuration()
+        .ifPresent(
+            configured ->
+                fields
+                    .field("Configuration", configured.pid())
+                    .field("File", configured.file())
+                    .field("Configured keys", String.join(", ", configured.keys())));
+    return fields
+        .field("Component problems", String.join(" ", diagnosis.componentProblems()))
+        .field("Next step", diagnosis.nextStep())
+        .toString();
+  }
+}

@@ -1,0 +1,59 @@
+package io.stillpoint.console.backend;
+
+import io.stillpoint.console.command.ReadOnlyCommand;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.BackendDetails;
+import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.Backends;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Shows an instance's properties, limits and gauges. */
+@Command(
+    name = "backend:info",
+    header = "Shows an instance's properties, limits and current load.",
+    footer = "  backend:info local")
+public final class BackendInfo extends ReadOnlyCommand {
+  @Parameters(paramLabel = "INSTANCE", description = "The instance to show.")
+  String instance;
+
+  @Mixin OutputFormat output;
+
+  @Override
+  protected String execute(Shell shell) {
+    return output.render(shell.service(Backends.class).describe(instance), BackendInfo::format);
+  }
+
+  private static String format(BackendDetails details) {
+    BackendSummary summary = details.summary();
+    TextTable fields =
+        TextTable.fields()
+            .field("Instance", summary.instance())
+            .field("Backend", summary.backend())
+            .field("Bundle", summary.bundle())
+            .field("Status", summary.status())
+            .field("Reason", summary.reason())
+            .field("Home instance", Formats.yesNo(summary.home()))
+            .field("Durable", Formats.yesNo(summary.durable()))
+            .field("Scan order", summary.scanOrder())
+            .field("Storage contract version", details.contract())
+            .field("Bundle update mode", details.updateMode())
+            .field("Calls in flight", details.callsInFlight() + " of " + details.concurrency())
+            .field(
+                "Free snapshot permits",
+                Formats.count(details.freePermits()) + " of " + details.permits())
+            .field(
+                "Free long-operation slots",
+                Formats.count(details.freeSlots()) + " of " + details.slots())
+            .field("Maximum batch entries", Formats.count(details.maxBatchEntries()))
+            .field("Maximum batch size", Formats.bytes(details.maxBatchBytes()))
+            .field("Table state change delay", Formats.duration(details.controlPlaneDelay()));
+    TextTable gauges = TextTable.fields();
+    details.gauges().forEach(gauge -> gauges.field(gauge.description(), Formats.gauge(gauge)));
+    return TextTable.join(fields, gauges);
+  }
+}

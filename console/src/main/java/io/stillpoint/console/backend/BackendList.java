@@ -1,0 +1,45 @@
+package io.stillpoint.console.backend;
+
+import io.stillpoint.console.command.ReadOnlyCommand;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.BackendSummary;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Lists all instances, giving the reason for each one that is not serving. */
+@Command(
+    name = "backend:list",
+    header = "Lists the backend instances and their status.",
+    footer = "  backend:list --json")
+public final class BackendList extends ReadOnlyCommand {
+  @Mixin OutputFormat output;
+
+  @Override
+  protected String execute(Shell shell) {
+    return output.render(Instances.list(shell), BackendList::format);
+  }
+
+  private static String format(List<BackendSummary> instances) {
+    if (instances.isEmpty()) {
+      return "No backend instances. Configure one in a file such as etc/io.stillpoint.sqlite-local.cfg.";
+    }
+    TextTable table =
+        new TextTable("INSTANCE", "BACKEND", "STATUS", "HOME", "DURABLE", "BUNDLE", "REASON");
+    for (BackendSummary row : instances) {
+      String durable = row.status().equals(Instances.ABSENT) ? "" : Formats.yesNo(row.durable());
+      table.row(
+          row.instance(),
+          row.backend(),
+          row.status(),
+          row.home() ? "yes" : "",
+          durable,
+          row.bundle(),
+          row.reason());
+    }
+    return table.toString();
+  }
+}

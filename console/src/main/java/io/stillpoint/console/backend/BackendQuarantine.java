@@ -1,0 +1,72 @@
+package io.stillpoint.console.backend;
+
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.Quarantine;
+import io.stillpoint.engine.admin.QuarantineSummary;
+import io.stillpoint.plugins.Plugins;
+import io.stillpoint.plugins.RejectedFile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Lists contract violations and rejected deployments, or lifts an instance's quarantine. */
+@Command(
+    name = "backend:quarantine",
+    header = "Lists misbehaving instances and rejected files in deploy/.",
+    description =
+        "An instance that violates the storage contract is MONITORED and keeps serving. After repeated violations it is QUARANTINED for a limited time.",
+    footer = {"  backend:quarantine", "  backend:quarantine --lift archive"})
+public final class BackendQuarantine extends ShellCommand {
+  @Option(
+      names = "--lift",
+      paramLabel = "INSTANCE",
+      description = "Clear the instance's failures and end its quarantine now.")
+  String instance;
+
+  @Mixin OutputFormat output;
+
+  /** An instance with violations, or a rejected file. */
+  record Row(String name, String state, int failures, Duration remaining, String cause) {}
+
+  @Override
+  protected boolean isReadOnly() {
+    return instance == null;
+  }
+
+  @Override
+  protected String execute(Shell shell) {
+    Quarantine quarantine = shell.service(Quarantine.class);
+    if (instance != null) {
+      quarantine.lift(instance);
+      return "Lifted the quarantine of '" + instance + "' and cleared its failures.";
+    }
+    List<Row> rows = new ArrayList<>();
+    for (QuarantineSummary entry : quarantine.list()) {
+      String state = entry.remaining().isZero() ? "MONITORED" : "QUARANTINED";
+      String cause = "The instance " + entry.cause() + ".";
+      rows.add(new Row(entry.instance(), state, entry.failures(), entry.remaining(), cause));
+    }
+    for (RejectedFile file : shell.service(Plugins.class).rejectedFiles()) {
+      rows.add(new Row("deploy/" + file.name(), "REJECTED", 1, Duration.ZERO, file.reason()));
+    }
+    return output.render(rows, BackendQuarantine::format);
+  }
+
+  private static String format(List<Row> rows) {
+    TextTable table = new TextTable("NAME", "STATE", "#FAILURES", "#TIME LEFT", "CAUSE");
+    for (Row row : rows) {
+      String remaining = row.remaining().isZero() ? "" : Formats.duration(row.remaining());
+      table.row(row.name(), row.state(), Formats.count(row.failures()), remaining, row.cause());
+    }
+    return rows.isEmpty()
+        ? "No backend failures and no rejected files in deploy/."
+        : table.toString();
+  }
+}

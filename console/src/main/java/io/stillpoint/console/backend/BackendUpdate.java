@@ -1,0 +1,42 @@
+package io.stillpoint.console.backend;
+
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.plugins.PluginChange;
+import io.stillpoint.plugins.Plugins;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Replaces a backend bundle in the running server. */
+@Command(
+    name = "backend:update",
+    header = "Updates a backend bundle without a restart.",
+    description =
+        "New requests wait during the update, and none fails if those in flight finish within 5 seconds. Open snapshots are closed. If the new bundle does not serve, the old one is restored.",
+    footer = {"  backend:update /srv/stillpoint-sqlite-0.2.jar", "  backend:update sqlite"})
+public final class BackendUpdate extends ShellCommand {
+  @Parameters(
+      paramLabel = "BACKEND",
+      description =
+          "The absolute path of a jar with the same symbolic name, or the name of a backend whose jar was replaced in place.")
+  String backendOrJar;
+
+  @Option(names = "--discard", description = "Proceed even if in-memory tables will be lost.")
+  boolean discard;
+
+  @Mixin OutputFormat output;
+
+  @Override
+  protected String execute(Shell shell) {
+    Plugins plugins = shell.service(Plugins.class);
+    PluginChange change =
+        backendOrJar.contains("/")
+            ? plugins.update(Path.of(backendOrJar), discard)
+            : plugins.updateInPlace(backendOrJar, discard);
+    return output.render(change, PluginChangeFormatter::format);
+  }
+}

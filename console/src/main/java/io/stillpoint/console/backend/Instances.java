@@ -1,0 +1,99 @@
+package io.stillpoint.console.backend;
+
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.Backends;
+import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
+import io.stillpoint.plugins.BackendBundles;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Combines the engine's view of backend instances with the installed bundles and configurations.
+ */
+public final class Instances {
+  /** The status of an instance that is configured but has not registered with the engine. */
+  static final String ABSENT = "ABSENT";
+
+  private Instances() {}
+
+  /** Returns all registered or configured instances, ordered by name. */
+  public static List<BackendSummary> list(Shell shell) {
+    List<BackendSummary> registered = shell.service(Backends.class).list();
+    BackendBundles bundles = shell.service(BackendBundles.class);
+    List<BackendSummary> rows = new ArrayList<>();
+    for (BackendBundle backend : bundles.all()) {
+      for (ConfiguredInstance configured : bundles.configured(backend)) {
+        rows.add(
+            absent(
+                configured,
+                backend.backend(),
+                backend.title(),
+                absenceReason(backend, configured)));
+      }
+    }
+    for (ConfiguredInstance configured : bundles.withoutBundle()) {
+      rows.add(absent(configured, "", "", missingBackendMessage(configured)));
+    }
+    List<String> registeredNames = names(registered);
+    rows.removeIf(row -> registeredNames.contains(row.instance()));
+    rows.addAll(registered);
+    rows.sort(Comparator.comparing(BackendSummary::instance));
+    return rows;
+  }
+
+  /** Returns whether the instance is serving and reports no problem. */
+  public static boolean isHealthy(BackendSummary instance) {
+    return instance.status().equals("SERVING") && instance.reason().isEmpty();
+  }
+
+  /** Returns a backend's bundle, or fails the command with the list of installed backends. */
+  public static BackendBundle requireBundle(BackendBundles bundles, String name) {
+    return bundles.find(name).orElseThrow(() -> unknownBackend(bundles, name));
+  }
+
+  private static CommandException unknownBackend(BackendBundles bundles, String name) {
+    // Passing an instance name instead of a backend name is a common mistake.
+    String hint =
+        bundles.all().stream()
+            .filter(backend -> configuredNames(bundles, backend).contains(name))
+            .findFirst()
+            .map(backend -> " '" + name + "' is an instance of " + backend.backend() + ".")
+            .orElse("");
+    return CommandException.failed(
+        "Unknown backend '%s'. Installed: %s.%s"
+            .formatted(name, Formats.names(bundles.backends()), hint));
+  }
+
+  static List<String> configuredNames(BackendBundles bundles, BackendBundle backend) {
+    return bundles.configured(backend).stream().map(ConfiguredInstance::instance).toList();
+  }
+
+  static List<String> names(List<BackendSummary> instances) {
+    return instances.stream().map(BackendSummary::instance).toList();
+  }
+
+  static String missingBackendMessage(ConfiguredInstance configured) {
+    String source = configured.file().isEmpty() ? configured.pid() : configured.file();
+    return "No installed backend reads " + source + "; install one with backend:install.";
+  }
+
+  private static String absenceReason(BackendBundle backend, ConfiguredInstance configured) {
+    if (configured.instance().isEmpty()) {
+      return configured.file() + " does not name its instance. Add the line instance=NAME.";
+    }
+    return backend.isActive()
+        ? "Configured but not running. Run backend:diag " + configured.instance() + "."
+        : "The bundle is " + backend.state() + ". Run backend:start " + backend.backend() + ".";
+  }
+
+  private static BackendSummary absent(
+      ConfiguredInstance configured, String backend, String bundle, String reason) {
+    return new BackendSummary(
+        configured.instance(), backend, bundle, ABSENT, reason, false, false, "");
+  }
+}

@@ -1,0 +1,2 @@
+/** The {@code backend:} commands, which inspect instances and manage backend bundles. */
+package io.stillpoint.console.backend;

@@ -1,0 +1,143 @@
+package io.stillpoint.console.command;
+
+import io.stillpoint.engine.admin.AdminException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.osgi.framework.BundleContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * Parses, runs and audits commands, and gives them access to the server's services. Thread-safe.
+ *
+ * <p>A command's picocli model is built when the command is used, which keeps that cost out of
+ * server startup.
+ */
+public final class Shell {
+  /** A dedicated logger, so that operators can route the audit trail separately (OPS-7). */
+  private static final Logger AUDIT = LoggerFactory.getLogger("stillpoint.audit");
+
+  /** Inheritable because Gogo may run a command on a thread that it starts itself. */
+  private static final InheritableThreadLocal<String> USER = new InheritableThreadLocal<>();
+
+  private final Map<String, Class<? extends ShellCommand>> commands = new TreeMap<>();
+  private final BundleContext context;
+  private final Function<Class<?>, Object> services;
+
+  /**
+   * Creates a shell for the given command classes.
+   *
+   * @param services returns the current service of a type, or null if none is registered
+   */
+  public Shell(
+      List<Class<? extends ShellCommand>> types,
+      BundleContext context,
+      Function<Class<?>, Object> services) {
+    types.forEach(type -> commands.put(type.getAnnotation(Command.class).name(), type));
+    this.context = context;
+    this.services = services;
+  }
+
+  /** Sets the user that the audit log records for commands run by the current thread. */
+  public static void setUser(String user) {
+    USER.set(user);
+  }
+
+  /** Returns the names of all commands in alphabetical order. */
+  public List<String> commandNames() {
+    return List.copyOf(commands.keySet());
+  }
+
+  /** Returns the console bundle's context. */
+  public BundleContext context() {
+    return context;
+  }
+
+  /** Returns a service if it is currently registered. */
+  public <S> Optional<S> findService(Class<S> type) {
+    return Optional.ofNullable(type.cast(services.apply(type)));
+  }
+
+  /** Returns a service, or fails the command if it is not registered. */
+  public <S> S service(Class<S> type) {
+    return findService(type)
+        .orElseThrow(
+            () ->
+                CommandException.failed(
+                    "The engine is not running. See log/stillpoint.log in the data folder."));
+  }
+
+  /**
+   * Runs a command and returns its output.
+   *
+   * @throws CommandException if the arguments are invalid or the command fails
+   */
+  public String execute(String name, String... arguments) {
+    CommandLine parser = parser(name);
+    try {
+      if (parser.parseArgs(arguments).isUsageHelpRequested()) {
+        return parser.getUsageMessage(Ansi.OFF);
+      }
+      return executeAndAudit(parser.getCommand(), name + " " + String.join(" ", arguments));
+    } catch (ParameterException e) {
+      CommandLine.Help help = parser.getHelp();
+      throw CommandException.usageError(
+          e.getMessage() + "\n" + help.fullSynopsis().stripTrailing());
+    }
+  }
+
+  private String executeAndAudit(ShellCommand command, String line) {
+    String outcome = "failed";
+    try {
+      String output = command.execute(this);
+      outcome = "done";
+      return output;
+    } catch (AdminException | CommandException | ParameterException e) {
+      outcome = "refused: " + e.getMessage();
+      throw e instanceof AdminException ? CommandException.failed(e.getMessage()) : e;
+    } finally {
+      if (!command.isReadOnly()) {
+        // The arguments are safe to log: no command accepts a secret.
+        String user = Optional.ofNullable(USER.get()).orElse("the server");
+        AUDIT.info(
+            "{}", String.join(" | ", line, outcome, "by " + user).replaceAll("\\p{Cntrl}+", " "));
+      }
+    }
+  }
+
+  /** Returns the names of the commands that help and completion offer. */
+  List<String> visibleCommandNames() {
+    return commands.keySet().stream()
+        .filter(name -> !commands.get(name).getAnnotation(Command.class).hidden())
+        .toList();
+  }
+
+  /** Returns a parser bound to a new instance of the command. */
+  CommandLine parser(String name) {
+    if (!commands.containsKey(name)) {
+      throw CommandException.failed(
+          "Unknown command: " + name + ". Run 'help' to list the commands.");
+    }
+    return new CommandLine(commands.get(name))
+        // picocli would otherwise replace @path with the contents of a file on the server.
+        .setExpandAtFiles(false)
+        .setOverwrittenOptionsAllowed(true)
+        .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
+        .registerConverter(long.class, Shell::parseNonNegative);
+  }
+
+  private static long parseNonNegative(String text) {
+    if (!text.matches("\\d{1,18}")) {
+      throw new TypeConversionException("'" + text + "' is not a non-negative integer");
+    }
+    return Long.parseLong(text);
+  }
+}

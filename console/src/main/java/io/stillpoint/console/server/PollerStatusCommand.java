@@ -1,0 +1,117 @@
+package io.stillpoint.console.server;
+
+import io.stillpoint.console.command.ReadOnlyCommand;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.Poller;
+import io.stillpoint.engine.admin.PollerStatus;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Shows the poller's activity and the pending background work (OPS-4). */
+@Command(
+    name = "poller:status",
+    header = "Shows pending background work and what blocks it.",
+    description =
+        "Lists tables being created or deleted, index backfills, and drops that another database session is blocking. For swaps, use swap:status.",
+    footer = "  poller:status --json")
+public final class PollerStatusCommand extends ReadOnlyCommand {
+  private static final Map<String, String> WAKE_REASONS =
+      Map.of(
+          "due",
+          "Scheduled table or index change",
+          "instance",
+          "Backend instance changed",
+          "operator",
+          "poller:wake command",
+          "start",
+          "Server startup",
+          "table",
+          "Unfinished table operation",
+          "timer",
+          "Periodic check");
+
+  @Mixin OutputFormat output;
+
+  @Override
+  protected String execute(Shell shell) {
+    return output.render(
+        shell.service(Poller.class).status(),
+        status ->
+            TextTable.join(
+                overview(status),
+                operations(status),
+                backfills(status),
+                drops(status),
+                wakes(status)));
+  }
+
+  private static TextTable overview(PollerStatus status) {
+    return TextTable.fields()
+        .field("State", Formats.words(status.state()))
+        .field("Checks since startup", Formats.count(status.passes()))
+        .field("Last check", status.lastPass().map(Formats::time).orElse("never"))
+        .field("Last check duration", Formats.duration(status.lastPassDuration()))
+        .field("Next check", status.nextWake().map(Formats::time).orElse("within 10 s"))
+        .field("Problem", status.problem());
+  }
+
+  private static TextTable operations(PollerStatus status) {
+    TextTable table = new TextTable("PENDING OPERATION", "TABLE", "INSTANCE", "SCHEDULED FOR");
+    for (PollerStatus.Operation row : status.operations()) {
+      table.row(row.name(), row.table(), row.instance(), row.due().map(Formats::time).orElse(""));
+    }
+    return table;
+  }
+
+  private static TextTable backfills(PollerStatus status) {
+    TextTable table =
+        new TextTable("INDEX", "TABLE", "INSTANCE", "STATE", "#ITEMS SCANNED", "PROBLEM");
+    for (PollerStatus.Backfill row : status.backfills()) {
+      table.row(
+          row.index(),
+          row.table(),
+          row.instance(),
+          Formats.words(row.state()),
+          Formats.count(row.items()),
+          row.problem());
+    }
+    return table;
+  }
+
+  private static TextTable drops(PollerStatus status) {
+    TextTable table =
+        new TextTable(
+            "DEFERRED DROP",
+            "INSTANCE",
+            "SINCE",
+            "BLOCKED BY",
+            "TRANSACTION START",
+            "LOCK",
+            "OBJECT");
+    for (PollerStatus.Drop row : status.drops()) {
+      table.row(
+          row.table(),
+          row.instance(),
+          Formats.time(row.since()),
+          row.session().isEmpty() ? "unknown (see the log)" : row.session(),
+          row.heldSince().map(Formats::time).orElse(""),
+          row.lockMode(),
+          row.object());
+    }
+    return table;
+  }
+
+  private static TextTable wakes(PollerStatus status) {
+    TextTable table = new TextTable("TRIGGERED BY", "#TIMES");
+    new TreeMap<>(status.wakes())
+        .forEach(
+            (reason, count) ->
+                table.row(WAKE_REASONS.getOrDefault(reason, reason), Formats.count(count)));
+    return table;
+  }
+}

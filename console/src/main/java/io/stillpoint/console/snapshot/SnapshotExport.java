@@ -1,0 +1,101 @@
+package io.stillpoint.console.snapshot;
+
+import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.ProgressReporter;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.Json;
+import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.ExportRequest;
+import io.stillpoint.engine.admin.ExportSummary;
+import io.stillpoint.engine.admin.Snapshots;
+import io.stillpoint.engine.admin.Tables;
+import java.nio.file.Path;
+import java.util.function.Predicate;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Exports a table to a file and reports progress. */
+@Command(
+    name = "snapshot:export",
+    header = "Exports a consistent snapshot of a table to a file.",
+    description = "Writes one {\"Item\":...} line per item, in key order.",
+    footer = {
+      "  snapshot:export Music /srv/music.jsonl",
+      "  snapshot:export Music /srv/music.jsonl --rate 5000",
+      "  snapshot:export Music --discard"
+    })
+public final class SnapshotExport extends ShellCommand {
+  private static final String HINT =
+      "The export continues if the shell closes. Use snapshot:list and snapshot:close to cancel it.";
+
+  @Parameters(index = "0", paramLabel = "TABLE", description = "The table to export.")
+  String table;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "The absolute path of a new file on the server.")
+  Path file;
+
+  @Option(names = "--discard", description = "Read all items without writing a file.")
+  boolean discard;
+
+  @Option(
+      names = "--any-order",
+      description = "Skip key ordering, which is faster for large tables.")
+  boolean anyOrder;
+
+  @Option(names = "--rate", paramLabel = "N", description = "Read at most N items per second.")
+  long rate;
+
+  @Mixin AccountOption account;
+
+  @Override
+  protected String execute(Shell shell) {
+    if (discard == (file != null)) {
+      throw usageError("Specify either FILE or --discard.");
+    }
+    Snapshots snapshots = shell.service(Snapshots.class);
+    ExportRequest request = new ExportRequest(account.id(), table, file, rate, anyOrder);
+    long total = shell.findService(Tables.class).map(this::estimateItemCount).orElse(0L);
+    ProgressReporter reporter = new ProgressReporter(System.err, HINT);
+    Predicate<ExportSummary> progress =
+        current -> {
+          reporter.update(() -> statistics(current) + reporter.timeLeft(current.items(), total));
+          return true;
+        };
+    ExportSummary result =
+        reporter.run("stillpoint-export", () -> snapshots.export(request, progress));
+    return TextTable.fields()
+        .field(discard ? "Read" : "Exported", statistics(result))
+        .field("File", discard ? "" : file.toString())
+        .field("Order", result.keyOrdered() ? "by key" : "unordered")
+        .field("Snapshot time", Formats.time(result.snapshotTime()))
+        .field("Database marker", result.marker())
+        .toString();
+  }
+
+  /** Returns 0 if the table cannot be described; the export itself then reports the problem. */
+  private long estimateItemCount(Tables tables) {
+    try {
+      return Json.read(tables.describeJson(account.id(), table)).at("/Table/ItemCount").asLong();
+    } catch (AdminException e) {
+      return 0;
+    }
+  }
+
+  private static String statistics(ExportSummary summary) {
+    return "%s (%s) in %s, %s items/s"
+        .formatted(
+            Formats.count(summary.items(), "item"),
+            Formats.bytes(summary.bytes()),
+            Formats.duration(summary.elapsed()),
+            Formats.count(Math.round(summary.itemsPerSecond())));
+  }
+}

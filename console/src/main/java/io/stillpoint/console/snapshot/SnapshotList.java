@@ -1,0 +1,72 @@
+package io.stillpoint.console.snapshot;
+
+import io.stillpoint.console.command.ReadOnlyCommand;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.SnapshotCapacity;
+import io.stillpoint.engine.admin.SnapshotSummary;
+import io.stillpoint.engine.admin.Snapshots;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Lists the open snapshots and each instance's remaining snapshot capacity. */
+@Command(
+    name = "snapshot:list",
+    header = "Lists the open snapshots and each instance's free permits.",
+    footer = "  snapshot:list --json")
+public final class SnapshotList extends ReadOnlyCommand {
+  @Mixin OutputFormat output;
+
+  @Override
+  protected String execute(Shell shell) {
+    Snapshots snapshots = shell.service(Snapshots.class);
+    return output.render(
+        snapshots.list(),
+        open -> formatSnapshots(open) + "\n\n" + formatCapacities(snapshots.capacities()));
+  }
+
+  private static String formatSnapshots(List<SnapshotSummary> snapshots) {
+    TextTable table =
+        new TextTable(
+            "#ID",
+            "TABLE",
+            "INSTANCE",
+            "SNAPSHOT TIME",
+            "#AGE",
+            "#ITEMS READ",
+            "#ITEMS/S",
+            "PURPOSE");
+    for (SnapshotSummary row : snapshots) {
+      table.row(
+          Long.toString(row.id()),
+          row.table(),
+          row.instance(),
+          Formats.time(row.openedAt()),
+          Formats.duration(Duration.between(row.openedAt(), Instant.now())),
+          Formats.count(row.items()),
+          Formats.count(Math.round(row.itemsPerSecond())),
+          row.purpose());
+    }
+    return snapshots.isEmpty() ? "No open snapshots." : table.toString();
+  }
+
+  private static String formatCapacities(List<SnapshotCapacity> capacities) {
+    TextTable table = new TextTable("INSTANCE", "FREE PERMITS", "STORAGE");
+    for (SnapshotCapacity row : capacities) {
+      // Show sizes, since an open snapshot can make them grow. backend:info shows all gauges.
+      String sizes =
+          row.gauges().stream()
+              .filter(gauge -> gauge.name().endsWith("_bytes"))
+              .map(gauge -> gauge.description() + ": " + Formats.gauge(gauge))
+              .collect(Collectors.joining(", "));
+      table.row(row.instance(), row.freePermits() + " of " + row.permits(), sizes);
+    }
+    return table.toString();
+  }
+}

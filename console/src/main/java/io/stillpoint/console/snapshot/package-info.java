@@ -1,0 +1,2 @@
+/** The {@code snapshot:} commands, which export tables and manage open snapshots. */
+package io.stillpoint.console.snapshot;

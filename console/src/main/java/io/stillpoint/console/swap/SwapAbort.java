@@ -1,0 +1,19 @@
+package io.stillpoint.console.swap;
+
+import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.admin.Swaps;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** Aborts swaps that have not reached cutover. */
+@Command(
+    name = "swap:abort",
+    header = "Cancels a swap before cutover.",
+    description =
+        "The table stays where it is and the partial copy is deleted. For a table that is moving back, only that move is canceled. If some of the selected tables have already cut over, they move back.")
+public final class SwapAbort extends SwapControlCommand {
+  @Override
+  List<SwapSummary> apply(Swaps swaps, String accountId, List<String> tableNames) {
+    return swaps.abort(accountId, tableNames);
+  }
+}

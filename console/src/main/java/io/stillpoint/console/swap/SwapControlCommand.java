@@ -1,0 +1,42 @@
+package io.stillpoint.console.swap;
+
+import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.admin.Swaps;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Base class of commands that change the state of existing swaps, selected by table or group. */
+@Command(footer = {"  ${COMMAND-NAME} Music", "  ${COMMAND-NAME} --group shop"})
+abstract class SwapControlCommand extends ShellCommand {
+  @Parameters(paramLabel = "TABLE", description = "The tables to act on.")
+  List<String> tables;
+
+  @Option(
+      names = "--group",
+      paramLabel = "GROUP",
+      description = "Act on the tables of group.GROUP in etc/stillpoint.cfg.")
+  String group;
+
+  @Mixin AccountOption account;
+  @Mixin OutputFormat output;
+
+  /** Requests the state change and returns the affected swaps. */
+  abstract List<SwapSummary> apply(Swaps swaps, String accountId, List<String> tableNames);
+
+  @Override
+  protected final String execute(Shell shell) {
+    if ((tables == null) == (group == null)) {
+      throw usageError("Specify either TABLE or --group.");
+    }
+    Swaps swaps = shell.service(Swaps.class);
+    List<String> selected = group == null ? tables : swaps.group(account.id(), group);
+    return output.render(apply(swaps, account.id(), selected), SwapFormatter::formatSwaps);
+  }
+}

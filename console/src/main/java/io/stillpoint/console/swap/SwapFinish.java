@@ -1,0 +1,18 @@
+package io.stillpoint.console.swap;
+
+import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.admin.Swaps;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** Completes swaps by deleting their old copies. */
+@Command(
+    name = "swap:finish",
+    header = "Ends a swap after cutover and deletes the old copy.",
+    description = "The table stays where it is. After this, swap:back is no longer possible.")
+public final class SwapFinish extends SwapControlCommand {
+  @Override
+  List<SwapSummary> apply(Swaps swaps, String accountId, List<String> tableNames) {
+    return swaps.finish(accountId, tableNames);
+  }
+}

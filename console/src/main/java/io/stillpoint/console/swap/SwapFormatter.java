@@ -1,0 +1,111 @@
+package io.stillpoint.console.swap;
+
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.admin.SwapPlan;
+import io.stillpoint.engine.admin.SwapSummary;
+import java.time.Duration;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats swaps and dry-run results as text. */
+final class SwapFormatter {
+  private SwapFormatter() {}
+
+  static String formatPlans(List<SwapPlan> plans) {
+    TextTable table =
+        new TextTable(
+            "TABLE", "SOURCE", "TARGET", "#ITEMS", "#SIZE", "#ESTIMATED TIME", "BLOCKERS");
+    for (SwapPlan plan : plans) {
+      table.row(
+          plan.table(),
+          plan.source(),
+          plan.target(),
+          Formats.count(plan.items()),
+          Formats.bytes(plan.bytes()),
+          Formats.seconds(plan.estimatedSeconds()),
+          plan.blockers().isEmpty() ? "none" : String.join(" ", plan.blockers()));
+    }
+    return table.toString();
+  }
+
+  /** Formats a table of swaps, followed by the commands that the operator may want to run next. */
+  static String formatSwaps(List<SwapSummary> swaps) {
+    TextTable table =
+        new TextTable(
+            "TABLE", "SERVED BY", "STATE", "PROGRESS", "COPIED", "#WRITE PAUSE", "PROBLEM");
+    for (SwapSummary swap : swaps) {
+      String pause =
+          swap.pauses() == 0 ? "" : Formats.duration(Duration.ofMillis(swap.pauseMillis()));
+      table.row(
+          swap.table(),
+          swap.servingInstance(),
+          state(swap),
+          phase(swap),
+          copied(swap),
+          pause,
+          swap.problem());
+    }
+    return swaps.isEmpty() ? "No swaps." : table + nextSteps(swaps);
+  }
+
+  /** Formats one progress line for {@code swap:status --wait}. */
+  static String formatProgress(SwapSummary swap) {
+    return Stream.of(state(swap), phase(swap), copied(swap), swap.problem())
+        .filter(part -> !part.isEmpty())
+        .collect(Collectors.joining("; ", swap.table() + ": ", ""));
+  }
+
+  private static String state(SwapSummary swap) {
+    return switch (swap.state()) {
+      case "MOVING" -> "moving to " + swap.otherInstance();
+      case "CUT_OVER" -> "cut over from " + swap.otherInstance();
+      case "ABORTING" -> "aborting the move to " + swap.otherInstance();
+      case "FINISHING" -> "finishing: deleting the old copy on " + swap.otherInstance();
+      default -> Formats.words(swap.state());
+    };
+  }
+
+  private static String phase(SwapSummary swap) {
+    Progress progress = swap.progress();
+    StringJoiner text = new StringJoiner(", ").add(Formats.words(swap.phase()));
+    if (progress.total() > 0) {
+      // The table may have grown since the total was estimated.
+      text.add(Math.min(100, 100 * progress.done() / progress.total()) + "%");
+    }
+    if (progress.perSecond() > 0) {
+      text.add(Formats.count(progress.perSecond()) + " entries/s");
+    }
+    if (progress.secondsLeft().isPresent()) {
+      text.add(Formats.seconds(progress.secondsLeft()) + " left");
+    }
+    return text.toString();
+  }
+
+  private static String copied(SwapSummary swap) {
+    StringJoiner text = new StringJoiner(" + ");
+    if (swap.entries() > 0) {
+      text.add(Formats.count(swap.entries()) + " entries (" + Formats.bytes(swap.bytes()) + ")");
+    }
+    if (swap.replicatedKeys() > 0) {
+      text.add(Formats.count(swap.replicatedKeys(), "change"));
+    }
+    return text.toString();
+  }
+
+  private static String nextSteps(List<SwapSummary> swaps) {
+    String table = swaps.size() == 1 ? swaps.get(0).table() : "TABLE";
+    StringJoiner lines = new StringJoiner("\n", "\n\n", "").setEmptyValue("");
+    if (!swaps.stream().allMatch(SwapSummary::isSettled)) {
+      lines.add("Run swap:status " + table + " --wait to follow the progress.");
+    }
+    if (swaps.stream().anyMatch(swap -> swap.state().equals("CUT_OVER"))) {
+      lines.add("The old copy is kept as of cutover. Run swap:finish " + table + " to delete it,");
+      lines.add("or swap:back " + table + " to catch it up and move the table back.");
+    }
+    return lines.toString();
+  }
+}

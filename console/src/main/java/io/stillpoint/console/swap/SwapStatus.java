@@ -1,0 +1,55 @@
+package io.stillpoint.console.swap;
+
+import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.ProgressReporter;
+import io.stillpoint.console.command.ReadOnlyCommand;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.admin.Swaps;
+import java.util.List;
+import java.util.function.Predicate;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Shows the state of swaps, optionally waiting for one to settle. */
+@Command(
+    name = "swap:status",
+    header = "Shows open swaps and those that ended in the last day.",
+    description = {
+      "States:",
+      "  moving     The table is being copied to the other instance.",
+      "  cut over   The table has moved. Its old copy is kept for swap:back.",
+      "  aborting   The move is being canceled.",
+      "  finishing  The old copy is being deleted.",
+      "  ended      Only the serving instance has the table.",
+      "Entry counts include index entries as well as items."
+    },
+    footer = {"  swap:status", "  swap:status Music --wait"})
+public final class SwapStatus extends ReadOnlyCommand {
+  @Parameters(arity = "0..1", paramLabel = "TABLE", description = "Show only this table's swap.")
+  String table;
+
+  @Option(
+      names = "--wait",
+      description = "Print progress every second until the swap cuts over or ends.")
+  boolean follow;
+
+  @Mixin AccountOption account;
+  @Mixin OutputFormat output;
+
+  @Override
+  protected String execute(Shell shell) {
+    if (follow && table == null) {
+      throw usageError("--wait requires a TABLE.");
+    }
+    Swaps swaps = shell.service(Swaps.class);
+    Predicate<SwapSummary> keepWaiting =
+        swap -> follow && ProgressReporter.printToSession(SwapFormatter.formatProgress(swap));
+    List<SwapSummary> result =
+        table == null ? swaps.list() : List.of(swaps.await(account.id(), table, keepWaiting));
+    return output.render(result, SwapFormatter::formatSwaps);
+  }
+}

@@ -1,0 +1,110 @@
+package io.stillpoint.console.table;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.ReadOnlyCommand;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.Json;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.Tables;
+import java.time.Instant;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Summarizes a table's DescribeTable response and shows which instance holds the table. */
+@Command(
+    name = "table:describe",
+    header = "Shows a table's instance, keys, indexes and size.",
+    description = "With --json, prints the complete DescribeTable response.",
+    footer = {"  table:describe Music", "  table:describe Music --json"})
+public final class TableDescribe extends ReadOnlyCommand {
+  @Parameters(paramLabel = "TABLE", description = "The table to show.")
+  String name;
+
+  @Mixin AccountOption account;
+  @Mixin OutputFormat output;
+
+  @Override
+  protected String execute(Shell shell) {
+    Tables tables = shell.service(Tables.class);
+    if (output.isJson()) {
+      return tables.describeJson(account.id(), name);
+    }
+    String instance = tables.instanceOf(account.id(), name);
+    JsonNode table = Json.read(tables.describeJson(account.id(), name)).path("Table");
+    return TextTable.join(overview(table, instance), indexes(table));
+  }
+
+  private static TextTable overview(JsonNode table, String instance) {
+    return TextTable.fields()
+        .field("Table", table.path("TableName").asText())
+        .field("Instance", instance)
+        .field("Status", table.path("TableStatus").asText())
+        .field(
+            "Created", Formats.time(Instant.ofEpochSecond(table.path("CreationDateTime").asLong())))
+        .field("Partition key", key(table, table.at("/KeySchema/0")))
+        .field("Sort key", key(table, table.at("/KeySchema/1")))
+        .field("Items", Formats.count(table.path("ItemCount").asLong()))
+        .field("Size", Formats.bytes(table.path("TableSizeBytes").asLong()))
+        .field("Capacity", capacity(table))
+        .field("Table class", Formats.words(table.at("/TableClassSummary/TableClass").asText()))
+        .field(
+            "Deletion protection",
+            Formats.yesNo(table.path("DeletionProtectionEnabled").asBoolean()))
+        .field("ARN", table.path("TableArn").asText())
+        .field("ID", table.path("TableId").asText());
+  }
+
+  private static TextTable indexes(JsonNode table) {
+    TextTable indexes =
+        new TextTable(
+            "INDEX",
+            "TYPE",
+            "STATUS",
+            "PARTITION KEY",
+            "SORT KEY",
+            "PROJECTION",
+            "#ITEMS",
+            "#SIZE");
+    for (String type : List.of("Global", "Local")) {
+      for (JsonNode index : table.path(type + "SecondaryIndexes")) {
+        indexes.row(
+            index.path("IndexName").asText(),
+            Formats.words(type),
+            index.path("IndexStatus").asText(),
+            key(table, index.at("/KeySchema/0")),
+            key(table, index.at("/KeySchema/1")),
+            index.at("/Projection/ProjectionType").asText(),
+            Formats.count(index.path("ItemCount").asLong()),
+            Formats.bytes(index.path("IndexSizeBytes").asLong()));
+      }
+    }
+    return indexes;
+  }
+
+  /** Formats a key schema element as {@code Artist (S)}, or as an empty string if it is missing. */
+  private static String key(JsonNode table, JsonNode element) {
+    String attribute = element.path("AttributeName").asText();
+    for (JsonNode definition : table.path("AttributeDefinitions")) {
+      if (definition.path("AttributeName").asText().equals(attribute)) {
+        return attribute + " (" + definition.path("AttributeType").asText() + ")";
+      }
+    }
+    return attribute;
+  }
+
+  private static String capacity(JsonNode table) {
+    if (table.at("/BillingModeSummary/BillingMode").asText().equals("PAY_PER_REQUEST")) {
+      return "on demand";
+    }
+    JsonNode throughput = table.path("ProvisionedThroughput");
+    return "provisioned, %s, %s"
+        .formatted(
+            Formats.count(throughput.path("ReadCapacityUnits").asLong(), "read unit"),
+            Formats.count(throughput.path("WriteCapacityUnits").asLong(), "write unit"));
+  }
+}

@@ -1,0 +1,92 @@
+package io.stillpoint.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.BackendDetails;
+import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.Backends;
+import io.stillpoint.plugins.BackendBundles;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.cm.ConfigurationAdmin;
+
+/** Tests the output of the commands that inspect backend instances. */
+@Tag("OPS-1")
+class BackendCommandsTest {
+  private static final BackendSummary LOCAL =
+      new BackendSummary("local", "sqlite", "sqlite 0.1.0", "SERVING", "", true, true, "key");
+  private static final BackendSummary BROKEN =
+      new BackendSummary("pg", "", "", "FAILED", "No route to host.", false, false, "");
+
+  private static TestShell shell(Map<String, ?> results) {
+    TestShell.Answer none = arguments -> null;
+    BackendBundles noBundles =
+        new BackendBundles(
+            TestShell.stub(BundleContext.class, Map.of("getBundles", new Bundle[0])),
+            TestShell.stub(ConfigurationAdmin.class, Map.of("listConfigurations", none)),
+            null);
+    return new TestShell(TestShell.stub(Backends.class, results), noBundles);
+  }
+
+  @Test
+  void listsFailedInstanceWithReason() {
+    TestShell shell = shell(Map.of("list", List.of(LOCAL, BROKEN)));
+    assertEquals(
+        """
+        INSTANCE  BACKEND  STATUS   HOME  DURABLE  BUNDLE        REASON
+        local     sqlite   SERVING  yes   yes      sqlite 0.1.0
+        pg                 FAILED         no                     No route to host.""",
+        shell.run("backend:list"));
+    shell.assertPrints("backend:diag pg", "Reason: No route to host.\nNext step: Fix the cause");
+    shell.assertPrints("backend:diag pg --json", "\"status\":\"FAILED\"");
+  }
+
+  @Test
+  void showsLimitsAndGaugesWithUnits() {
+    List<Gauge> gauges =
+        List.of(new Gauge("log_bytes", 8192, "Log size"), new Gauge("age_ms", 1500, "Age"));
+    BackendDetails details =
+        new BackendDetails(
+            BROKEN,
+            7,
+            "0.1",
+            "exclusive",
+            64,
+            3,
+            OptionalLong.empty(),
+            OptionalLong.of(1000),
+            4,
+            OptionalLong.of(2),
+            4,
+            OptionalLong.empty(),
+            Duration.ofMillis(250),
+            gauges);
+    TestShell shell = shell(Map.of("describe", details));
+    shell.assertPrints(
+        "backend:info pg", "Calls in flight: 3 of 64\nFree snapshot permits: 2 of 4\n");
+    shell.assertPrints("backend:info pg", "Reason: No route to host.\n");
+    shell.assertPrints("backend:info pg", "Log size: 8.0 KiB\nAge: 1.5 s");
+    for (String json :
+        List.of(
+            "{\"instance\":\"pg\"",
+            "\"freeSlots\":null",
+            "\"maxBatchEntries\":null",
+            "\"name\":\"log_bytes\",\"value\":8192")) {
+      shell.assertPrints("backend:info pg --json", json);
+    }
+  }
+
+  @Test
+  void reportsUnknownInstance() {
+    TestShell shell = shell(Map.of("describe", new AdminException("No instance 'x'.")));
+    assertEquals("No instance 'x'.", shell.assertFails("backend:info x").getMessage());
+  }
+}

@@ -1,0 +1,53 @@
+package io.stillpoint.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.stillpoint.engine.admin.Poller;
+import io.stillpoint.engine.admin.PollerStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the output of {@code poller:status}. */
+@Tag("OPS-4")
+class PollerCommandsTest {
+  @Test
+  void showsWakeReasonsAndDeferralTimeWithoutTransactionStart() {
+    PollerStatus.Drop drop =
+        new PollerStatus.Drop(
+            "pg", "Music", Instant.EPOCH, "pid 7 psql", "t_1", "AccessShareLock", Optional.empty());
+    PollerStatus status =
+        new PollerStatus(
+            "WORKING",
+            3300,
+            Optional.of(Instant.EPOCH),
+            Duration.ofMillis(4),
+            Optional.empty(),
+            Map.of("due", 11L, "instance", 7L),
+            List.of(),
+            List.of(),
+            List.of(drop),
+            "");
+    TestShell shell = new TestShell(TestShell.stub(Poller.class, Map.of("status", status)));
+    assertEquals(
+        """
+        State:                 working
+        Checks since startup:  3,300
+        Last check:            1970-01-01T00:00:00Z
+        Last check duration:   4 ms
+        Next check:            within 10 s
+
+        DEFERRED DROP  INSTANCE  SINCE                 BLOCKED BY  LOCK             OBJECT
+        Music          pg        1970-01-01T00:00:00Z  pid 7 psql  AccessShareLock  t_1
+
+        TRIGGERED BY                     TIMES
+        Scheduled table or index change     11
+        Backend instance changed             7""",
+        shell.run("poller:status"));
+    shell.assertPrints("poller:status --json", "\"wakes\":{\"due\":11,\"instance\":7}");
+  }
+}

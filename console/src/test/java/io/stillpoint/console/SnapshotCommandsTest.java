@@ -1,0 +1,123 @@
+package io.stillpoint.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.ExportRequest;
+import io.stillpoint.engine.admin.ExportSummary;
+import io.stillpoint.engine.admin.SnapshotCapacity;
+import io.stillpoint.engine.admin.SnapshotSummary;
+import io.stillpoint.engine.admin.Snapshots;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the requests and output of the {@code snapshot:} commands and {@code backend:copy}. */
+@Tag("OPS-1")
+class SnapshotCommandsTest {
+  static final SnapshotSummary OPEN =
+      new SnapshotSummary(3, "1", "Music", "local", Instant.EPOCH, 120, 40.4, "export to /m");
+
+  private final List<Object> requests = new ArrayList<>();
+
+  private static TestShell shell(Map<String, ?> results) {
+    return new TestShell(TestShell.stub(Snapshots.class, results));
+  }
+
+  @Test
+  void listsSnapshotsWithTimeAndFreePermits() {
+    List<Gauge> gauges =
+        List.of(new Gauge("log_bytes", 8192, "Log size"), new Gauge("passes", 3, "Passes"));
+    TestShell shell =
+        shell(
+            Map.of(
+                "list",
+                List.of(OPEN),
+                "capacities",
+                List.of(new SnapshotCapacity("local", 4, 3, gauges))));
+    String text = shell.run("snapshot:list");
+    assertTrue(
+        text.matches(
+            """
+        ID  TABLE  INSTANCE  SNAPSHOT TIME +AGE  ITEMS READ  ITEMS/S  PURPOSE
+         3  Music  local     1970-01-01T00:00:00Z  \\d+ h \\d+ min +120 +40  export to /m
+
+        INSTANCE  FREE PERMITS  STORAGE
+        local     3 of 4        Log size: 8.0 KiB"""),
+        text);
+    assertEquals(
+        """
+        [{"id":3,"account":"1","table":"Music","instance":"local",\
+        "openedAt":"1970-01-01T00:00:00Z","items":120,"itemsPerSecond":40.4,\
+        "purpose":"export to /m"}]""",
+        shell.run("snapshot:list --json"));
+  }
+
+  @Test
+  void exportReportsSizeOrderAndSnapshotTime() {
+    TestShell.Answer export =
+        arguments -> {
+          ExportRequest request = (ExportRequest) arguments[0];
+          requests.add(request);
+          return new ExportSummary(
+              1200,
+              34_000,
+              Duration.ofMillis(1500),
+              !request.anyOrder(),
+              "kind text",
+              Instant.EPOCH);
+        };
+    TestShell shell = shell(Map.of("export", export));
+    assertEquals(
+        """
+        Exported:         1,200 items (33.2 KiB) in 1.5 s, 800 items/s
+        File:             /m
+        Order:            by key
+        Snapshot time:    1970-01-01T00:00:00Z
+        Database marker:  kind text""",
+        shell.run("snapshot:export Music /m --rate 500"));
+    shell.assertPrints("snapshot:export Music --discard", "Read: 1,200 items");
+    shell.assertPrints("snapshot:export --any-order Music /m", "Order: unordered");
+    ExportRequest music = ExportRequest.of("000000000000", "Music", Path.of("/m"));
+    assertEquals(
+        List.of(
+            music.withRateLimit(500),
+            ExportRequest.of("000000000000", "Music", null),
+            music.inAnyOrder()),
+        requests);
+  }
+
+  @Test
+  void closesSnapshotById() {
+    TestShell.Answer close = arguments -> requests.add(arguments[0]);
+    assertEquals("Closed snapshot 3.", shell(Map.of("close", close)).run("snapshot:close 3"));
+    assertEquals(List.of(3L), requests);
+    TestShell failing = shell(Map.of("close", new AdminException("Not open.")));
+    assertEquals("Not open.", failing.assertFails("snapshot:close 4").getMessage());
+  }
+
+  @Test
+  void copyReportsSize() {
+    assertEquals(
+        "Copied 80.0 KiB to /c.db.",
+        shell(Map.of("copy", 81_920L)).run("backend:copy local /c.db"));
+  }
+
+  @Test
+  void rejectsInvalidArguments() {
+    for (String arguments :
+        List.of("Music", "Music /m --discard", "Music /m /n", "Music /m --rate -1")) {
+      shell(Map.of()).assertUsageError("snapshot:export " + arguments);
+    }
+    for (String id : List.of("x", "-1", "1.5")) {
+      shell(Map.of()).assertUsageError("snapshot:close " + id);
+    }
+  }
+}

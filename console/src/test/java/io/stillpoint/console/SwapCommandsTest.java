@@ -1,0 +1,148 @@
+package io.stillpoint.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.admin.SwapPlan;
+import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.admin.Swaps;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the requests and output of the swap commands. */
+@Tag("OPS-1")
+@Tag("OPS-3")
+class SwapCommandsTest {
+  private static final SwapSummary MOVING =
+      swap("MOVING", "COPYING", new Progress(1000, 2000, Duration.ofSeconds(4)));
+
+  private final List<String> requests = new ArrayList<>();
+
+  private static SwapSummary swap(String state, String phase, Progress progress) {
+    return new SwapSummary(
+        "id",
+        "1",
+        "Music",
+        "local",
+        "pg",
+        state,
+        phase,
+        progress,
+        0,
+        1000,
+        90_000,
+        7,
+        0,
+        1,
+        12,
+        Instant.EPOCH,
+        Instant.EPOCH,
+        "");
+  }
+
+  private static TestShell shell(Map<String, ?> results) {
+    return new TestShell(TestShell.stub(Swaps.class, results));
+  }
+
+  @Test
+  void showsProgressAndNextStep() {
+    @SuppressWarnings("unchecked")
+    TestShell.Answer await =
+        arguments ->
+            ((Predicate<SwapSummary>) arguments[2]).test(MOVING)
+                ? swap("CUT_OVER", "", Progress.NONE)
+                : MOVING;
+    TestShell shell = shell(Map.of("await", await));
+    shell.assertPrints(
+        "swap:status Music",
+        """
+        TABLE SERVED BY STATE PROGRESS COPIED WRITE PAUSE
+        Music local moving to pg copying, 50%, 250 entries/s, 4 s left \
+        1,000 entries (87.9 KiB) + 7 changes 12 ms
+
+        Run swap:status Music --wait to follow the progress.""");
+    shell.assertPrints(
+        "swap:status Music --wait",
+        """
+        The old copy is kept as of cutover. Run swap:finish Music to delete it,
+        or swap:back Music to catch it up and move the table back.""");
+    shell.assertPrints("swap:status Music --json", "\"done\":1000,\"total\":2000");
+    shell.assertPrints("swap:status Music --json", "\"perSecond\":250,\"secondsLeft\":4");
+    shell.assertUsageError("swap:status --wait");
+  }
+
+  @Test
+  void explainsFinishingState() {
+    shell(Map.of("list", List.of(swap("FINISHING", "PENDING", Progress.NONE))))
+        .assertPrints("swap:status", "finishing: deleting the old copy on pg");
+  }
+
+  @Test
+  void selectsTablesByNameOrGroup() {
+    Map<String, Object> results = new HashMap<>(Map.of("group", List.of("Customers", "Orders")));
+    for (String method : List.of("begin", "abort", "back", "finish", "recover")) {
+      TestShell.Answer recordRequest =
+          arguments -> {
+            requests.add(
+                Stream.of(arguments)
+                    .skip(1)
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(" ", method + " ", "")));
+            return List.of(MOVING);
+          };
+      results.put(method, recordRequest);
+    }
+    TestShell shell = shell(results);
+    shell.run("backend:swap Music --to pg --volatile");
+    shell.run("backend:swap --group shop --to pg");
+    shell.run("swap:abort Music");
+    shell.run("swap:back --group shop");
+    shell.run("swap:finish Music Cities");
+    shell.run("swap:recover Music");
+    assertEquals(
+        List.of(
+            "begin [Music] pg true",
+            "begin [Customers, Orders] pg false",
+            "abort [Music]",
+            "back [Customers, Orders]",
+            "finish [Music, Cities]",
+            "recover [Music]"),
+        requests);
+    shell.assertUsageError("backend:swap Music");
+    shell.assertUsageError("backend:swap --to pg");
+    shell.assertUsageError("backend:swap Music --group shop --to pg");
+    shell.assertUsageError("swap:finish");
+    shell.assertUsageError("swap:finish Music --group shop");
+  }
+
+  @Test
+  void dryRunEstimatesTimeAndFailsOnBlockers() {
+    String dryRun = "backend:swap Music --to pg --dry-run";
+    planning(OptionalLong.of(30)).assertPrints(dryRun, "30 30 B 1 s none");
+    planning(OptionalLong.empty()).assertPrints(dryRun, "unknown unknown unknown none");
+    planning(OptionalLong.empty())
+        .assertPrints(
+            dryRun + " --json", "\"items\":null,\"bytes\":null,\"estimatedSeconds\":null");
+    CommandException blocked = planning(OptionalLong.of(30), "No.").assertFails(dryRun + " --json");
+    assertTrue(blocked.output().contains("\"blockers\":[\"No.\"]"), blocked::output);
+  }
+
+  /** Returns a shell whose stub fails the test if a swap is started. */
+  private static TestShell planning(OptionalLong size, String... blockers) {
+    return shell(
+        Map.of(
+            "plan", List.of(new SwapPlan("Music", "local", "pg", List.of(blockers), size, size))));
+  }
+}
