@@ -18,10 +18,8 @@ import java.util.stream.Stream;
 /**
  * A validated CreateTable request.
  *
- * @param throughput {@link Throughput#NONE} for PAY_PER_REQUEST
+ * @param throughput the requested capacity settings; an on-demand maximum of -1 means no limit
  * @param indexes the local indexes followed by the global indexes, each in request order
- * @param onDemandThroughput null if absent
- * @param warmThroughput null if absent
  */
 public record CreateTable(
     TableRef table,
@@ -30,9 +28,7 @@ public record CreateTable(
     Throughput throughput,
     TableClass tableClass,
     boolean deletionProtection,
-    List<NewIndex> indexes,
-    OnDemandThroughput onDemandThroughput,
-    WarmThroughput warmThroughput) {
+    List<NewIndex> indexes) {
   private static final int MAX_LOCAL_INDEXES = 5;
   private static final int MAX_GLOBAL_INDEXES = 20;
 
@@ -93,9 +89,7 @@ public record CreateTable(
         throughput,
         input.enumValue("TableClass", TableClass.class, TableClass.STANDARD),
         input.bool("DeletionProtectionEnabled", false),
-        indexes,
-        OnDemandThroughput.from(input.struct("OnDemandThroughput")),
-        WarmThroughput.from(input.struct("WarmThroughput")));
+        indexes);
   }
 
   private static void rejectUnsupported(Input input) {
@@ -110,15 +104,15 @@ public record CreateTable(
   private static Throughput throughput(Input input, BillingMode billing) {
     Throughput throughput = TableParameters.throughput(input);
     if (billing == BillingMode.PAY_PER_REQUEST) {
-      if (throughput != null) {
+      if (throughput.provisioned().isSet()) {
         throw Input.invalid(
             INVALID
                 + "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when"
                 + " BillingMode is PAY_PER_REQUEST");
       }
-      return Throughput.NONE;
+      return throughput;
     }
-    if (throughput == null) {
+    if (!throughput.provisioned().isSet()) {
       throw Input.invalid(
           INVALID
               + "ReadCapacityUnits and WriteCapacityUnits must both be specified when BillingMode"

@@ -110,15 +110,9 @@ final class IndexParameters {
 
   /** Decodes an index whose key schema the caller has already validated. */
   static NewIndex index(Input input, IndexDefinition.Kind kind, KeySchema key) {
-    Throughput throughput = TableParameters.throughput(input);
-    return new NewIndex(
-        input.text("IndexName"),
-        kind,
-        key,
-        projection(input),
-        throughput == null ? Throughput.NONE : throughput,
-        OnDemandThroughput.from(input.struct("OnDemandThroughput")),
-        WarmThroughput.from(input.struct("WarmThroughput")));
+    Throughput throughput =
+        kind == IndexDefinition.Kind.LOCAL ? Throughput.NONE : TableParameters.throughput(input);
+    return new NewIndex(input.text("IndexName"), kind, key, projection(input), throughput);
   }
 
   /** Checks that every attribute definition is used by the key of the table or of an index. */

@@ -8,15 +8,11 @@ import io.stillpoint.format.table.Throughput;
 /**
  * An index to be created by CreateTable or UpdateTable.
  *
- * @param throughput {@link Throughput#NONE} for a local index, or if absent
- * @param onDemandThroughput null if absent
- * @param warmThroughput null if absent
+ * @param throughput the requested capacity settings; an on-demand maximum of -1 means no limit
  */
 public record NewIndex(
     String name,
     IndexDefinition.Kind kind,
     KeySchema key,
     Projection projection,
-    Throughput throughput,
-    OnDemandThroughput onDemandThroughput,
-    WarmThroughput warmThroughput) {}
+    Throughput throughput) {}

@@ -6,6 +6,7 @@ import io.stillpoint.engine.validation.Shape;
 import io.stillpoint.engine.validation.TableNames;
 import io.stillpoint.engine.validation.TypeCheck;
 import io.stillpoint.format.table.Throughput;
+import io.stillpoint.format.table.Throughput.Units;
 
 /** Validates and decodes parameters that table operations share. */
 final class TableParameters {
@@ -33,19 +34,25 @@ final class TableParameters {
     return input;
   }
 
-  /** Decodes the ProvisionedThroughput of a table or index, or returns null if it is absent. */
+  /** Decodes the capacity settings of a table or global index. Absent values are left unset. */
   static Throughput throughput(Input input) {
-    Input throughput = input.struct("ProvisionedThroughput");
-    if (throughput == null) {
-      return null;
-    }
     return new Throughput(
-        units(throughput, "ReadCapacityUnits"), units(throughput, "WriteCapacityUnits"));
+        units(input.struct("ProvisionedThroughput"), "ReadCapacityUnits", "WriteCapacityUnits"),
+        units(input.struct("OnDemandThroughput"), "MaxReadRequestUnits", "MaxWriteRequestUnits"),
+        units(input.struct("WarmThroughput"), "ReadUnitsPerSecond", "WriteUnitsPerSecond"));
   }
 
-  private static long units(Input throughput, String name) {
-    long units = throughput.number(name);
-    if (units > MAX_UNITS) {
+  private static Units units(Input setting, String read, String write) {
+    return setting == null ? Units.UNSET : new Units(units(setting, read), units(setting, write));
+  }
+
+  private static long units(Input setting, String name) {
+    Long units = setting.number(name);
+    if (units == null) {
+      return 0;
+    }
+    // Only OnDemandThroughput can be -1 ("no limit"); the other shapes require at least 1.
+    if (units > MAX_UNITS || units == 0 || units < -1) {
       throw Input.invalid("Given value " + units + " for " + name + " is out of bounds");
     }
     return units;

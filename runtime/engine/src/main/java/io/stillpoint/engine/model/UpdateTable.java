@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A validated UpdateTable request. A null component leaves that setting unchanged.
+ * A validated UpdateTable request. A null or unset component leaves that setting unchanged.
  *
  * @param definitions the AttributeDefinitions in request order; they cover the key of any new index
  *     but are not yet checked against the table
@@ -30,8 +30,6 @@ public record UpdateTable(
     Throughput throughput,
     TableClass tableClass,
     Boolean deletionProtection,
-    OnDemandThroughput onDemandThroughput,
-    WarmThroughput warmThroughput,
     List<IndexUpdate> indexUpdates) {
 
   /** An action on one global index. */
@@ -47,13 +45,8 @@ public record UpdateTable(
     }
   }
 
-  /** Changes an index's settings. A null component leaves that setting unchanged. */
-  public record Change(
-      String indexName,
-      Throughput throughput,
-      OnDemandThroughput onDemandThroughput,
-      WarmThroughput warmThroughput)
-      implements IndexUpdate {}
+  /** Changes an index's capacity settings. Unset values stay unchanged. */
+  public record Change(String indexName, Throughput throughput) implements IndexUpdate {}
 
   /** Deletes an index. */
   public record Delete(String indexName) implements IndexUpdate {}
@@ -100,11 +93,11 @@ public record UpdateTable(
         "GlobalTableSettingsReplicationMode");
     BillingMode billing = input.enumValue("BillingMode", BillingMode.class, null);
     Throughput throughput = TableParameters.throughput(input);
-    if (billing == BillingMode.PROVISIONED && throughput == null) {
+    if (billing == BillingMode.PROVISIONED && !throughput.provisioned().isSet()) {
       throw Input.invalid(
           INVALID + "ProvisionedThroughput must be specified when BillingMode is PROVISIONED");
     }
-    if (billing == BillingMode.PAY_PER_REQUEST && throughput != null) {
+    if (billing == BillingMode.PAY_PER_REQUEST && throughput.provisioned().isSet()) {
       throw Input.invalid(
           INVALID
               + "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when BillingMode"
@@ -120,8 +113,6 @@ public record UpdateTable(
         input.has("DeletionProtectionEnabled")
             ? input.bool("DeletionProtectionEnabled", false)
             : null,
-        OnDemandThroughput.from(input.struct("OnDemandThroughput")),
-        WarmThroughput.from(input.struct("WarmThroughput")),
         indexUpdates(updates, definitions));
   }
 
@@ -171,13 +162,7 @@ public record UpdateTable(
                 + name);
       }
       switch (given.get(0)) {
-        case "Update" ->
-            all.add(
-                new Change(
-                    name,
-                    TableParameters.throughput(action),
-                    OnDemandThroughput.from(action.struct("OnDemandThroughput")),
-                    WarmThroughput.from(action.struct("WarmThroughput"))));
+        case "Update" -> all.add(new Change(name, TableParameters.throughput(action)));
         case "Create" -> {
           createsAndDeletes++;
           IndexParameters.checkDefined(IndexParameters.keyNames(action), definitions);

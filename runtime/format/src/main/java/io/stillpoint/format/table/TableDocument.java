@@ -4,6 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.table.Throughput.Units;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -162,14 +163,29 @@ public final class TableDocument {
   }
 
   private static AttributeValue throughput(Throughput throughput) {
-    return new AttributeValue.M(
-        Map.of(
-            "read", AttributeValue.n(throughput.readCapacityUnits()),
-            "write", AttributeValue.n(throughput.writeCapacityUnits())));
+    Map<String, AttributeValue> item = new LinkedHashMap<>(encodeUnits(throughput.provisioned()));
+    if (throughput.onDemand().isSet()) {
+      item.put("onDemand", new AttributeValue.M(encodeUnits(throughput.onDemand())));
+    }
+    if (throughput.warm().isSet()) {
+      item.put("warm", new AttributeValue.M(encodeUnits(throughput.warm())));
+    }
+    return new AttributeValue.M(item);
+  }
+
+  private static Map<String, AttributeValue> encodeUnits(Units units) {
+    return Map.of("read", AttributeValue.n(units.read()), "write", AttributeValue.n(units.write()));
   }
 
   private static Throughput throughput(Fields item) {
-    return new Throughput(item.number("read"), item.number("write"));
+    return new Throughput(
+        decodeUnits(item),
+        item.has("onDemand") ? decodeUnits(item.map("onDemand")) : Units.UNSET,
+        item.has("warm") ? decodeUnits(item.map("warm")) : Units.UNSET);
+  }
+
+  private static Units decodeUnits(Fields item) {
+    return new Units(item.number("read"), item.number("write"));
   }
 
   /** Reads typed fields and reports a missing or mistyped one by name. */

@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.Throughput.Units;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -33,7 +34,7 @@ class TableDocumentTest {
           Instant.ofEpochMilli(1_764_547_200_123L),
           KEY,
           TableDefinition.PROVISIONED,
-          new Throughput(5, 6),
+          new Throughput(new Units(5, 6), Units.UNSET, Units.UNSET),
           "STANDARD",
           true,
           List.of(

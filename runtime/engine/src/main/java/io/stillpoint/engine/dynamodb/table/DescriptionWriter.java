@@ -12,6 +12,7 @@ import io.stillpoint.format.table.Projection;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
+import io.stillpoint.format.table.Throughput.Units;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
@@ -107,9 +108,25 @@ final class DescriptionWriter {
   private void throughput(Throughput throughput) {
     out.name("ProvisionedThroughput").object();
     out.member("NumberOfDecreasesToday", 0);
-    out.member("ReadCapacityUnits", throughput.readCapacityUnits());
-    out.member("WriteCapacityUnits", throughput.writeCapacityUnits());
+    out.member("ReadCapacityUnits", throughput.provisioned().read());
+    out.member("WriteCapacityUnits", throughput.provisioned().write());
     out.endObject();
+    Units onDemand = throughput.onDemand();
+    if (onDemand.isSet()) {
+      out.name("OnDemandThroughput").object();
+      if (onDemand.read() > 0) {
+        out.member("MaxReadRequestUnits", onDemand.read());
+      }
+      if (onDemand.write() > 0) {
+        out.member("MaxWriteRequestUnits", onDemand.write());
+      }
+      out.endObject();
+    }
+    Units warm = ThroughputRules.effectiveWarm(throughput);
+    out.name("WarmThroughput").object();
+    out.member("ReadUnitsPerSecond", warm.read()).member("WriteUnitsPerSecond", warm.write());
+    // There is nothing to warm up, so a new value is always in effect.
+    out.member("Status", "ACTIVE").endObject();
   }
 
   private void indexes(String member, IndexDefinition.Kind kind) {

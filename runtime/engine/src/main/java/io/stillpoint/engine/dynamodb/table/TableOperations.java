@@ -33,6 +33,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.format.table.Throughput;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -105,7 +106,7 @@ public final class TableOperations {
     List<IndexDefinition> indexes = new ArrayList<>();
     int space = Spaces.FIRST_INDEX;
     for (NewIndex index : request.indexes()) {
-      indexes.add(TableUpdate.define(index, space++));
+      indexes.add(TableUpdate.define(index, space++, request.billingMode().name()));
     }
     return new TableDefinition(
         TableId.random(),
@@ -115,7 +116,7 @@ public final class TableOperations {
         now(),
         request.key(),
         request.billingMode().name(),
-        request.throughput(),
+        ThroughputRules.merge(Throughput.NONE, request.throughput(), request.billingMode().name()),
         request.tableClass().name(),
         request.deletionProtection(),
         indexes,

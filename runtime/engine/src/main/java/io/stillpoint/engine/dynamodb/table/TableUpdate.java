@@ -13,11 +13,10 @@ import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
+import io.stillpoint.format.table.Throughput.Units;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Validates an UpdateTable request against a table's current state and computes the new definition.
@@ -109,27 +108,21 @@ final class TableUpdate {
   }
 
   private Throughput throughput() {
-    Throughput requested = request.throughput();
-    if (isPayPerRequest()) {
-      if (requested != null) {
-        throw ServiceException.validation(
-            INVALID
-                + "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when"
-                + " BillingMode is PAY_PER_REQUEST");
-      }
-      return Throughput.NONE;
-    }
     Throughput current = table.definition().throughput();
-    if (requested == null) {
-      return current;
+    Units requested = request.throughput().provisioned();
+    if (isPayPerRequest() && requested.isSet()) {
+      throw ServiceException.validation(
+          INVALID
+              + "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when"
+              + " BillingMode is PAY_PER_REQUEST");
     }
-    requireThroughputChange("the table", "the table", current, requested);
-    return requested;
+    requireThroughputChange("the table", "the table", current.provisioned(), requested);
+    return ThroughputRules.merge(current, request.throughput(), billingMode);
   }
 
   private static void requireThroughputChange(
-      String subject, String shortSubject, Throughput current, Throughput requested) {
-    if (requested.equals(current)) {
+      String subject, String shortSubject, Units current, Units requested) {
+    if (requested.isSet() && requested.equals(current)) {
       throw ServiceException.validation(
           "The provisioned throughput for "
               + subject
@@ -137,15 +130,15 @@ final class TableUpdate {
               + " ReadCapacityUnits provisioned for "
               + shortSubject
               + ": "
-              + current.readCapacityUnits()
+              + current.read()
               + ". Requested ReadCapacityUnits: "
-              + requested.readCapacityUnits()
+              + requested.read()
               + ". Current WriteCapacityUnits provisioned for "
               + shortSubject
               + ": "
-              + current.writeCapacityUnits()
+              + current.write()
               + ". Requested WriteCapacityUnits: "
-              + requested.writeCapacityUnits()
+              + requested.write()
               + ". Refer to the Amazon DynamoDB Developer Guide for current limits and how to"
               + " request higher limits.");
     }
@@ -188,7 +181,7 @@ final class TableUpdate {
               + "GlobalSecondaryIndex count exceeds the per-table limit of "
               + MAX_GLOBAL_INDEXES);
     }
-    boolean hasThroughput = !index.throughput().equals(Throughput.NONE);
+    boolean hasThroughput = index.throughput().provisioned().isSet();
     if (isPayPerRequest() && hasThroughput) {
       throw ServiceException.validation(
           INVALID
@@ -202,11 +195,11 @@ final class TableUpdate {
               + "Both ReadCapacityUnits and WriteCapacityUnits must be specified for index: "
               + index.name());
     }
-    indexes.add(define(index, nextSpace++));
+    indexes.add(define(index, nextSpace++, billingMode));
   }
 
   /** Returns the definition of a new index, with the status CREATING and no backfill started. */
-  static IndexDefinition define(NewIndex index, int space) {
+  static IndexDefinition define(NewIndex index, int space, String billingMode) {
     return new IndexDefinition(
         index.name(),
         index.kind(),
@@ -215,7 +208,7 @@ final class TableUpdate {
         index.projection(),
         IndexStatus.CREATING,
         false,
-        index.throughput());
+        ThroughputRules.merge(Throughput.NONE, index.throughput(), billingMode));
   }
 
   private void change(UpdateTable.Change change) {
@@ -223,10 +216,8 @@ final class TableUpdate {
     if (index.status() != IndexStatus.ACTIVE) {
       throw indexInUse(index);
     }
-    if (change.throughput() == null) {
-      return;
-    }
-    if (isPayPerRequest()) {
+    Units requested = change.throughput().provisioned();
+    if (isPayPerRequest() && requested.isSet()) {
       throw ServiceException.validation(
           INVALID
               + "The only Updates for index: "
@@ -235,8 +226,9 @@ final class TableUpdate {
               + " WarmThroughput");
     }
     requireThroughputChange(
-        "the index " + index.name(), "the index", index.throughput(), change.throughput());
-    replace(index, index.with(change.throughput()).with(IndexStatus.UPDATING, false));
+        "the index " + index.name(), "the index", index.throughput().provisioned(), requested);
+    Throughput merged = ThroughputRules.merge(index.throughput(), change.throughput(), billingMode);
+    replace(index, index.with(merged).with(IndexStatus.UPDATING, false));
   }
 
   private void delete(String name) {
@@ -288,17 +280,18 @@ final class TableUpdate {
       return;
     }
     if (isPayPerRequest()) {
-      indexes.replaceAll(index -> index.with(Throughput.NONE));
+      indexes.replaceAll(
+          index ->
+              index.with(ThroughputRules.merge(index.throughput(), Throughput.NONE, billingMode)));
       return;
     }
-    Set<String> given = new HashSet<>();
-    request.indexUpdates().forEach(update -> given.add(update.indexName()));
+
     List<String> missing =
         indexes.stream()
             .filter(index -> index.kind() == IndexDefinition.Kind.GLOBAL)
             .filter(IndexDefinition::isMaintained)
+            .filter(index -> !index.throughput().provisioned().isSet())
             .map(IndexDefinition::name)
-            .filter(name -> !given.contains(name))
             .toList();
     if (!missing.isEmpty()) {
       throw ServiceException.validation(

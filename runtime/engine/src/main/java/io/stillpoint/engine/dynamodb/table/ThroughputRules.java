@@ -1,0 +1,51 @@
+package io.stillpoint.engine.dynamodb.table;
+
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.Throughput;
+import io.stillpoint.format.table.Throughput.Units;
+
+/**
+ * Applies DynamoDB's rules for the capacity settings of a table or global index (Developer Guide,
+ * "Maximum throughput for on-demand tables" and "Understanding DynamoDB warm throughput").
+ */
+final class ThroughputRules {
+  private static final String INVALID = "One or more parameter values were invalid: ";
+  private static final Units ON_DEMAND_WARM_DEFAULT = new Units(12_000, 4_000);
+
+  private ThroughputRules() {}
+
+  /**
+   * Merges the values that a request sets into the current settings, and clears the settings that
+   * do not apply to the billing mode.
+   *
+   * @throws ServiceException if the request lowers a warm throughput that was set earlier, or sets
+   *     an on-demand maximum in provisioned mode
+   */
+  static Throughput merge(Throughput current, Throughput requested, String billingMode) {
+    Units warm = requested.warm().orElse(current.warm());
+    if (!warm.atLeast(current.warm()).equals(warm)) {
+      throw ServiceException.validation(
+          INVALID
+              + "Requested WarmThroughput is lower than current WarmThroughput, decreasing"
+              + " WarmThroughput is not supported");
+    }
+    // A requested maximum of -1 removes the limit: atLeast turns it into "unset".
+    if (billingMode.equals(TableDefinition.PAY_PER_REQUEST)) {
+      Units onDemand = requested.onDemand().orElse(current.onDemand()).atLeast(Units.UNSET);
+      return new Throughput(Units.UNSET, onDemand, warm);
+    }
+    if (requested.onDemand().atLeast(Units.UNSET).isSet()) {
+      throw ServiceException.validation(
+          INVALID + "OnDemandThroughput cannot be specified when BillingMode is PROVISIONED");
+    }
+    return new Throughput(requested.provisioned().orElse(current.provisioned()), Units.UNSET, warm);
+  }
+
+  /** Returns the warm throughput to report, which has a default in both billing modes. */
+  static Units effectiveWarm(Throughput throughput) {
+    return throughput.provisioned().isSet()
+        ? throughput.warm().atLeast(throughput.provisioned())
+        : throughput.warm().orElse(ON_DEMAND_WARM_DEFAULT);
+  }
+}
