@@ -46,7 +46,7 @@ public final class PostgresComponent {
             configuration,
             PROPERTIES,
             (values, dataFolder, listener) ->
-                PostgresInstance.start(ConfiguredSettings.of(values, dataFolder), listener));
+                PostgresInstance.start(SettingsParser.parse(values, dataFolder), listener));
   }
 
   @Deactivate

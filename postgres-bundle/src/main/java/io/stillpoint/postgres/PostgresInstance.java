@@ -27,49 +27,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * One configured instance: reaches its database on a thread of its own, again and again until it
- * does, and serves from it until it is closed. Its services can be called from the start; until it
- * serves, calls are transient. An outage later on is the pool's to mend; it is told as a status for
- * as long as it lasts.
+ * Runs one configured PostgreSQL instance. A background thread connects, retrying until it
+ * succeeds, and then monitors the databases. Until then, calls to the services fail with a
+ * transient error. The connection pools recover from later outages themselves, so the thread only
+ * reports them.
  */
-public final class PostgresInstance extends ReconnectingInstance<PostgresInstance.Open> {
-
-  /** Open databases, and who drops what nobody reaches there. */
-  record Open(Databases databases, DropPoller reclaimer) {
-    void abort(String reason) {
-      databases.data().abort(reason);
-      databases.catalog().abort(reason);
-    }
-
-    /** Tables that somebody keeps from being dropped. */
-    Set<TableId> held() {
-      return reclaimer.state().deferred().stream()
-          .map(DeferredDrop::table)
-          .collect(Collectors.toSet());
-    }
-
-    /** Why the databases answer but refuse writes, in a sentence; null if they do not. */
-    String refusal() {
-      String remedy = databases.data().recentWriteFailure();
-      if (remedy == null) {
-        remedy = databases.catalog().recentWriteFailure();
-      }
-      return remedy == null ? null : "The database refuses writes: " + remedy + ".";
-    }
-
-    /** Why calls fail, if they do; null while they can go through. May take some seconds. */
-    DatabaseException outage() {
-      DatabaseException outage = databases.data().checkOutage();
-      return outage != null || databases.isShared() ? outage : databases.catalog().checkOutage();
-    }
-  }
-
+public final class PostgresInstance extends ReconnectingInstance<Databases> {
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
 
-  /** How often it is looked whether the database is there, and what its other servers tell. */
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  /** The interval between health checks, which also exchange notifications with other servers. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  private static final Duration CLOSE_BOUND = Duration.ofSeconds(10);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
   private final Settings settings;
   private final StepListener steps;
@@ -89,23 +58,22 @@ public final class PostgresInstance extends ReconnectingInstance<PostgresInstanc
     poller = new DropPoller(settings.instance(), steps.dropRetryInterval());
     storage =
         new PostgresStorage(
-            () -> requireSession().databases(),
-            permits,
-            settings.controlPlaneDelay(),
-            poller,
-            this::abort);
+            this::requireSession, permits, settings.controlPlaneDelay(), poller, this::abort);
     snapshots =
         new PostgresSnapshots(
-            settings.instance(), () -> requireSession().databases(), permits, poller::wake, steps);
-    coordination = new PostgresCoordination(() -> requireSession().databases());
+            settings.instance(), this::requireSession, permits, poller::wake, steps);
+    coordination = new PostgresCoordination(this::requireSession);
   }
 
-  /** Starts an instance; it serves, or says why not, soon after. */
+  /**
+   * Starts an instance without blocking. The listener receives its status. The caller must close
+   * it.
+   */
   public static PostgresInstance start(Settings settings, StatusListener listener) {
     return start(settings, listener, StepListener.NONE);
   }
 
-  /** The same, with steps of its own; tests put their pauses there. */
+  /** Starts an instance with a step listener, for tests. */
   public static PostgresInstance start(
       Settings settings, StatusListener listener, StepListener steps) {
     PostgresInstance instance = new PostgresInstance(settings, listener, steps);
@@ -128,14 +96,15 @@ public final class PostgresInstance extends ReconnectingInstance<PostgresInstanc
     return coordination;
   }
 
-  /** What drops relations in the background. */
+  /** Returns the poller that completes this instance's deferred drops. */
   public DropPoller poller() {
     return poller;
   }
 
   @Override
-  protected void abortSession(Open open, String reason) {
-    open.abort(reason);
+  protected void abortSession(Databases databases, String reason) {
+    databases.data().abort(reason);
+    databases.catalog().abort(reason);
   }
 
   @Override
@@ -143,11 +112,11 @@ public final class PostgresInstance extends ReconnectingInstance<PostgresInstanc
     try {
       serve();
     } catch (DatabaseException e) {
-      report(e.isUnavailable() ? InstanceStatus.CONNECTING : InstanceStatus.FAILED, e.getMessage());
+      reportFailure(e);
     }
   }
 
-  /** Opens the database and serves from it until the instance is closed. */
+  /** Opens the databases and serves from them until the instance is closed. */
   private void serve() throws DatabaseException {
     EpochMark mark = settings.epochMark() == null ? null : new EpochMark(settings.epochMark());
     if (settings.catalog() == null) {
@@ -171,12 +140,11 @@ public final class PostgresInstance extends ReconnectingInstance<PostgresInstanc
   }
 
   private void serve(Databases databases) {
-    Open opened = new Open(databases, poller);
-    setSession(opened);
+    setSession(databases);
     poller.start(databases.layout());
     try {
       report(InstanceStatus.SERVING, null);
-      watch(opened);
+      monitor(databases);
     } finally {
       poller.stop();
       setSession(null);
@@ -184,40 +152,43 @@ public final class PostgresInstance extends ReconnectingInstance<PostgresInstanc
   }
 
   /**
-   * Tells of outages, and other servers' news, until the instance is closed; calls may be tried
-   * during an outage.
+   * Reports outages and relays notifications until the instance is closed. Calls are still
+   * attempted during an outage.
    */
-  private void watch(Open opened) {
-    boolean away = false;
-    String refusal = null;
-    Set<TableId> told = Set.of();
-    awaitWakeup(LOOK);
+  private void monitor(Databases databases) {
+    boolean wasUnavailable = false;
+    String reportedFailure = null;
+    Set<TableId> announced = Set.of();
+    awaitWakeup(CHECK_INTERVAL);
     while (!isClosing()) {
-      Set<TableId> held = opened.held();
-      if (!told.containsAll(held)) {
-        // Whoever of the servers lives when they are let go drops them within its next looks.
-        opened.databases().catalog().membership().notifyOthers();
+      Set<TableId> deferred =
+          poller.state().deferred().stream().map(DeferredDrop::table).collect(Collectors.toSet());
+      if (!announced.containsAll(deferred)) {
+        // Announce new deferred drops, so that the other servers complete them if this one stops.
+        databases.catalog().membership().notifyOthers();
       }
-      told = held;
-      DatabaseException outage = opened.outage();
+      announced = deferred;
+      DatabaseException outage = databases.checkOutage();
       if (outage != null) {
-        report(
-            outage.isUnavailable() ? InstanceStatus.CONNECTING : InstanceStatus.FAILED,
-            outage.getMessage());
+        reportFailure(outage);
       } else {
-        String now = opened.refusal();
-        if (away || !Objects.equals(now, refusal)) {
-          report(InstanceStatus.SERVING, now);
+        String writeFailure = databases.recentWriteFailure();
+        if (wasUnavailable || !Objects.equals(writeFailure, reportedFailure)) {
+          report(InstanceStatus.SERVING, writeFailure);
         }
-        refusal = now;
+        reportedFailure = writeFailure;
       }
-      away = outage != null;
-      if (opened.databases().catalog().membership().pollNotification()) {
-        opened.reclaimer().wake(WakeReason.OTHER_SERVER);
+      wasUnavailable = outage != null;
+      if (databases.catalog().membership().pollNotification()) {
+        poller.wake(WakeReason.OTHER_SERVER);
         listener.coordinationChanged();
       }
-      awaitWakeup(LOOK);
+      awaitWakeup(CHECK_INTERVAL);
     }
+  }
+
+  private void reportFailure(DatabaseException e) {
+    report(e.isUnavailable() ? InstanceStatus.CONNECTING : InstanceStatus.FAILED, e.getMessage());
   }
 
   /** Ignores the connection errors that closing the instance causes. */
@@ -228,12 +199,12 @@ public final class PostgresInstance extends ReconnectingInstance<PostgresInstanc
     }
   }
 
-  /** Leaves service: every call returns, every connection is closed. */
+  /** Aborts all calls and closes all connections. */
   @Override
   public void close() {
     beginClose();
     abort();
     storage.close();
-    awaitClosed(CLOSE_BOUND);
+    awaitClosed(CLOSE_TIMEOUT);
   }
 }

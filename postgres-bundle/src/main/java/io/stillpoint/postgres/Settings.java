@@ -7,16 +7,17 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * One instance's settings, checked.
+ * The validated settings of one instance.
  *
- * @param instance its name
- * @param address the database
- * @param catalog the database of the catalog; null if that lies with the data
- * @param connections how many connections the pool has
- * @param catalogConnections how many the catalog's own pool has, if it has one
- * @param controlPlaneDelay how long a table's transition takes at least
- * @param concurrency how many calls may run at once; those above the connections wait for one
- * @param epochMark the file of the highest epoch that was issued; null to keep none
+ * @param instance the instance name
+ * @param address the data database
+ * @param catalog the catalog database, or null to store the catalog with the data
+ * @param connections the size of the data database's pool
+ * @param catalogConnections the size of the catalog database's pool; unused without one
+ * @param controlPlaneDelay the minimum duration of a table state transition
+ * @param concurrency the maximum number of concurrent calls, including those waiting for a
+ *     connection
+ * @param epochMark the file that records the highest recovery epoch issued, or null for none
  */
 public record Settings(
     String instance,
@@ -29,7 +30,10 @@ public record Settings(
     Path epochMark)
     implements InstanceSettings {
   /**
-   * @throws IllegalArgumentException naming the key, the value's problem and the allowed form
+   * Validates the settings.
+   *
+   * @throws IllegalArgumentException if a value is invalid; the message names the key and the
+   *     allowed values
    */
   public Settings {
     Objects.requireNonNull(address, "address");
@@ -40,25 +44,24 @@ public record Settings(
       throw new IllegalArgumentException(
           "catalogDatabase='"
               + catalog.database()
-              + "': leave it out to keep catalog and data in one database");
+              + "' is the data database: omit it to store the catalog with the data");
     }
   }
 
   /**
-   * Snapshots at once: half of the connections (SNAP-8). Of the other half a quarter is for
-   * restores, so that a quarter is left for requests: hence at least four connections.
+   * Returns the snapshot limit: half the pool, so that snapshots cannot starve requests (SNAP-8).
    */
   @Override
   public int permits() {
     return connections / 2;
   }
 
-  /** With the defaults, and no mark. */
+  /** Returns the default settings, without an epoch mark. */
   public static Settings of(String instance, Address address) {
     return of(instance, address, null);
   }
 
-  /** With the defaults. */
+  /** Returns the default settings with an epoch mark. */
   public static Settings of(String instance, Address address, Path epochMark) {
     return new Settings(
         instance,
@@ -71,7 +74,7 @@ public record Settings(
         epochMark);
   }
 
-  /** The same with the catalog in a database of its own. */
+  /** Returns a copy that uses a separate catalog database. */
   public Settings withCatalog(Address newCatalog) {
     return new Settings(
         instance,
@@ -84,7 +87,7 @@ public record Settings(
         epochMark);
   }
 
-  /** The same with another delay. */
+  /** Returns a copy with a different control-plane delay. */
   public Settings withControlPlaneDelay(Duration delay) {
     return new Settings(
         instance, address, catalog, connections, catalogConnections, delay, concurrency, epochMark);

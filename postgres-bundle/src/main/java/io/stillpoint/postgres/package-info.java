@@ -1,2 +1,5 @@
-/** The PostgreSQL backend: its configuration, its component, and one running instance. */
+/**
+ * The PostgreSQL backend. This package holds its configuration, its OSGi component and the instance
+ * that wires the services together. docs/decisions/postgres-layout.md explains the design.
+ */
 package io.stillpoint.postgres;

@@ -1,6 +1,7 @@
 package io.stillpoint.postgres.catalog;
 
 import io.stillpoint.postgres.database.Database;
+import io.stillpoint.postgres.database.DatabaseException;
 
 /**
  * The open databases of an instance. A caller that needs a connection to each must borrow the
@@ -16,6 +17,23 @@ public record Databases(Database catalog, Database data, Runnable beforeDrop) {
   /** Returns whether the catalog and the data share one database. */
   public boolean isShared() {
     return catalog == data;
+  }
+
+  /** Runs {@link Database#checkOutage} on each database. Returns the first outage, or null. */
+  public DatabaseException checkOutage() {
+    DatabaseException outage = data.checkOutage();
+    return outage != null || isShared() ? outage : catalog.checkOutage();
+  }
+
+  /**
+   * Returns a status message if either database has a {@link Database#recentWriteFailure}, or null.
+   */
+  public String recentWriteFailure() {
+    String remedy = data.recentWriteFailure();
+    if (remedy == null) {
+      remedy = catalog.recentWriteFailure();
+    }
+    return remedy == null ? null : "The database refuses writes: " + remedy + ".";
   }
 
   /** Returns the table operations for this layout. */

@@ -39,9 +39,9 @@ final class PostgresSnapshot extends PagedSnapshot {
    */
   @Override
   protected PageReader openReader(int space, boolean anyOrder) {
-    SpaceQuery rows = new SpaceQuery(table.id(), space, !anyOrder && isKeyOrdered(space));
+    SpaceQuery query = new SpaceQuery(table.id(), space, !anyOrder && isKeyOrdered(space));
     return new SnapshotPageReader(
-        transaction, database, listener, rows, "table " + table.name(), pageEntries);
+        transaction, database, listener, query, "table " + table.name(), pageEntries);
   }
 
   private boolean isKeyOrdered(int space) {
@@ -65,8 +65,8 @@ final class PostgresSnapshot extends PagedSnapshot {
   }
 
   @Override
-  protected void end(End how, String reason) {
+  protected void end(End cause, String reason) {
     transaction.end(
-        how == End.DRAINED ? WakeReason.SNAPSHOT_DRAINED : WakeReason.SNAPSHOT_CLOSED, reason);
+        cause == End.DRAINED ? WakeReason.SNAPSHOT_DRAINED : WakeReason.SNAPSHOT_CLOSED, reason);
   }
 }

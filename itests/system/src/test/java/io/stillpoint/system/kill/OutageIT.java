@@ -50,9 +50,9 @@ class OutageIT {
             "backend:list reports CONNECTING",
             () -> server.shell("backend:list").contains("CONNECTING"));
         String health = server.shell("health:check");
-        assertTrue(health.contains("is not reached") && health.startsWith("1\n"), health);
+        assertTrue(health.contains("is unreachable") && health.startsWith("1\n"), health);
         String diagnosis = server.shell("backend:diag", "pg");
-        assertTrue(diagnosis.contains("start it or mend the way to it"), diagnosis);
+        assertTrue(diagnosis.contains("start it or check the network"), diagnosis);
         while (!outage.hasPassed()) {
           Workloads.awaitStarted(load, load.started() + 10);
         }

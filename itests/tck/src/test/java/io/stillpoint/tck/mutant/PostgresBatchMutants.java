@@ -2,7 +2,7 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 
-/** Broken locks, fences, batches and ranges of PostgreSQL's. */
+/** Mutants of PostgreSQL's locks, fences, batches and range reads. */
 final class PostgresBatchMutants {
   private static final String CONTRACT = "PostgresContractTest$";
   private static final String COMMITS = CONTRACT + "Commits#";
@@ -12,7 +12,7 @@ final class PostgresBatchMutants {
   private static final String LONG =
       "io.stillpoint.postgres.storage.LongKeysTest#ordersLongItemKeys";
   private static final String DATABASE = "io.stillpoint.postgres.database.DatabaseTest#";
-  private static final String JUDGED = "DDB-11/judged";
+  private static final String KEY_STAYS_LOCKED = "DDB-11/judged";
   private static final String WAITS = "DDB-5/alter-waits";
   private static final String LOST = "io.stillpoint.postgres.snapshot.LostCommitTest#";
 
@@ -20,145 +20,159 @@ final class PostgresBatchMutants {
 
   static List<Mutant> all() {
     return List.of(
-        Mutant.ofPostgres("a put that takes no stripe", LOCKS + "putWaitsForAbsenceCheck", JUDGED)
+        Mutant.ofPostgres(
+                "single write skips its stripe lock",
+                LOCKS + "putWaitsForAbsenceCheck",
+                KEY_STAYS_LOCKED)
             .edit(
                 "storage/SingleWrite.java",
                 "pg_advisory_xact_lock_shared(?) FROM",
                 "?::bigint FROM"),
         Mutant.ofPostgres(
-                "a put that does not mind a large batch", LOCKS + "putWaitsForLargeBatch", JUDGED)
+                "single write skips the table-wide lock",
+                LOCKS + "putWaitsForLargeBatch",
+                KEY_STAYS_LOCKED)
             .edit(
                 "storage/SingleWrite.java",
                 "(SELECT pg_advisory_xact_lock_shared(?), ",
                 "(SELECT ?::bigint, "),
         Mutant.ofPostgres(
-                "puts together that do not mind a large batch",
+                "grouped puts skip the table-wide lock",
                 LOCKS + "putWaitsForLargeBatch",
-                JUDGED)
+                KEY_STAYS_LOCKED)
             .edit(
                 "storage/PutStatement.java",
                 "WHERE pg_advisory_xact_lock_shared(?) IS NOT NULL",
                 "WHERE ?::bigint IS NOT NULL"),
         Mutant.ofPostgres(
-                "puts that take no stripes together", LOCKS + "putWaitsForAbsenceCheck", JUDGED)
+                "grouped puts skip their stripe locks",
+                LOCKS + "putWaitsForAbsenceCheck",
+                KEY_STAYS_LOCKED)
             .edit("storage/PutStatement.java", "pg_try_advisory_xact_lock_shared(k.s) AND ", ""),
         Mutant.ofPostgres(
-                "a delete that shares its stripe", LOCKS + "putWaitsForDeleteOfAbsentKey", JUDGED)
+                "delete takes a shared stripe lock",
+                LOCKS + "putWaitsForDeleteOfAbsentKey",
+                KEY_STAYS_LOCKED)
             .edit(
-                "storage/CommitBatch.java",
-                "return isJudged(change) || change.kind() != Change.Kind.PUT;",
-                "return isJudged(change);"),
+                "storage/BatchTransaction.java",
+                "return readsEntry(change) || change.kind() != Change.Kind.PUT;",
+                "return readsEntry(change);"),
         Mutant.ofPostgres(
-                "an old entry wanted that shares its stripe",
+                "old-entry read takes a shared stripe lock",
                 LOCKS + "putWaitsForOldEntryReadOfAbsentKey",
-                JUDGED)
+                KEY_STAYS_LOCKED)
             .edit(
-                "storage/CommitBatch.java",
-                "stripes.add(change.table(), relation, relation.key(change.key()),"
-                    + " isAlone(change));",
-                "stripes.add(change.table(), relation, relation.key(change.key()),"
-                    + " isAlone(change) && !change.wantOld());"),
+                "storage/BatchTransaction.java",
+                "stripes.add(change.table(), relation, relation.key(change.key()), needsExclusiveLock(change));",
+                "stripes.add(change.table(), relation, relation.key(change.key()), needsExclusiveLock(change) && !change.wantOld());"),
         Mutant.ofPostgres(
-                "a batch that takes no stripes", LOCKS + "batchWaitsForAbsenceCheck", JUDGED)
+                "batch skips its stripe locks",
+                LOCKS + "batchWaitsForAbsenceCheck",
+                KEY_STAYS_LOCKED)
             .edit(
                 "storage/LockStripes.java",
                 "lock + \" IN ROW EXCLUSIVE MODE; \" + sql()",
                 "lock + \" IN ROW EXCLUSIVE MODE\""),
         Mutant.ofPostgres(
-                "a large batch that does not lock its table",
+                "large batch takes a shared table-wide lock",
                 LOCKS + "putWaitsForLargeBatch",
-                JUDGED)
+                KEY_STAYS_LOCKED)
             .edit(
                 "storage/LockStripes.java",
-                "locks.put(all(table.table()), alone)",
-                "locks.put(all(table.table()), false)"),
+                "locks.put(tableLock(table.table()), exclusive)",
+                "locks.put(tableLock(table.table()), false)"),
         Mutant.ofPostgres(
-                "a batch that does not lock the items",
+                "batch does not lock the items relation",
                 FENCE + "alterWaitsForIndexOnlyBatch",
                 WAITS)
             .edit(
                 "storage/LockStripes.java", "lock + \" IN ROW EXCLUSIVE MODE; \" + sql()", "sql()"),
         Mutant.ofPostgres(
-                "a change of a definition that locks nothing",
+                "alter does not lock the items relation",
                 FENCE + "alterWaitsForWriterThatSawOldRevision",
                 WAITS)
             .edit(
-                "storage/TableOperations.java",
+                "catalog/TableDdl.java",
                 "session.execute(\"LOCK TABLE \" + items + \" IN SHARE ROW EXCLUSIVE MODE\");",
                 ""),
         Mutant.ofPostgres(
-                "a change of a definition that lets writers in",
+                "alter's lock does not block writers",
                 FENCE + "alterWaitsForWriterThatSawOldRevision",
                 WAITS)
             .edit(
-                "storage/TableOperations.java",
+                "catalog/TableDdl.java",
                 "IN SHARE ROW EXCLUSIVE MODE",
                 "IN SHARE UPDATE EXCLUSIVE MODE"),
         Mutant.ofPostgres(
-                "stale revision accepted by a single write",
+                "single write accepts a stale revision",
                 FENCE + "rejectsWriterThatWaitedForAlter",
                 "DDB-5/fence")
             .edit("storage/SingleWrite.java", "AND f.revision = ?", "AND f.revision >= ?"),
         Mutant.ofPostgres(
-                "stale revision accepted by puts together",
+                "grouped puts accept a stale revision",
                 FENCE + "rejectsWriterThatWaitedForAlter",
                 "DDB-5/fence")
             .edit("storage/PutStatement.java", "AND f.revision = ?", "AND f.revision >= ?"),
         Mutant.ofPostgres(
-                "puts whose session ended that count as not applied",
+                "grouped puts report a lost connection as not applied",
                 "io.stillpoint.postgres.storage.CommitterTest#"
                     + "reportsUnknownForEachPutAfterConnectionLoss",
                 "DDB-12/unknown")
             .edit(
                 "storage/Committer.java",
-                "commits -> commits.settled(put.batch, unknown, CommitOutcome.Applied.WITHOUT_OLD)",
-                "commits -> new CommitOutcome.Transient(unknown.reason())"),
+                "writer -> writer.resolve(put.batch, unknown, CommitOutcome.Applied.WITHOUT_OLD)",
+                "writer -> new CommitOutcome.Transient(unknown.reason())"),
         Mutant.ofPostgres(
-                "puts cut short that wait on a connection each",
+                "canceled grouped puts are retried individually",
                 "io.stillpoint.postgres.storage.CommitterTest#"
                     + "retriesCanceledGroupWithoutExhaustingPool",
                 "DDB-11/tables")
             .edit(
                 "storage/Committer.java",
-                "cut.add(put);",
+                "toRetry.add(put);",
                 "later(put.outcome, commits -> commits.commit(put.batch, put.deadline));"),
         Mutant.ofPostgres(
-                "stale revision accepted by a batch",
+                "batch accepts a stale revision",
                 CONTRACT + "Catalogs#rejectsBatchWithStaleRevision",
                 "DDB-5/fence")
             .edit(
-                "storage/CommitBatch.java",
+                "storage/BatchTransaction.java",
                 "if (!fence.admits(table)) {",
                 "if (fence.state() == null) {"),
         Mutant.ofPostgres(
-                "stale revision accepted by a read",
+                "read accepts a stale revision",
                 CONTRACT + "Reads#rejectsReadWithStaleRevision",
                 "DDB-5/read-fence")
             .edit(
                 "catalog/Fence.java",
-                "state == TableState.LIVE && revision == planned.revision()",
+                "state == TableState.LIVE && revision == expected.revision()",
                 "state == TableState.LIVE"),
         Mutant.ofPostgres(
-                "no tombstone", FENCE + "rejectsDelayedCreateAfterDelete", "DDB-1/tombstone")
+                "delete leaves no tombstone",
+                FENCE + "rejectsDelayedCreateAfterDelete",
+                "DDB-1/tombstone")
             .edit(
-                "storage/Catalog.java",
+                "catalog/Catalog.java",
                 "\"UPDATE fence SET state = ?, spaces = '{}' WHERE table_id = ?\"",
                 "\"DELETE FROM fence WHERE state <> ? AND table_id = ?\""),
         Mutant.ofPostgres(
-                "a batch that judges nothing",
+                "batch ignores failed expectations",
                 COMMITS + "rejectsWholeBatchOnFailedExpectation",
                 "DDB-4/expectation")
-            .edit("storage/CommitBatch.java", "if (!failed.isEmpty()) {", "if (failed == null) {"),
+            .edit(
+                "storage/BatchTransaction.java",
+                "if (!failed.isEmpty()) {",
+                "if (failed == null) {"),
         Mutant.ofPostgres(
-                "a mismatch of the first failure alone",
+                "batch reports only the first failed expectation",
                 COMMITS + "rejectsWholeBatchOnFailedExpectation",
                 "DDB-4/every-expectation")
             .edit(
-                "storage/CommitBatch.java",
+                "storage/BatchTransaction.java",
                 "        failed.add(i);",
                 "        if (failed.isEmpty()) {\n          failed.add(i);\n        }"),
         Mutant.ofPostgres(
-                "an upsert where an entry is expected",
+                "single write inverts its write ID check",
                 COMMITS + "detectsDeleteAndRecreate",
                 "DDB-4/recreated")
             .edit(
@@ -166,31 +180,31 @@ final class PostgresBatchMutants {
                 "\" WHERE e.p = ? AND e.d = ? AND e.w = ?\"",
                 "\" WHERE e.p = ? AND e.d = ? AND e.w <> ?\""),
         Mutant.ofPostgres(
-                "an id of its own for each entry",
+                "single write stores a new write ID",
                 COMMITS + "storesWriteIdOfBatch",
                 "DDB-4/write-id")
             .edit(
                 "storage/SingleWrite.java",
                 "batch.writeId().bytes().array()",
                 "io.stillpoint.api.storage.WriteId.fresh().bytes().array()"),
-        Mutant.ofPostgres("an upper bound that is inclusive", RANGE, "DDB-3/range")
+        Mutant.ofPostgres("upper bound is inclusive", RANGE, "DDB-3/range")
             .edit("storage/KeyBounds.java", ": \" AND p < ?\"", ": \" AND p <= ?\""),
-        Mutant.ofPostgres("a lower bound that is exclusive", RANGE, "DDB-3/range")
+        Mutant.ofPostgres("lower bound is exclusive", RANGE, "DDB-3/range")
             .edit("storage/KeyBounds.java", "\" WHERE p >= ?\"", "\" WHERE p > ?\""),
         Mutant.ofPostgres(
-                "a page that does not end at its bytes",
+                "page ignores its byte limit",
                 CONTRACT + "Ranges#endsPageAtByteLimit",
                 "DDB-3/page-bytes")
-            .edit("storage/RangeReads.java", " || bytes >= request.maxBytes()", ""),
-        Mutant.ofPostgres("an order by the prefix alone", LONG, "PG-10/order")
+            .edit("storage/RangeReader.java", " || bytes >= request.maxBytes()", ""),
+        Mutant.ofPostgres("keys are sorted by prefix only", LONG, "PG-10/order")
             .edit("storage/KeyBounds.java", "\"p DESC, t DESC\" : \"p, t\"", "\"p DESC\" : \"p\""),
-        Mutant.ofPostgres("keys of one prefix that are one", LONG, "PG-10/unique")
+        Mutant.ofPostgres("keys with the same prefix collide", LONG, "PG-10/unique")
             .edit(
                 "catalog/StoredKey.java",
-                "Arrays.copyOf(MessageDigest.getInstance(\"SHA-256\").digest(rest), DIGEST)",
-                "Arrays.copyOf(MessageDigest.getInstance(\"SHA-256\").digest(NONE), DIGEST)"),
+                "Arrays.copyOf(MessageDigest.getInstance(\"SHA-256\").digest(bytes), DIGEST_BYTES)",
+                "Arrays.copyOf(MessageDigest.getInstance(\"SHA-256\").digest(NONE), DIGEST_BYTES)"),
         Mutant.ofPostgres(
-                "two intents active in one scope",
+                "scope allows two active intents",
                 CONTRACT + "IntentRows#allowsOneActiveIntentPerScope",
                 "COORD-3/one-active")
             .edit(
@@ -198,7 +212,7 @@ final class PostgresBatchMutants {
                 "CREATE UNIQUE INDEX one_active_intent",
                 "CREATE INDEX one_active_intent"),
         Mutant.ofPostgres(
-                "a revision that begins anew",
+                "recreated row restarts at revision 1",
                 CONTRACT + "RevisionRows#neverReusesRowRevision",
                 "COORD-1/never-again")
             .edit(
@@ -206,20 +220,20 @@ final class PostgresBatchMutants {
                 "create.setLong(3, revision);",
                 "revision = 1;\n                create.setLong(3, revision);"),
         Mutant.ofPostgres(
-                "a discarded transaction that is committed",
+                "rollback-only transaction commits",
                 DATABASE + "rollbackOnlyTransactionReturnsResultWithoutWriting",
                 "DDB-4/discarded")
-            .edit("database/Database.java", "if (session.isDiscarded()) {", "if (false) {"),
+            .edit("database/Database.java", "if (session.isRollbackOnly()) {", "if (false) {"),
         Mutant.ofPostgres(
-                "a connection lost in a commit that counts as not applied",
+                "connection loss during commit is reported as not applied",
                 DATABASE + "reportsUnknownAfterConnectionLossInAutoCommit",
                 "DDB-12/unknown")
             .edit(
-                "database/SqliteErrors.java",
+                "database/SqlErrors.java",
                 "return isConnectionLost(e)\n        || state(e).isEmpty()",
                 "return state(e).isEmpty()"),
         Mutant.ofPostgres(
-                "keys that are held, and changed by others",
+                "key lock is shared",
                 CONTRACT + "Locks#blocksOtherWritersOnLockedKeys",
                 "DDB-4/locked")
             .edit(
@@ -227,7 +241,7 @@ final class PostgresBatchMutants {
                 "relation.key(key.key()), true);",
                 "relation.key(key.key()), false);"),
         Mutant.ofPostgres(
-                "a load that leaves out what COPY refuses",
+                "load discards a chunk that COPY rejects",
                 CONTRACT + "Ranges#bulkLoadReplacesExistingEntries",
                 "DDB-3/load")
             .edit(
@@ -235,19 +249,19 @@ final class PostgresBatchMutants {
                 "ROLLBACK TO SAVEPOINT copy\");\n      return false;",
                 "ROLLBACK TO SAVEPOINT copy\");\n      return true;"),
         Mutant.ofPostgres(
-                "a lost COMMIT that nobody asks for",
+                "status of a lost COMMIT is ignored",
                 LOST + "reportsNotAppliedWhenCommitNeverArrives",
                 "DDB-12/aborted")
             .edit(
-                "harness/Commits.java",
+                "storage/BatchWriter.java",
                 "return \"aborted\".equals(status);",
                 "return status.isEmpty();"),
         Mutant.ofPostgres(
-                "any lost COMMIT that counts as undone",
+                "every lost COMMIT is treated as rolled back",
                 LOST + "neverReportsNotAppliedWhenResponseIsLost",
                 "DDB-12/committed")
             .edit(
-                "harness/Commits.java",
+                "storage/BatchWriter.java",
                 "return \"aborted\".equals(status);",
                 "return !status.isEmpty();"));
   }

@@ -2,7 +2,7 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 
-/** Broken deletes of PostgreSQL's, and a broken poller. */
+/** Mutants of PostgreSQL's deletes, deferred drops and orphan handling. */
 final class PostgresDropMutants {
   private static final String PACKAGE = "io.stillpoint.postgres.snapshot.";
   private static final String POLLER = PACKAGE + "PollerTest#";
@@ -19,32 +19,31 @@ final class PostgresDropMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofPostgres(
-                "an open that takes two connections",
+                "snapshot open borrows two connections",
                 MANY + "opensSnapshotWhileNineDeletesWait",
                 "PG-5/one-connection")
             .edit(
                 "snapshot/PostgresSnapshots.java",
-                "held = database.hold(deadline);",
-                "held = database.hold(deadline); database.hold(deadline).close();"),
+                "connection = database.pin(deadline);",
+                "connection = database.pin(deadline); database.pin(deadline).close();"),
         Mutant.ofPostgres(
-                "a probe on a second connection",
+                "delete borrows two connections",
                 MANY + "completesMoreDeletesThanConnections",
                 "PG-5/all-finish")
             .edit(
                 "catalog/SharedLayout.java",
-                "session -> Tables.delete(",
-                "session -> database.read(probe -> null, deadline) != null ? null :"
-                    + " Tables.delete("),
+                "session -> TableDdl.delete(",
+                "session -> database.read(probe -> null, deadline) != null ? null : TableDdl.delete("),
         Mutant.ofPostgres(
-                "a row that goes while its relations are held",
+                "catalog row is removed although the drop is blocked",
                 DELETE + "defersForReaderThatArrivesAfterCheck",
                 "PG-6/late-reader")
             .edit(
-                "storage/TableOperations.java",
-                "if (Drops.tryDrop(session, relations) == Drops.Result.DROPPED) {",
-                "if (Drops.tryDrop(session, relations) != Drops.Result.FAILED) {"),
+                "catalog/TableDdl.java",
+                "if (RelationDrops.tryDrop(session, relations) == DropAttempt.Result.DROPPED) {",
+                "if (DropAttempt.tryDrop(session, relations) != DropAttempt.Result.FAILED) {"),
         Mutant.ofPostgres(
-                "drops that are kept although one is held",
+                "blocked drop does not roll back earlier drops",
                 DELETE + "defersForReaderThatArrivesAfterCheck",
                 "PG-6/all-or-none")
             .edit(
@@ -53,54 +52,58 @@ final class PostgresDropMutants {
                 "        session.execute(\"SAVEPOINT drops\");\n"
                     + "        session.execute(\"SET LOCAL lock_timeout = \" + millis);"),
         Mutant.ofPostgres(
-                "a deferred delete that wakes nobody",
+                "deferred delete does not wake the poller",
                 POLLER + "wakesWhenSnapshotIsClosedEarly",
                 "DROP-7/active")
             .edit(
                 "storage/PostgresStorage.java",
-                "    if (left.isPresent()) {\n      poller.wake(Wake.TABLE_DELETED);\n    }\n",
+                "if (deleting.isPresent()) { poller.wake(WakeReason.TABLE_DELETED); }",
                 ""),
         Mutant.ofPostgres(
-                "a dropped index that wakes nobody",
+                "index deletion does not wake the poller",
                 DELETE + "dropsRelationOfDeletedIndex",
                 "DDB-5/index-gone")
-            .edit("storage/PostgresStorage.java", "    poller.wake(Wake.TABLE_CHANGED);\n", ""),
+            .edit("storage/PostgresStorage.java", "poller.wake(WakeReason.TABLE_CHANGED);", ""),
         Mutant.ofPostgres(
-                "a delete that drops the items alone",
+                "delete drops only the items relation",
                 PACKAGE + "StatementFaultsTest#deletesCleanlyWithoutFault",
                 "DROP-3/no-orphan")
             .edit(
-                "storage/TableOperations.java",
-                "Drops.tryDrop(session, relations)",
-                "Drops.tryDrop(session, relations.subList(0, 1))"),
+                "catalog/TableDdl.java",
+                "RelationDrops.tryDrop(session, relations)",
+                "RelationDrops.tryDrop(session, relations.subList(0, 1))"),
         Mutant.ofPostgres(
-                "an end that wakes nobody", POLLER + "wakesWhenSnapshotIsFullyRead", "DROP-8/woken")
-            .edit("snapshot/OpenSnapshot.java", "        onEnd.accept(how);\n", ""),
+                "snapshot end does not wake the poller",
+                POLLER + "wakesWhenSnapshotIsFullyRead",
+                "DROP-8/woken")
+            .edit("snapshot/SnapshotTransaction.java", "onEnd.accept(wakeReason);", ""),
         Mutant.ofPostgres(
-                "a last page that does not end the snapshot",
+                "last page does not end the snapshot",
                 POLLER + "wakesWhenSnapshotIsFullyRead",
                 "DROP-8/woken")
             .edit(
                 "snapshot/PostgresSnapshot.java",
-                "    open.end(how",
-                "    if (how != End.DRAINED)\n      open.end(how"),
+                "transaction.end(cause",
+                "if (cause != End.DRAINED) transaction.end(cause"),
         Mutant.ofPostgres(
-                "an early close that ends nothing",
+                "early close does not end the snapshot",
                 POLLER + "wakesWhenSnapshotIsClosedEarly",
                 "DROP-8/woken")
             .edit(
                 "snapshot/PostgresSnapshot.java",
-                "    open.end(how",
-                "    if (how != End.CLOSED)\n      open.end(how"),
+                "transaction.end(cause",
+                "if (cause != End.CLOSED) transaction.end(cause"),
         Mutant.ofPostgres(
-                "a failed fetch that ends nothing", POLLER + "wakesWhenFetchFails", "DROP-8/woken")
+                "failed fetch does not end the snapshot",
+                POLLER + "wakesWhenFetchFails",
+                "DROP-8/woken")
             .edit(
                 "snapshot/SnapshotPageReader.java",
-                "    snapshot.end(Wake.SNAPSHOT_FAILED, why);\n    return earlier",
-                "    return earlier")
+                "snapshot.end(WakeReason.SNAPSHOT_FAILED, reason); return endReason",
+                "return endReason")
             .edit("support/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
         Mutant.ofPostgres(
-                "an open that is cut off and keeps all",
+                "failed open keeps its resources",
                 POLLER + "wakesWhenSnapshotFailsToOpen",
                 "DROP-8/woken")
             .edit(
@@ -108,54 +111,55 @@ final class PostgresDropMutants {
                 "open.end(Wake.SNAPSHOT_NOT_OPENED, \"it was not opened\");",
                 ""),
         Mutant.ofPostgres(
-                "an end that wakes for another reason",
+                "snapshot end reports the wrong wake reason",
                 POLLER + "wakesWhenSnapshotIsClosedEarly",
                 "DROP-8/reason")
             .edit(
-                "snapshot/OpenSnapshot.java",
-                "onEnd.accept(how)",
+                "snapshot/SnapshotTransaction.java",
+                "onEnd.accept(wakeReason)",
                 "onEnd.accept(Wake.TABLE_DELETED)"),
         Mutant.ofPostgres(
-                "a poller that sleeps on its timer alone",
-                POLLER + "wakesWhenSnapshotIsFullyRead",
-                "DROP-7/active")
-            .edit("storage/Reclaimer.java", "log.woken(why); wakes.release();", "log.woken(why);"),
+                "poller ignores wake-ups", POLLER + "wakesWhenSnapshotIsFullyRead", "DROP-7/active")
+            .edit(
+                "support/drop/DropPoller.java",
+                "log.woken(why); wakes.release();",
+                "log.woken(why);"),
         Mutant.ofPostgres(
-                "a poller that does not look again at what is held",
+                "poller retries blocked drops only at the idle interval",
                 POLLER + "pollsEverySecondWhileExternalReaderBlocks",
                 "DROP-8/cadence")
-            .edit("storage/Reclaimer.java", "rest = least(rest, heldLook);", ""),
+            .edit("support/drop/DropPoller.java", "delay = min(delay, retryInterval);", ""),
         Mutant.ofPostgres(
-                "a poller that does not rest",
+                "poller polls too often",
                 POLLER + "pollsEverySecondWhileExternalReaderBlocks",
                 "DROP-8/rests")
             .edit(
-                "storage/Reclaimer.java",
-                "!wakes.tryAcquire(rest.toMillis(), TimeUnit.MILLISECONDS)",
-                "!wakes.tryAcquire(rest.toMillis() / 8, TimeUnit.MILLISECONDS)"),
+                "support/drop/DropPoller.java",
+                "!wakeSignal.tryAcquire(delay.toMillis(), TimeUnit.MILLISECONDS)",
+                "!wakeSignal.tryAcquire(delay.toMillis() / 8, TimeUnit.MILLISECONDS)"),
         Mutant.ofPostgres(
-                "a start that does not look for what is held",
+                "poller skips its startup pass",
                 POLLER + "resumesDeferredDropAfterRestart",
                 "DROP-7/restart")
             .edit(
-                "storage/Reclaimer.java",
+                "support/drop/DropPoller.java",
                 "    try {\n      while (!stopped) {",
                 "    try {\n      wakes.acquire();\n      while (!stopped) {"),
         Mutant.ofPostgres(
-                "a poller that waits for who holds a table",
+                "poller waits for lock holders",
                 POLLER + "dropsReleasedTableWhileOthersAreBlocked",
                 "DROP-7/no-wait")
             .edit(
                 "catalog/PendingDrops.java",
-                "if (!holders.stream().allMatch(Holder::yields)) {",
-                "if (holders == null) {"),
+                "if (!blockers.stream().allMatch(BlockingSession::yields)) {",
+                "if (blockers == null) {"),
         Mutant.ofPostgres(
-                "a poller that waits too briefly for autovacuum to let go",
+                "drop times out before autovacuum is canceled",
                 VACUUM + "dropsTableDuringAutovacuum",
                 "DROP-7/autovacuum")
             .edit("catalog/RelationDrops.java", "yielding == 0 ?", "yielding >= 0 ?"),
         Mutant.ofPostgres(
-                "a worker of autovacuum that only a superuser tells from others",
+                "only a superuser recognizes autovacuum workers",
                 VACUUM + "dropsTableDuringAutovacuum",
                 "DROP-7/autovacuum")
             .edit(
@@ -163,34 +167,31 @@ final class PostgresDropMutants {
                 "coalesce(a.backend_type, 'autovacuum worker') = 'autovacuum worker'",
                 "coalesce(a.backend_type, '') = 'autovacuum worker'"),
         Mutant.ofPostgres(
-                "a change that waits too briefly for autovacuum to let go",
+                "alter times out before autovacuum is canceled",
                 VACUUM + "altersTableDuringAutovacuumWithoutBlockingWriters",
                 "DDB-5/autovacuum")
             .edit(
-                "storage/TableOperations.java",
-                "\"SET LOCAL lock_timeout = \" + Holder.yieldMillis(session)",
+                "catalog/TableDdl.java",
+                "\"SET LOCAL lock_timeout = \" + BlockingSession.yieldMillis(session)",
                 "SHORT_WAIT"),
         Mutant.ofPostgres(
-                "a change that holds writers up while it waits for autovacuum",
+                "alter blocks writers while waiting for autovacuum",
                 VACUUM + "altersTableDuringAutovacuumWithoutBlockingWriters",
                 "DDB-5/writers")
             .edit(
-                "storage/TableOperations.java",
+                "catalog/TableDdl.java",
                 "IN SHARE UPDATE EXCLUSIVE MODE",
                 "IN SHARE ROW EXCLUSIVE MODE"),
         Mutant.ofPostgres(
-                "a poller that ends its pass at the first held table",
+                "pass ends at the first blocked table",
                 POLLER + "dropsReleasedTableWhileOthersAreBlocked",
                 "DROP-7/active")
             .edit(
-                "storage/Reclaimer.java",
-                "        rest = least(rest, heldLook);",
-                "        rest = least(rest, heldLook);\n"
-                    + "        deferred.add(new PollerState.Deferred(due.table(),"
-                    + " left.holders()));\n"
-                    + "        break;"),
+                "support/drop/DropPoller.java",
+                "delay = min(delay, retryInterval);",
+                "delay = min(delay, retryInterval); deferred.add(new PollerState.Deferred(due.table(), left.holders())); break;"),
         Mutant.ofPostgres(
-                "a poller that waits for readers alone",
+                "only readers are reported as holders",
                 POLLER + "reportsEveryHolderOfEveryRelation",
                 "DROP-9/holders")
             .edit(
@@ -198,20 +199,20 @@ final class PostgresDropMutants {
                 "+ \" AND c.relname = ANY (?::text[])\";",
                 "+ \" AND l.mode = 'AccessShareLock' AND c.relname = ANY (?::text[])\";"),
         Mutant.ofPostgres(
-                "a probe of the base relation only",
+                "reader check covers only the items relation",
                 DELETE + "defersImmediatelyForIndexReader",
                 "DROP-1/index-reader")
             .edit(
-                "storage/TableOperations.java",
-                "!Holder.isRead(session, relations)",
-                "!Holder.isRead(session, relations.subList(0, 1))"),
+                "catalog/TableDdl.java",
+                "!BlockingSession.hasReader(session, relations)",
+                "!BlockingSession.hasReader(session, relations.subList(0, 1))"),
         Mutant.ofPostgres(
-                "a poller that forgets to be active",
+                "poller never reports itself active",
                 POLLER + "dropsReleasedTableWhileOthersAreBlocked",
                 "DROP-7/active")
-            .edit("storage/Reclaimer.java", "        active = true;\n", ""),
+            .edit("support/drop/DropPoller.java", "retrying = true;", ""),
         Mutant.ofPostgres(
-                "a DELETING table without relations that stays",
+                "DELETING table without relations is never removed",
                 POLLER + "removesDeletingTableWithNothingToDrop",
                 "DROP-3/row")
             .edit(
@@ -219,69 +220,71 @@ final class PostgresDropMutants {
                 "WHERE state = 'DELETING') AS leftovers",
                 "WHERE state = 'GONE') AS leftovers"),
         Mutant.ofPostgres(
-                "a deferred drop that is due later",
+                "deferred drop is scheduled a minute late",
                 POLLER + "schedulesDeferredDropImmediately",
                 "DROP-10/due")
             .edit(
-                "storage/TableOperations.java",
-                "Catalog.reclaim(session, id, relations, delayMillis);",
-                "Catalog.reclaim(session, id, relations, delayMillis + 60_000);"),
+                "catalog/TableDdl.java",
+                "Catalog.scheduleDrop(session, id, relations, delayMillis);",
+                "Catalog.scheduleDrop(session, id, relations, delayMillis + 60_000);"),
         Mutant.ofPostgres(
-                "index relations first",
+                "index relations are dropped before the items",
                 WAITS + "letsInFlightWriterReachItsIndex",
                 "DROP-2/in-the-request")
-            .edit("storage/Relation.java", "all.add(0, items(table));", "all.add(items(table));"),
+            .edit("catalog/Relation.java", "all.add(0, items(table));", "all.add(items(table));"),
         Mutant.ofPostgres(
-                "40P01 unclassified", WAITS + "defersDropAfterDeadlock", "DROP-2/deadlock")
+                "deadlock (40P01) fails the delete",
+                WAITS + "defersDropAfterDeadlock",
+                "DROP-2/deadlock")
             .edit(
-                "database/SqliteErrors.java",
+                "database/SqlErrors.java",
                 "private static final String DEADLOCK = \"40P01\";",
                 "private static final String DEADLOCK = \"40P99\";")
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
-                "57014 unclassified",
+                "statement timeout (57014) fails the delete",
                 WAITS + "defersDropAfterStatementTimeout",
                 "DROP-2/statement-timeout")
             .edit(
-                "database/SqliteErrors.java",
+                "database/SqlErrors.java",
                 "DEADLOCK.equals(state(e)) || QUERY_CANCELED.equals(state(e));",
                 "DEADLOCK.equals(state(e));")
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
-                "55P03 unclassified", WAITS + "defersAfterWaitingForShareLock", "DROP-2/share")
+                "lock timeout (55P03) fails the delete",
+                WAITS + "defersAfterWaitingForShareLock",
+                "DROP-2/share")
             .edit(
-                "database/SqliteErrors.java",
-                "return isLockTimeout(e) || DEADLOCK",
-                "return DEADLOCK")
+                "database/SqlErrors.java", "return isLockTimeout(e) || DEADLOCK", "return DEADLOCK")
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
-                "every drop failure counted as deferred",
+                "every drop failure is treated as blocked",
                 WAITS + "retriesFailedDropAtIdleInterval",
                 "DROP-2/normal-cadence")
             .edit("catalog/RelationDrops.java", "return Result.FAILED;", "return Result.HELD;"),
         Mutant.ofPostgres(
-                "a failed drop that fails the delete",
+                "failed drop fails the delete",
                 WAITS + "retriesFailedDropAtIdleInterval",
                 "DROP-2/view")
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
-                "a cancelled delete that goes on",
+                "canceled delete continues",
                 WAITS + "canceledDeleteIsAllOrNothing",
                 "DROP-10/cancelled")
             .edit(
                 "catalog/RelationDrops.java",
-                "Failures.isConnectionLost(e) || session.isCancelled()",
-                "Failures.isConnectionLost(e)"),
+                "SqlErrors.isConnectionLost(e) || session.isCanceled()",
+                "SqlErrors.isConnectionLost(e)"),
         Mutant.ofPostgres(
-                "a reclaim that does not look whether there is a table",
+                "reclaim ignores an existing catalog row",
                 ORPHANS + "findsAndReclaimsOnlyOrphans",
                 "DROP-11/kept")
             .edit(
                 "catalog/Orphans.java",
-                "    if (!takeId(catalog, table)) {",
-                "    if (!takeId(catalog, table) && table == null) {"),
+                "if (!reserveId(catalog, table)) {",
+                "if (!reserveId(catalog, table) && table == null) {"),
         Mutant.ofPostgres(
-                "a creation under way that passes for an orphan",
+                "table being created is treated as an orphan",
                 SEPARATE_ORPHANS + "ignoresTableBeingCreated",
                 "DROP-11/creating")
             .edit(
@@ -289,25 +292,25 @@ final class PostgresDropMutants {
                 "WHERE id = ANY (?::uuid[])",
                 "WHERE id = ANY (?::uuid[]) AND state <> 'CREATING'"),
         Mutant.ofPostgres(
-                "an orphan's id that a creation can take meanwhile",
+                "reclaim does not reserve the table ID",
                 SEPARATE_ORPHANS + "creationDuringReclaimKeepsDataOrFails",
                 "DROP-11/id")
             .edit("catalog/Orphans.java", "return insert.executeUpdate() == 1;", "return true;"),
         Mutant.ofPostgres(
-                "a deferred drop that no other server learns of",
+                "deferred drop is not announced to other servers",
                 PACKAGE + "OtherServersTest#otherServerCompletesDeferredDrop",
                 "DROP-8/told")
             .edit(
                 "PostgresInstance.java",
-                "if (!told.containsAll(held)) {",
-                "if (told.size() > held.size()) {"),
+                "if (!announced.containsAll(deferred)) {",
+                "if (announced.size() > deferred.size()) {"),
         Mutant.ofPostgres(
-                "a server that hears nothing",
+                "notifications from other servers are ignored",
                 PACKAGE + "OtherServersTest#notifiesOtherServersOfNewJob",
                 "COORD-5/told")
             .edit(
                 "database/MembershipLock.java",
-                "one.getPID() != session",
-                "one.getPID() == session"));
+                "notification.getPID() != session",
+                "notification.getPID() == session"));
   }
 }

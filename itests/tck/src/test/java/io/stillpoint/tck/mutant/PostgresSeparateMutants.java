@@ -2,7 +2,7 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 
-/** Broken ways of keeping PostgreSQL's catalog in a database of its own. */
+/** Mutants of the PostgreSQL layout with a separate catalog database. */
 final class PostgresSeparateMutants {
   private static final String LAYOUT = "io.stillpoint.postgres.catalog.SeparateLayoutTest#";
   private static final String DELETE = "io.stillpoint.postgres.snapshot.SeparateOpenAndDeleteTest#";
@@ -12,26 +12,28 @@ final class PostgresSeparateMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofPostgres(
-                "no FOR SHARE", DELETE + "handlesDeleteAfterDefinitionIsRead", "PG-2/barrier")
+                "definition lock omits FOR SHARE",
+                DELETE + "handlesDeleteAfterDefinitionIsRead",
+                "PG-2/barrier")
             .edit("catalog/DefinitionLock.java", "                + \"' FOR SHARE\"", "+ \"'\""),
         Mutant.ofPostgres(
-                "a barrier that is released early",
+                "definition lock is released before the snapshot is taken",
                 DELETE + "handlesDeleteAfterDefinitionIsRead",
                 "PG-2/barrier")
             .edit(
                 "catalog/DefinitionLock.java",
-                "    definitionRead.run();\n    return row == null",
-                "    close();\n    definitionRead.run();\n    return row == null"),
+                "afterDefinitionRead.run(); return row == null",
+                "close(); afterDefinitionRead.run(); return row == null"),
         Mutant.ofPostgres(
-                "a barrier that ends with the instant, before the relations are locked",
+                "definition lock is released before the relations are locked",
                 DELETE + "blocksDeleteUntilRelationsAreLocked",
                 "PG-2/probed")
             .edit(
                 "snapshot/PostgresSnapshots.java",
-                "    steps.instantFixed();",
-                "    barrier.close();\n    steps.instantFixed();"),
+                "listener.beforeRelationLocks();",
+                "barrier.close(); listener.beforeRelationLocks();"),
         Mutant.ofPostgres(
-                "a row that is locked before there is a connection for the data",
+                "definition lock is taken before the data connection",
                 DELETE + "holdsNoLockWhileWaitingForConnection",
                 "SNAP-8/no-lock")
             .edit(
@@ -40,58 +42,55 @@ final class PostgresSeparateMutants {
                 "Deadline deadline) throws SQLException {")
             .edit(
                 "catalog/DefinitionLock.java",
-                "    return new Barrier(account, name, databases.catalog().hold(deadline));",
-                "    Barrier early = new Barrier(account, name,"
-                    + " databases.catalog().hold(deadline));\n"
-                    + "    early.lockAndRead();\n"
-                    + "    return early;"),
+                "return new DefinitionLock(account, name, databases.catalog().pin(deadline));",
+                "DefinitionLock early = new DefinitionLock(account, name, databases.catalog().pin(deadline)); early.lockAndRead(); return early;"),
         Mutant.ofPostgres(
-                "a barrier that stays while items are read",
+                "definition lock is released late",
                 "PostgresSeparateSnapshotTest$PausedOpens#staysConsistentWhenPausedBeforeItems",
                 "CONF-2/resumed-by")
             .edit(
                 "snapshot/PostgresSnapshots.java",
-                "    barrier.close();\n    steps.beforeItems();",
-                "    steps.beforeItems();"),
+                "definitionLock.close(); listener.beforeItems();",
+                "listener.beforeItems();"),
         Mutant.ofPostgres(
-                "a row that goes before its data",
+                "catalog row is removed before the data",
                 LAYOUT + "completesDeleteAfterDataOutage",
                 "DROP-3/row-last")
             .edit(
                 "catalog/SeparateLayout.java",
-                "    try {\n      if (data.change(\n",
-                "    try {\n"
-                    + "      catalog.change(session -> CatalogRows.endDeletion(session, deleting),"
-                    + " deadline);\n"
-                    + "      if (data.change(\n"),
+                "try { if (data.write(",
+                "try { catalog.write(session -> CatalogRows.endDeletion(session, deleting), deadline); if (data.write("),
         Mutant.ofPostgres(
-                "a failed data commit that nobody repeats",
+                "failed data step of a delete is not retried",
                 LAYOUT + "completesDeleteAfterDataOutage",
                 "DROP-3/no-orphan")
             .edit(
                 "catalog/SeparateLayout.java",
-                "deleting ? DataRows.goOn(session, table, probed) : Leftovers.drop(session, id)",
-                "Leftovers.drop(session, id)"),
+                "deleting ? DataSteps.resumeDelete(session, table, beforeDrop) : PendingDrops.drop(session, id)",
+                "PendingDrops.drop(session, id)"),
         Mutant.ofPostgres(
-                "a row that stays when its data is gone",
+                "catalog row remains after the data is dropped",
                 LAYOUT + "resumesInterruptedDeleteAfterRestart",
                 "DROP-3/restart")
-            .edit("catalog/SeparateLayout.java", "if (deleting && left.isAll()) {", "if (false) {"),
+            .edit(
+                "catalog/SeparateLayout.java",
+                "if (deleting && attempt.isComplete()) {",
+                "if (false) {"),
         Mutant.ofPostgres(
-                "a deletion that takes the next table of its id along",
+                "delayed deletion drops a recreated table",
                 LAYOUT + "delayedDeletionSparesRecreatedTable",
                 "DROP-3/spared")
             .edit("catalog/DataSteps.java", "fence.revision() > deleting.revision()", "false"),
         Mutant.ofPostgres(
-                "a row that is removed whatever it says by now",
+                "catalog row is removed without a revision check",
                 LAYOUT + "delayedDeletionSparesRecreatedTable",
                 "DROP-3/spared")
             .edit(
                 "catalog/SeparateLayout.java",
-                "session -> CatalogRows.endDeletion(session, table)",
+                "session -> CatalogSteps.endDeletion(session, table)",
                 "session -> { Catalog.removeRow(session, id); return null; }"),
         Mutant.ofPostgres(
-                "a pending change that nobody sees",
+                "readers ignore a pending definition",
                 LAYOUT + "pendingChangeTakesEffectWithFence",
                 "DDB-5/pending")
             .edit(
@@ -99,52 +98,52 @@ final class PostgresSeparateMutants {
                 "return row.state() == TableState.LIVE && row.revision() < revision;",
                 "return false;"),
         Mutant.ofPostgres(
-                "a pending change that nobody ends",
+                "poller ignores pending definitions",
                 LAYOUT + "pollerCompletesPendingChange",
                 "DDB-5/ended")
             .edit(
                 "catalog/SeparateLayout.java",
-                "catalog.read(Pending::tables, deadline).forEach(table -> due.put(table, 0L));",
+                "catalog.read(PendingDefinition::tables, deadline).forEach(table -> due.put(table, 0L));",
                 ""),
         Mutant.ofPostgres(
-                "a change that is not taken back",
+                "failed change is not rolled back",
                 LAYOUT + "rollsBackChangeDuringDataOutage",
                 "DDB-5/taken-back")
             .edit(
                 "catalog/DefinitionChanges.java",
-                "    Pending.remove(session, id);\n    if (written",
-                "    if (written"),
+                "PendingDefinition.remove(session, id); if (outcome",
+                "if (outcome"),
         Mutant.ofPostgres(
-                "a change that is taken back by whoever finds it",
+                "any caller rolls back a pending change",
                 LAYOUT + "keepsPendingChangeWithDelayedCommit",
                 "DDB-5/late")
             .edit(
                 "catalog/DefinitionChanges.java",
-                "pending.writer().equals(untried.getAndSet(null))",
+                "pending.transactionId().equals(ownTransactionId.getAndSet(null))",
                 "true"),
         Mutant.ofPostgres(
-                "a change that its owner takes back though others went on with it",
+                "original caller rolls back a resumed change",
                 LAYOUT + "doesNotRollBackChangeResumedElsewhere",
                 "DDB-5/unknown")
             .edit(
                 "catalog/DefinitionChanges.java",
-                "pending.writer().equals(untried.getAndSet(null))",
-                "untried.getAndSet(null) != null"),
+                "pending.transactionId().equals(ownTransactionId.getAndSet(null))",
+                "ownTransactionId.getAndSet(null) != null"),
         Mutant.ofPostgres(
-                "a change that others go on with and do not say so",
+                "resumed change is not marked",
                 LAYOUT + "marksChangeAsResumedEvenOnFailure",
                 "DDB-5/told")
             .edit(
                 "catalog/DefinitionChanges.java",
-                "catalog.change(own -> Pending.rewrite(own, id), deadline);",
+                "catalog.write(own -> PendingDefinition.touch(own, id), deadline);",
                 ""),
         Mutant.ofPostgres(
-                "a deletion that has not seen the relations that came late",
+                "deletion misses concurrently created relations",
                 LAYOUT + "dropsRelationsCreatedDuringDeletion",
                 "DROP-3/no-orphan")
-            .edit("catalog/DataSteps.java", "{ fence = locked(session, deleting.id());", "{"),
+            .edit("catalog/DataSteps.java", "{ fence = lockFence(session, deleting.id());", "{"),
         Mutant.ofPostgres(
-                "a creation that is called undone though the data has it",
+                "creation is reported as not applied after its data step",
                 LAYOUT + "creationIsUnknownAndRetryableAfterCatalogOutage",
                 "DDB-1/unknown")
             .edit(
@@ -152,12 +151,12 @@ final class PostgresSeparateMutants {
                 "      throw unknown(created, e);",
                 "      throw e;"),
         Mutant.ofPostgres(
-                "a creation that gives up and leaves its row",
+                "failed creation keeps its row",
                 LAYOUT + "abortsCreationDuringDataOutage",
                 "DDB-1/given-up")
-            .edit("catalog/SeparateLayout.java", "      giveUp(creation, e);\n", ""),
+            .edit("catalog/SeparateLayout.java", "abortCreation(creation, e);", ""),
         Mutant.ofPostgres(
-                "a creation that is forgotten though others went on with it",
+                "resumed creation is not marked",
                 LAYOUT + "keepsRowWhenAbortingCreationResumedElsewhere",
                 "DROP-3/row-last")
             .edit(

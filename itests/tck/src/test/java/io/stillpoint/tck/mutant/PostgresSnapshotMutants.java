@@ -2,16 +2,17 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 
-/** Broken snapshots and deletes of PostgreSQL's. */
+/** Mutants of PostgreSQL's snapshots and their interaction with deletes. */
 final class PostgresSnapshotMutants {
   private static final String CONTRACT = "PostgresSnapshotTest$";
   private static final String RELEASES = CONTRACT + "Releases#";
-  private static final String ONE = "io.stillpoint.postgres.snapshot.SnapshotTransactionTest#";
+  private static final String TRANSACTION =
+      "io.stillpoint.postgres.snapshot.SnapshotTransactionTest#";
   private static final String MANY = "io.stillpoint.postgres.snapshot.ManyDeletesTest#";
   private static final String WAITS = "io.stillpoint.postgres.snapshot.DropWaitsTest#";
   private static final String DELETE = "io.stillpoint.postgres.snapshot.OpenAndDeleteTest#";
 
-  /** A pause that the open comes to before its instant is fixed. */
+  /** Swapping these two lines makes an open pause before its point in time is fixed. */
   private static final String PINNED =
       """
             PinnedTable pinned = PinnedTable.find(session, account, name);
@@ -26,19 +27,19 @@ final class PostgresSnapshotMutants {
 
   private PostgresSnapshotMutants() {}
 
-  /** Each page by a statement of its own that walks past the pages before it. */
+  /** Replaces the cursor with one OFFSET query per page. */
   private static Mutant offsetPages(Mutant mutant) {
     return mutant
         .edit(
-            "snapshot/PageQuery.java",
+            "snapshot/PageCursor.java",
             "  private ResultSet rows;",
             "  private int from;\n  private ResultSet rows;")
         .edit(
-            "snapshot/PageQuery.java",
-            "session.prepare(space.rows())",
-            "session.prepare(space.rows() + \" OFFSET \" + from + \" LIMIT \" + (most + 1))")
+            "snapshot/PageCursor.java",
+            "session.prepare(space.rowsSql())",
+            "session.prepare(space.rowsSql() + \" OFFSET \" + from + \" LIMIT \" + (most + 1))")
         .edit(
-            "snapshot/PageQuery.java",
+            "snapshot/PageCursor.java",
             "    return new ArrayDeque<>(page);",
             "    from += page.size();\n    read(space);\n    return new ArrayDeque<>(page);");
   }
@@ -46,7 +47,7 @@ final class PostgresSnapshotMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofPostgres(
-                "READ COMMITTED with the cursor",
+                "cursor runs under READ COMMITTED",
                 CONTRACT + "PausedOpens#staysConsistentWhenPausedAfterDefinition",
                 "CONF-2/second-write")
             .edit(
@@ -55,7 +56,7 @@ final class PostgresSnapshotMutants {
                 "ISOLATION LEVEL READ COMMITTED, READ ONLY"),
         offsetPages(
             Mutant.ofPostgres(
-                    "OFFSET pages, each of its own instant",
+                    "OFFSET paging under READ COMMITTED",
                     CONTRACT + "OneInstant#isolatesItemsFromLaterWrites",
                     "CONF-1/version")
                 .edit(
@@ -64,36 +65,36 @@ final class PostgresSnapshotMutants {
                     "ISOLATION LEVEL READ COMMITTED, READ ONLY")),
         offsetPages(
                 Mutant.ofPostgres(
-                    "OFFSET pages of one instant",
+                    "OFFSET paging under REPEATABLE READ",
                     CONTRACT + "OneInstant#isolatesItemsFromLaterWrites",
                     "CONF-1/version"))
             .survivesBecause(
-                "the instant has the same rows in the same order for every statement of its"
-                    + " transaction; such pages are only slow"),
+                "every statement of the transaction sees the same rows in the same order, so "
+                    + "OFFSET paging is slow but correct"),
         Mutant.ofPostgres(
-                "a pause before the instant",
+                "snapshot is taken after the pause",
                 CONTRACT + "PausedOpens#staysConsistentWhenPausedAfterDefinition",
                 "CONF-2/second-write")
             .edit("catalog/DefinitionLock.java", PINNED, PAUSED_BEFORE),
         Mutant.ofPostgres(
-                "the same with a change of the definition that takes 2.5 s",
+                "snapshot is taken after the pause, and alter takes 2.5 s",
                 CONTRACT + "PausedOpens#staysConsistentWhenPausedAfterDefinition",
                 "CONF-2/second-write")
             .edit("catalog/DefinitionLock.java", PINNED, PAUSED_BEFORE)
             .edit(
-                "storage/TableOperations.java",
-                "session.execute(SHORT_WAIT);\n    StoredTable",
-                "session.execute(\"SELECT pg_sleep(2.5)\");\n    StoredTable"),
+                "catalog/TableDdl.java",
+                "session.execute(SHORT_LOCK_TIMEOUT); StoredTable",
+                "session.execute(\"SELECT pg_sleep(2.5)\"); StoredTable"),
         Mutant.ofPostgres(
-                "the separate layout's barrier on the shared one",
+                "shared layout takes the definition lock",
                 MANY + "opensSnapshotWhileNineDeletesWait",
                 "PG-5/one-connection")
             .edit(
                 "catalog/DefinitionLock.java",
-                "if (databases.areOne()) {",
+                "if (databases.isShared()) {",
                 "if (databases == null) {"),
         Mutant.ofPostgres(
-                "no lock of the relations",
+                "snapshot does not lock its relations",
                 DELETE + "defersDeleteAfterRelationsAreLocked",
                 "PG-6/deferred")
             .edit(
@@ -101,7 +102,7 @@ final class PostgresSnapshotMutants {
                 "\"LOCK TABLE \" + relation + \" IN ACCESS SHARE MODE\"",
                 "\"SELECT 1\""),
         Mutant.ofPostgres(
-                "the same, met by a delete that found no reader",
+                "snapshot does not lock its relations while a delete is in flight",
                 CONTRACT + "Endings#completesWhenOpenedDuringDelete",
                 "CONF-6/late-open")
             .edit(
@@ -109,26 +110,30 @@ final class PostgresSnapshotMutants {
                 "\"LOCK TABLE \" + relation + \" IN ACCESS SHARE MODE\"",
                 "\"SELECT 1\""),
         Mutant.ofPostgres(
-                "a lock that holds writers up", ONE + "takesOnlyAccessShareLocks", "PG-3/locks")
+                "snapshot's lock blocks writers",
+                TRANSACTION + "takesOnlyAccessShareLocks",
+                "PG-3/locks")
             .edit("catalog/PinnedTable.java", "IN ACCESS SHARE MODE", "IN SHARE MODE"),
         Mutant.ofPostgres(
-                "an open that waits for writers",
+                "snapshot open waits for writers",
                 CONTRACT + "HeldCommits#opensWithoutWaitingForBlockedCommit",
                 "CONF-2/held-commit")
             .edit("catalog/PinnedTable.java", "IN ACCESS SHARE MODE", "IN SHARE MODE"),
         Mutant.ofPostgres(
-                "42P01 not mapped", DELETE + "handlesDeleteAfterDefinitionIsRead", "PG-6/not-found")
+                "missing relation (42P01) is not reported as table not found",
+                DELETE + "handlesDeleteAfterDefinitionIsRead",
+                "PG-6/not-found")
             .edit(
                 "snapshot/PostgresSnapshots.java",
-                "if (Failures.isUndefinedRelation(e)) {",
+                "if (SqlErrors.isUndefinedRelation(e)) {",
                 "if (false) {"),
         Mutant.ofPostgres(
-                "the permit kept at the end",
+                "ended snapshot keeps its permit",
                 RELEASES + "releasesPermitWithLastItem",
                 "SNAP-2/drained")
-            .edit("snapshot/OpenSnapshot.java", "        permit.run();\n", ""),
+            .edit("snapshot/SnapshotTransaction.java", "releasePermit.run();", ""),
         Mutant.ofPostgres(
-                "the permit kept by an open that is refused",
+                "rejected open keeps its permit",
                 CONTRACT + "Refusals#rejectsSnapshotOfMissingTable",
                 "SNAP-8/refused-open-keeps-nothing")
             .edit(
@@ -136,15 +141,15 @@ final class PostgresSnapshotMutants {
                 "open.end(Wake.SNAPSHOT_NOT_OPENED, \"it was not opened\");",
                 "held.close();"),
         Mutant.ofPostgres(
-                "the last page keeps its transaction",
+                "transaction stays open after the last page",
                 RELEASES + "releasesPermitWithLastItem",
                 "SNAP-2/drained")
             .edit(
                 "snapshot/PostgresSnapshot.java",
-                "    open.end(how",
-                "    if (how != End.DRAINED)\n      open.end(how"),
+                "transaction.end(cause",
+                "if (cause != End.DRAINED) transaction.end(cause"),
         Mutant.ofPostgres(
-                "an error that is thrown again",
+                "error is thrown twice",
                 RELEASES + "throwsOnceAndReleasesOnFailedFetch",
                 "SNAP-3/thrown-once")
             .edit(
@@ -152,96 +157,98 @@ final class PostgresSnapshotMutants {
                 "        told = true;\n        page = new ArrayDeque<>();",
                 ""),
         Mutant.ofPostgres(
-                "an error that keeps everything",
+                "failed snapshot keeps its resources",
                 RELEASES + "throwsOnceAndReleasesOnFailedFetch",
                 "SNAP-2/failed")
             .edit(
                 "snapshot/SnapshotPageReader.java",
-                "    snapshot.end(Wake.SNAPSHOT_FAILED, why);\n    return earlier",
-                "    return earlier")
+                "snapshot.end(WakeReason.SNAPSHOT_FAILED, reason); return endReason",
+                "return endReason")
             .edit("support/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
         Mutant.ofPostgres(
-                "more permits than there are",
+                "permit limit is not enforced",
                 CONTRACT + "Refusals#failsFastWithoutFreePermit",
                 "SNAP-6/limit")
             .edit(
-                "database/Permits.java",
+                "support/concurrent/Permits.java",
                 "free.getAndUpdate(left -> Math.max(0, left - 1)) == 0",
                 "free.getAndUpdate(left -> Math.max(0, left - 1)) < 0"),
         Mutant.ofPostgres(
-                "one page that is the whole table",
+                "page ignores its entry limit",
                 CONTRACT + "OneInstant#isolatesItemsFromLaterWrites",
                 "CONF-1/paged")
-            .edit("snapshot/PageQuery.java", "page.size() < most && ", ""),
+            .edit("snapshot/PageCursor.java", "page.size() < maxEntries &&", ""),
         Mutant.ofPostgres(
-                "the index's order for keys that it has in part",
+                "long keys are returned in index order",
                 "io.stillpoint.postgres.snapshot.LongKeySnapshotTest#returnsLongKeysInOrder",
                 "PG-10/snapshot")
             .edit(
-                "snapshot/PageQuery.java",
-                "if (space.isOutOfOrder(rows)) {",
+                "snapshot/PageCursor.java",
+                "if (space.mayBeOutOfOrder(rows)) {",
                 "if (space == null) {"),
         Mutant.ofPostgres(
-                "an order that is claimed without an index",
-                ONE + "streamsUnorderedWithoutKeyIndex",
+                "key order is claimed without an index",
+                TRANSACTION + "streamsUnorderedWithoutKeyIndex",
                 "PG-9/unordered")
             .edit(
                 "snapshot/PostgresSnapshots.java",
-                "new SpaceRows(table.id(), Spaces.ITEMS, true).isKeyOrdered(session)",
+                "new SpaceQuery(table.id(), Spaces.ITEMS, true).isKeyOrdered(session)",
                 "true"),
         Mutant.ofPostgres(
-                "an index without its relation described",
-                ONE + "omitsIndexWithMissingRelation",
+                "index with a missing relation is described",
+                TRANSACTION + "omitsIndexWithMissingRelation",
                 "PG-8/left-out")
             .edit(
                 "snapshot/PostgresSnapshots.java",
                 "spaces.retainAll(pinned.lock(session));",
                 "pinned.lock(session);"),
         Mutant.ofPostgres(
-                "an ended session that is an internal error",
-                ONE + "expiresOnceWhenSessionIsTerminated",
+                "terminated session is reported as an internal error",
+                TRANSACTION + "expiresOnceWhenSessionIsTerminated",
                 "PG-7/expired")
             .edit(
                 "snapshot/SnapshotPageReader.java",
-                "earlier != null || Failures.endsSnapshot(e)",
-                "earlier != null"),
+                "endReason != null || SqlErrors.endsSnapshot(e)",
+                "endReason != null"),
         Mutant.ofPostgres(
-                "an undecodable entry that keeps its permit",
-                ONE + "failsStreamOnUndecodableEntry",
+                "undecodable entry leaks the permit",
+                TRANSACTION + "failsStreamOnUndecodableEntry",
                 "PG-7/freed")
             .edit(
                 "snapshot/SnapshotPageReader.java",
-                "      snapshot.end(Wake.SNAPSHOT_FAILED, why);\n      throw new",
+                "snapshot.end(WakeReason.SNAPSHOT_FAILED, reason); throw new",
                 "throw new")
             .edit("support/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
         Mutant.ofPostgres(
-                "a close that waits for the fetch",
-                ONE + "closeAbortsBlockedFetch",
+                "close waits for the fetch",
+                TRANSACTION + "closeAbortsBlockedFetch",
                 "SNAP-2/close-during-fetch")
-            .edit("snapshot/OpenSnapshot.java", "      held.kill();\n", ""),
+            .edit("snapshot/SnapshotTransaction.java", "connection.kill();", ""),
         Mutant.ofPostgres(
-                "a page that may take for ever", ONE + "expiresWhenPageTimesOut", "SNAP-2/silent")
+                "page fetch has no timeout",
+                TRANSACTION + "expiresWhenPageTimesOut",
+                "SNAP-2/silent")
             .edit(
-                "snapshot/OpenSnapshot.java",
-                "killAfter(patience,",
-                "killAfter(patience.plusDays(1),"),
+                "snapshot/SnapshotTransaction.java",
+                "killAfter(readTimeout,",
+                "killAfter(readTimeout.plusDays(1),"),
         Mutant.ofPostgres(
-                "a probe that finds no reader",
+                "reader check never finds a reader",
                 DELETE + "staysDeletingUntilSnapshotEnds",
                 "DROP-1/at-once")
             .edit("catalog/BlockingSession.java", "return rows.getBoolean(1);", "return false;"),
         Mutant.ofPostgres(
-                "a budget for each relation",
+                "each relation gets its own lock budget",
                 WAITS + "sharesOneLockBudgetAcrossRelations",
                 "DROP-2/one-budget")
             .edit("catalog/RelationDrops.java", "(end - System.nanoTime()) / 1_000_000", "1000"),
         Mutant.ofPostgres(
-                "a dropped index that keeps its relation",
+                "deleted index keeps its relation",
                 DELETE + "dropsRelationOfDeletedIndex",
                 "DDB-5/index-gone")
-            .edit("storage/TableOperations.java", "Catalog.reclaim(session, id, dropped, 0);", ""),
+            .edit("catalog/TableDdl.java", "Catalog.scheduleDrop(session, id, dropped, 0);", ""),
         Mutant.ofPostgres(
-                "a deferred table whose row stays",
+                "catalog row remains after a deferred drop",
                 DELETE + "staysDeletingUntilSnapshotEnds",
                 "DROP-6/goes-away")
             .edit("catalog/PendingDrops.java", "      Catalog.remove(session, table);\n", ""));

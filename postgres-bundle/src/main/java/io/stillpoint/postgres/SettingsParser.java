@@ -7,18 +7,19 @@ import io.stillpoint.support.config.SecretReference;
 import java.nio.file.Path;
 
 /**
- * Reads the settings of a file in {@code etc/}; defaults as {@link PostgresConfiguration} has them.
+ * Parses an instance's configuration file. The defaults must match {@link PostgresConfiguration}.
  */
-final class ConfiguredSettings {
-  private ConfiguredSettings() {}
+final class SettingsParser {
+  private SettingsParser() {}
 
   /**
-   * The settings of a configuration.
+   * Parses and validates the settings.
    *
-   * @param data the server's data folder; null if it has none
-   * @throws IllegalArgumentException naming the key, the value's problem and the allowed form
+   * @param dataFolder the server's data folder, which holds the epoch mark; may be null
+   * @throws IllegalArgumentException if a value is invalid; the message names the key and the
+   *     allowed values
    */
-  static Settings of(InstanceConfiguration values, Path data) {
+  static Settings parse(InstanceConfiguration values, Path dataFolder) {
     String instance = values.text("instance", "");
     Address address =
         new Address(
@@ -33,16 +34,19 @@ final class ConfiguredSettings {
     return new Settings(
         instance,
         address,
-        catalog(values, address),
+        parseCatalog(values, address),
         values.number("connections", 10),
         values.number("catalogConnections", 10),
         values.millis("controlPlaneDelay", InstanceSettings.DEFAULT_CONTROL_PLANE_DELAY),
         values.number("concurrency", InstanceSettings.DEFAULT_CONCURRENCY),
-        data == null ? null : data.resolve("data").resolve(instance + "-epoch"));
+        dataFolder == null ? null : dataFolder.resolve("data").resolve(instance + "-epoch"));
   }
 
-  /** The catalog's own database, as the data's where it is not said otherwise; null for none. */
-  private static Address catalog(InstanceConfiguration values, Address data) {
+  /**
+   * Returns the address of the catalog database, or null if there is none. Unset keys default to
+   * the data database's.
+   */
+  private static Address parseCatalog(InstanceConfiguration values, Address data) {
     String host = values.text("catalogHost", data.host());
     int port = values.number("catalogPort", data.port());
     String database = values.text("catalogDatabase", "");

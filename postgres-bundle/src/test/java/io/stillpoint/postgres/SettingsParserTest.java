@@ -19,9 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests parsing of settings from configuration files, where every value is a string. */
 @Tag("OPS-5")
-class ConfiguredSettingsTest {
+class SettingsParserTest {
   private static Settings settings(Map<String, ?> values) {
-    return ConfiguredSettings.of(new InstanceConfiguration(values), Path.of("server"));
+    return SettingsParser.parse(new InstanceConfiguration(values), Path.of("server"));
   }
 
   private static final Map<String, String> MINIMAL =
