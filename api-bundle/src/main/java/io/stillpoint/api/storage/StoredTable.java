@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A table as an instance's catalog has it.
+ * A table's record in an instance's catalog.
  *
- * @param revision grows with each {@link StorageEngine#alter} and when deletion begins, by any
- *     amount
- * @param spaces the numbers of the spaces that exist (io.stillpoint.api.storage.Spaces)
- * @param document the definition, opaque to the backend
+ * @param revision increases, by any amount, on each {@link StorageEngine#alter} and when deletion
+ *     starts
+ * @param spaces the numbers of the table's {@link Spaces}
+ * @param document the table definition, which the backend stores without parsing
  */
 public record StoredTable(
     TableId id,
