@@ -30,8 +30,9 @@
     <module>examples/cities</module>
     <module>itests/tck</module>
     <module>itests/vendor</module>
-    <module>itests/system</module>
     <module>itests/bench</module>
+    <!-- Last, because ArchitectureTest inspects the classes of all other modules. -->
+    <module>itests/system</module>
   </modules>
 
   <!-- The one version table. A module names no version of its own. -->
@@ -78,6 +79,7 @@
     <awssdk.version>2.57.8</awssdk.version>
     <pax.exam.version>4.14.0</pax.exam.version>
     <junit.version>5.13.4</junit.version>
+    <archunit.version>1.4.1</archunit.version>
     <jmh.version>1.37</jmh.version>
     <errorprone.version>2.42.0</errorprone.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
@@ -387,6 +389,11 @@
         <version>${awssdk.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.tngtech.archunit</groupId>
+        <artifactId>archunit</artifactId>
+        <version>${archunit.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>

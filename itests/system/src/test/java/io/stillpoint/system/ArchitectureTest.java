@@ -1,0 +1,127 @@
+package io.stillpoint.system;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.stillpoint.support.concurrent.Threads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Enforces the rules of docs/internals/architecture.md on the main classes of every module. */
+class ArchitectureTest {
+  private static final String PROJECT = "io.stillpoint.";
+  private static final String ENGINE = PROJECT + "engine.";
+
+  /** The engine's packages, from the top layer down. Each name includes its subpackages. */
+  private static final List<String> ENGINE_LAYERS =
+      List.of(
+          "dispatch admin",
+          "dynamodb",
+          "swap recovery lifecycle backfill snapshot",
+          "read write transfer job",
+          "catalog index",
+          "backend",
+          "expression model validation json request error memory settings");
+
+  private static JavaClasses main;
+
+  @BeforeAll
+  static void importMainClasses() throws IOException {
+    ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
+    try (Stream<Path> paths = Files.walk(Path.of(System.getProperty("stillpoint.root")), 3)) {
+      main =
+          new ClassFileImporter()
+              .importPaths(
+                  paths
+                      .filter(path -> path.endsWith("pom.xml"))
+                      .map(pom -> pom.resolveSibling("target/classes"))
+                      .toList());
+    }
+  }
+
+  @Test
+  void packagesAreFreeOfCycles() {
+    slices().matching(PROJECT + "(**)").should().beFreeOfCycles().check(main);
+  }
+
+  @Test
+  void everyEngineClassBelongsToALayer() {
+    classes()
+        .that()
+        .resideInAPackage(ENGINE + ".")
+        .should()
+        .resideInAnyPackage(packages(ENGINE, String.join(" ", ENGINE_LAYERS)))
+        .check(main);
+  }
+
+  @Test
+  void engineLayersDoNotDependOnHigherLayers() {
+    for (int layer = 1; layer < ENGINE_LAYERS.size(); layer++) {
+      String higher = String.join(" ", ENGINE_LAYERS.subList(0, layer));
+      noClasses()
+          .that()
+          .resideInAnyPackage(packages(ENGINE, ENGINE_LAYERS.get(layer)))
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(packages(ENGINE, higher))
+          .check(main);
+    }
+  }
+
+  @ParameterizedTest(name = "{0} may use {1}")
+  @CsvSource({
+    "api, api",
+    "format, api",
+    "support, api",
+    "sqlite, api support",
+    "postgres, api support",
+    "vendor, api support",
+    "tck, api support format",
+    "engine, api support format",
+    "plugins, api support engine.admin",
+    "http, api support engine.request",
+    "console, api support engine.admin plugins",
+    "launcher, support plugins"
+  })
+  void moduleUsesOnlyItsDeclaredDependencies(String module, String allowed) {
+    noClasses()
+        .that()
+        .resideInAnyPackage(packages(PROJECT, module))
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage(PROJECT + ".")
+                .and(resideOutsideOfPackages(packages(PROJECT, module + " " + allowed))))
+        .check(main);
+  }
+
+  @Test
+  void onlyTheThreadFactoryCreatesThreads() {
+    noClasses()
+        .that()
+        .doNotBelongToAnyOf(Threads.class)
+        .should()
+        .callConstructorWhere(
+            DescribedPredicate.describe(
+                "the target is Thread", call -> call.getTargetOwner().isEquivalentTo(Thread.class)))
+        .check(main);
+  }
+
+  private static String[] packages(String prefix, String names) {
+    return Arrays.stream(names.split(" ")).map(name -> prefix + name + "..").toArray(String[]::new);
+  }
+}
