@@ -1,8 +1,10 @@
 package io.stillpoint.engine.backend.guard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.backend.Limits;
+import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.NewTable;
@@ -34,13 +36,15 @@ class GuardedSnapshotsTest {
   /** Permits that are taken, by the engine or by others. */
   private int taken;
 
+  private TableStatus status = TableStatus.ACTIVE;
+
   private final SnapshotEngine snapshots =
       new GuardedSnapshots(
           proxy(
               SnapshotEngine.class,
               () -> {
                 taken++;
-                return proxy(TableSnapshot.class, GuardedSnapshotsTest::activeTable);
+                return proxy(TableSnapshot.class, this::storedTable);
               }),
           new BackendMonitor("theirs", misconduct -> told.add(misconduct.description())),
           () -> new Limits(1, 1, PERMITS, PERMITS - taken, 0, 0));
@@ -59,13 +63,20 @@ class GuardedSnapshotsTest {
             (proxy, method, arguments) -> behaviour.call()));
   }
 
-  private static StoredTable activeTable() {
+  @Test
+  @Tag("SNAP-6")
+  void rejectsTableThatIsBeingCreated() {
+    status = TableStatus.CREATING;
+    assertThrows(TableInUseException.class, () -> open(1));
+  }
+
+  private StoredTable storedTable() {
     TableDefinition table =
         new TableDefinition(
             TableId.random(),
             "a",
             "t",
-            TableStatus.ACTIVE,
+            status,
             Instant.EPOCH,
             new KeySchema(new KeyAttribute("pk", AttributeValue.Type.S), null),
             TableDefinition.PAY_PER_REQUEST,
