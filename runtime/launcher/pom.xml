@@ -10,7 +10,7 @@
 
   <artifactId>stillpoint-launcher</artifactId>
   <name>Stillpoint launcher</name>
-  <description>Lays out a data folder, starts the framework and its bundles, and talks to a running server</description>
+  <description>Starts the server, provides the shell client and assembles the distribution</description>
 
   <properties>
     <distribution>${project.build.directory}/stillpoint</distribution>
@@ -48,7 +48,11 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-    <!-- The shell on a terminal. Without the native library: its exec provider calls stty. -->
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
+    <!-- Line editing. JLine's exec provider calls stty, so its native library is not needed. -->
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-reader</artifactId>
@@ -64,7 +68,7 @@
       </exclusions>
     </dependency>
 
-    <!-- The bundles of the distribution. Nothing is compiled against them: the scope puts them before this module. -->
+    <!-- The shipped bundles. Test scope orders the build without adding them to the compile class path. -->
     <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.log</artifactId>
@@ -242,7 +246,7 @@
       </exclusions>
     </dependency>
 
-    <!-- The contract kit, for the shell's contract:run. -->
+    <!-- The TCK, for the shell's contract:run. -->
     <dependency>
       <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-tck</artifactId>
@@ -256,7 +260,7 @@
       </exclusions>
     </dependency>
 
-    <!-- Writes a database of a newer format. -->
+    <!-- Lets a test simulate a database with a newer format. -->
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
@@ -287,8 +291,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- A bundle's folder gives its start level: its first character. The launcher itself comes last, since
-               bin/stillpoint takes it as the sign of a whole distribution. -->
+          <!-- The first character of a bundle folder is its start level. Keep the launcher jar last: bin/stillpoint
+               treats its presence as proof of a complete build. -->
           <execution>
             <id>distribution</id>
             <phase>package</phase>
@@ -417,6 +421,11 @@
                 <artifactItem>
                   <groupId>ch.qos.logback</groupId>
                   <artifactId>logback-core</artifactId>
+                  <outputDirectory>${distribution}/lib</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>info.picocli</groupId>
+                  <artifactId>picocli</artifactId>
                   <outputDirectory>${distribution}/lib</outputDirectory>
                 </artifactItem>
                 <artifactItem>

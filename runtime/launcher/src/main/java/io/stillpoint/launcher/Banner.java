@@ -3,22 +3,28 @@ package io.stillpoint.launcher;
 import io.stillpoint.launcher.data.DataFolder;
 import java.nio.file.Path;
 
-/** What a server prints when it serves: where everything is, and what to type next. */
+/** Builds the startup message: the endpoint, the file locations and example commands. */
 final class Banner {
   private Banner() {}
 
+  /** Returns the product name and version. */
+  static String title() {
+    String version = Banner.class.getPackage().getImplementationVersion();
+    return "Stillpoint " + (version == null ? "unpackaged" : version);
+  }
+
   static String text(String address, DataFolder folder, Path log, String program) {
-    // Whole paths: the next terminal is in another folder.
-    String command = quoted(anywhere(program));
+    // Use absolute paths, so that the commands work from any directory.
+    String command = quoted(absoluteProgram(program));
     String data = " --data " + quoted(folder.root().toString());
-    String what =
-        folder.isTemporary() ? " (temporary; tables are in memory and go with the server)" : "";
+    String note =
+        folder.isTemporary() ? " (temporary; in-memory tables are lost when the server stops)" : "";
     return String.join(
         "\n",
-        "Stillpoint " + HelpText.version() + " serves DynamoDB requests.",
+        title() + " serves DynamoDB requests.",
         "",
         "  endpoint  " + address,
-        "  data      " + folder.root() + what,
+        "  data      " + folder.root() + note,
         "  log       " + log,
         "  shell     " + command + " shell" + data,
         "  stop      Ctrl-C, or " + command + " stop" + data,
@@ -31,8 +37,8 @@ final class Banner {
         "");
   }
 
-  /** A name without a folder is found on the PATH. */
-  private static String anywhere(String program) {
+  /** Makes a program path absolute. A bare name is left for the PATH lookup. */
+  private static String absoluteProgram(String program) {
     return program.contains("/")
         ? Path.of(program).toAbsolutePath().normalize().toString()
         : program;

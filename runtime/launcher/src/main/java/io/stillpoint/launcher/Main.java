@@ -1,36 +1,48 @@
 package io.stillpoint.launcher;
 
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.launcher.log.Terminal;
 import io.stillpoint.launcher.shell.ShellClient;
 import io.stillpoint.launcher.shell.StopCommand;
+import java.time.Duration;
 
-/** The entry point of every form of {@code bin/stillpoint}. */
+/** The Java entry point of {@code bin/stillpoint}, for the server and its clients. */
 public final class Main {
   private Main() {}
 
-  public static void main(String[] words) {
+  public static void main(String[] args) {
     int status;
     try {
-      status = run(CommandLine.parse(words));
+      status = run(Invocation.parse(args));
     } catch (LaunchException e) {
-      status = e.report();
+      Terminal terminal = new Terminal(System.out, System.err);
+      terminal.warn("stillpoint: " + e.getMessage());
+      terminal.flush(Duration.ofSeconds(1));
+      status = e.status().code();
     } catch (RuntimeException | Error e) {
-      // Threads of a server would keep the process alive, without its lock and log.
+      // Exit explicitly: server threads would keep the process alive without its lock and log.
       e.printStackTrace();
       status = ExitStatus.FAILED.code();
     }
     System.exit(status);
   }
 
-  private static int run(CommandLine line) throws LaunchException {
-    return switch (line.verb()) {
-      case HELP, VERSION -> {
-        HelpText.print(line.verb());
+  private static int run(Invocation invocation) throws LaunchException {
+    String program = System.getProperty("stillpoint.program", LauncherOptions.DEFAULT_PROGRAM);
+    return switch (invocation.verb()) {
+      case HELP -> {
+        System.out.print(LauncherOptions.helpText(program));
         yield ExitStatus.OK.code();
       }
-      case START -> new Server(line, HelpText.program()).run();
-      case STOP -> StopCommand.run(line.dataFolder(), System.out);
-      case SHELL -> ShellClient.interactive(line.dataFolder());
-      case EXEC -> ShellClient.exec(line.dataFolder(), line.command());
+      case VERSION -> {
+        System.out.println(Banner.title() + " on Java " + Runtime.version());
+        yield ExitStatus.OK.code();
+      }
+      case START -> new Server(invocation, program).run();
+      case STOP -> StopCommand.run(invocation.dataFolder(), System.out);
+      case SHELL -> ShellClient.interactive(invocation.dataFolder());
+      case EXEC -> ShellClient.exec(invocation.dataFolder(), invocation.command());
     };
   }
 }

@@ -2,7 +2,9 @@ package io.stillpoint.launcher;
 
 import io.stillpoint.launcher.data.DataFolder;
 import io.stillpoint.launcher.data.DefaultFiles;
-import io.stillpoint.launcher.framework.Bound;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.launcher.framework.Deadline;
 import io.stillpoint.launcher.framework.Distribution;
 import io.stillpoint.launcher.framework.NotReadyException;
 import io.stillpoint.launcher.framework.Readiness;
@@ -13,59 +15,63 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The life of a server in the foreground, from its command line to its exit status. */
+/**
+ * Runs a server in the foreground: locks the data folder, starts the OSGi framework, waits for
+ * readiness, and cleans up after shutdown.
+ */
 final class Server {
-  private static final Duration START_BOUND = Duration.ofSeconds(30);
-  private static final Duration STOP_BOUND = Duration.ofSeconds(20);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
-  /** How long an end waits for a terminal that takes nothing. */
-  private static final Duration TERMINAL_BOUND = Duration.ofSeconds(1);
+  /** How long shutdown waits for a blocked terminal. */
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
 
-  private final CommandLine line;
+  private final Invocation invocation;
   private final String program;
   private final Terminal terminal = new Terminal(System.out, System.err);
 
-  Server(CommandLine line, String program) {
-    this.line = line;
+  Server(Invocation invocation, String program) {
+    this.invocation = invocation;
     this.program = program;
   }
 
   /**
-   * Runs until the server is stopped.
+   * Runs until the server is stopped. After a signal, the process exits without this method
+   * returning.
    *
-   * @return the exit status, when the framework was stopped from inside (server:stop). A signal
-   *     ends the process without returning.
-   * @throws LaunchException if it does not get as far as serving
+   * @return the exit status after {@code server:stop}
+   * @throws LaunchException if startup fails
    */
   int run() throws LaunchException {
     Distribution distribution = Distribution.find();
     DataFolder folder =
-        line.inMemory() ? DataFolder.temporary() : DataFolder.open(line.dataFolder());
+        invocation.inMemory() ? DataFolder.temporary() : DataFolder.open(invocation.dataFolder());
     ServerLog log = ServerLog.start(folder.log(), terminal);
-    StopOnSignal onSignal = null;
+    ShutdownHook onSignal = null;
     try {
       String home = DefaultFiles.home(folder.etc());
-      ServerFramework framework = ServerFramework.create(distribution, folder, settings(folder));
-      onSignal = StopOnSignal.install(() -> end(framework, folder, log));
+      ServerFramework framework =
+          ServerFramework.create(distribution, folder, frameworkProperties(folder));
+      onSignal = ShutdownHook.install(() -> shutDown(framework, folder, log));
       try {
-        Bound bound = new Bound(START_BOUND);
-        framework.start(bound);
-        String address = Readiness.await(framework.context(), home, bound);
-        terminal.say(Banner.text(address, folder, log.file(), program));
+        Deadline deadline = new Deadline(START_TIMEOUT);
+        framework.start(deadline);
+        String address = Readiness.await(framework.context(), home, deadline);
+        terminal.info(Banner.text(address, folder, log.file(), program));
         log.openTerminal();
       } catch (LaunchException | RuntimeException e) {
-        // What fails while somebody stops it (server:stop) fails for that reason.
+        // Startup failures are expected if server:stop arrives during startup.
         if (!framework.isStopping()) {
-          framework.stop(STOP_BOUND);
+          framework.stop(STOP_TIMEOUT);
           throw e;
         }
       }
-      boolean stopped = framework.awaitStop(STOP_BOUND);
-      // A signal that stopped it has the last word.
+      boolean stopped = framework.awaitStop(STOP_TIMEOUT);
+      // If a signal caused the stop, its hook determines the exit status.
       onSignal.remove();
-      return status(stopped, log);
+      return exitStatus(stopped, log);
     } catch (LaunchException e) {
-      throw explained(e, folder, log);
+      throw withDiagnostics(e, folder, log);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LaunchException(ExitStatus.FAILED, "interrupted");
@@ -77,54 +83,57 @@ final class Server {
     }
   }
 
-  /** Adds where to read on, and what may be the cause where the sentence does not know it. */
-  private static LaunchException explained(LaunchException e, DataFolder folder, ServerLog log) {
-    StringBuilder sentence = new StringBuilder(e.getMessage());
-    if (sentence.charAt(sentence.length() - 1) != '.') {
-      sentence.append('.');
+  /** Appends the log location and, after a timeout, the first logged error. */
+  private static LaunchException withDiagnostics(
+      LaunchException e, DataFolder folder, ServerLog log) {
+    StringBuilder message = new StringBuilder(e.getMessage());
+    if (message.charAt(message.length() - 1) != '.') {
+      message.append('.');
     }
     if (e instanceof NotReadyException) {
-      log.firstError().ifPresent(error -> sentence.append(" The first error was: ").append(error));
+      log.firstError().ifPresent(error -> message.append(" The first error was: ").append(error));
     }
     if (!folder.isTemporary()) {
-      sentence.append(" Log: ").append(log.file());
+      message.append(" Log: ").append(log.file());
     }
-    return new LaunchException(e.status(), sentence.toString());
+    return new LaunchException(e.status(), message.toString());
   }
 
-  private Map<String, String> settings(DataFolder folder) {
-    // Unpacked native libraries: the temporary folder may be mounted noexec, and files there would
-    // outlive a process that is killed. A property of the process, since sqlite-jdbc reads it so.
+  private Map<String, String> frameworkProperties(DataFolder folder) {
+    // sqlite-jdbc unpacks its native library here. The system's temporary folder may be mounted
+    // noexec, and files there would be left behind after a kill.
     System.setProperty("org.sqlite.tmpdir", folder.cache().toString());
     Map<String, String> settings = new HashMap<>();
-    line.port().ifPresent(port -> settings.put("stillpoint.http.port", Integer.toString(port)));
-    line.host().ifPresent(host -> settings.put("stillpoint.http.host", host));
+    invocation
+        .port()
+        .ifPresent(port -> settings.put("stillpoint.http.port", Integer.toString(port)));
+    invocation.host().ifPresent(host -> settings.put("stillpoint.http.host", host));
     return settings;
   }
 
-  /** On SIGTERM, SIGINT or SIGHUP. Returns the status with which the process shall end. */
-  private int end(ServerFramework framework, DataFolder folder, ServerLog log) {
-    terminal.say("Stopping: new requests are refused, those in flight are finished.");
-    // Before what bundles print.
-    terminal.flush(TERMINAL_BOUND);
-    boolean stopped = framework.stop(STOP_BOUND);
+  /** Handles SIGTERM, SIGINT or SIGHUP and returns the exit status. */
+  private int shutDown(ServerFramework framework, DataFolder folder, ServerLog log) {
+    terminal.info("Stopping: rejecting new requests and finishing those in flight.");
+    // Print this before any output from stopping bundles.
+    terminal.flush(FLUSH_TIMEOUT);
+    boolean stopped = framework.stop(STOP_TIMEOUT);
     if (stopped) {
-      terminal.say("Stopped.");
+      terminal.info("Stopped.");
     }
-    int status = status(stopped, log);
+    int status = exitStatus(stopped, log);
     close(folder, log);
     return status;
   }
 
-  /** The status with which a server ends that was told to stop; says so if not all of it did. */
-  private int status(boolean stopped, ServerLog log) {
+  /** Returns the exit status of a requested shutdown, and warns if the shutdown timed out. */
+  private int exitStatus(boolean stopped, ServerLog log) {
     if (stopped) {
       return ExitStatus.OK.code();
     }
     terminal.warn(
-        "stillpoint: not everything stopped within "
-            + STOP_BOUND.toSeconds()
-            + " s; ended anyway. Log: "
+        "stillpoint: shutdown did not finish within "
+            + STOP_TIMEOUT.toSeconds()
+            + " s; exiting anyway. Log: "
             + log.file());
     return ExitStatus.FAILED.code();
   }
@@ -132,6 +141,6 @@ final class Server {
   private void close(DataFolder folder, ServerLog log) {
     log.stop();
     folder.close();
-    terminal.flush(TERMINAL_BOUND);
+    terminal.flush(FLUSH_TIMEOUT);
   }
 }

@@ -1,2 +1,2 @@
-/** The command line: what {@code bin/stillpoint} hands to Java, and how it ends. */
+/** Parses the command line of {@code bin/stillpoint} and runs the server or a client. */
 package io.stillpoint.launcher;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.SQLiteDataSource;
 
-/** The distribution as it is built, with its real home and endpoint. */
+/** Tests the built distribution with a real home instance and endpoint. */
 class BuiltServerIT {
   private static final Duration START_GOAL = Duration.ofMillis(2_500);
   private static final int ATTEMPTS = 3;
@@ -57,17 +57,17 @@ class BuiltServerIT {
     stillpoint.close();
   }
 
-  private StillpointProcess ended(int status, String... words) throws Exception {
-    StillpointProcess process = stillpoint.start(words);
+  private StillpointProcess runExpecting(int status, String... args) throws Exception {
+    StillpointProcess process = stillpoint.start(args);
     assertEquals(status, process.awaitExit(), process::transcript);
     return process;
   }
 
-  private void refused(int status, String sentence, String... words) throws Exception {
-    StillpointProcess process = ended(status, words);
-    assertEquals(List.of(), process.out(), "prints nothing but the one line");
+  private void assertStartFails(int status, String message, String... args) throws Exception {
+    StillpointProcess process = runExpecting(status, args);
+    assertEquals(List.of(), process.out(), "standard output");
     assertEquals(1, process.err().size(), process::transcript);
-    assertTrue(process.err().get(0).contains(sentence), process::transcript);
+    assertTrue(process.err().get(0).contains(message), process::transcript);
   }
 
   private Path databaseOfAStoppedServer() throws Exception {
@@ -82,12 +82,12 @@ class BuiltServerIT {
   @Test
   @Tag("OPS-2")
   @Tag("OPS-8")
-  void a_table_outlives_its_server() throws Exception {
+  void keepsTablesAcrossRestart() throws Exception {
     StillpointProcess first = stillpoint.serve("--data", "d", "--port", "0");
     request(endpoint(first), "CreateTable", MUSIC);
-    StillpointProcess tables = ended(0, "table:list", "--data", "d");
+    StillpointProcess tables = runExpecting(0, "table:list", "--data", "d");
     assertTrue(tables.out().get(1).startsWith("Music  local "), tables::transcript);
-    StillpointProcess backends = ended(0, "backend:list", "--data", "d");
+    StillpointProcess backends = runExpecting(0, "backend:list", "--data", "d");
     assertTrue(backends.out().get(1).matches("local +sqlite +SERVING .*"), backends::transcript);
     first.terminate();
     assertEquals(0, first.awaitExit(), first::transcript);
@@ -98,13 +98,14 @@ class BuiltServerIT {
     StillpointProcess second = stillpoint.serve("--data", "d", "--port", "0");
 
     assertEquals("{\"TableNames\":[\"Music\"]}", request(endpoint(second), "ListTables", "{}"));
-    StillpointProcess described = ended(0, "table:describe", "Music", "--json", "--data", "d");
+    StillpointProcess described =
+        runExpecting(0, "table:describe", "Music", "--json", "--data", "d");
     assertTrue(described.out().get(0).contains("\"TableName\":\"Music\""), described::transcript);
   }
 
   @Test
   @Tag("OPS-8")
-  void an_export_under_way_ends_with_the_server_and_leaves_no_file() throws Exception {
+  void deletesPartialExportOnShutdown() throws Exception {
     StillpointProcess server = stillpoint.serve("--data", "d", "--port", "0");
     String endpoint = endpoint(server);
     request(endpoint, "CreateTable", MUSIC);
@@ -118,16 +119,16 @@ class BuiltServerIT {
     }
     Path exports = Files.createDirectory(folder.toRealPath().resolve("exports"));
     String file = exports.resolve("music.jsonl").toString();
-    // An item a second: it does not end by itself before the server does.
+    // At one item per second, the export outlasts the server.
     StillpointProcess export =
         stillpoint.start("snapshot:export", "Music", file, "--rate", "1", "--data", "d");
     stillpoint.awaitShown("d", "snapshot:list", file);
-    assertEquals(1, filesIn(exports), "a part of it is there");
+    assertEquals(1, filesIn(exports), "partial files during the export");
 
     server.terminate();
 
     assertEquals(0, server.awaitExit(), server::transcript);
-    assertEquals(0, filesIn(exports), "an export that did not end leaves no file");
+    assertEquals(0, filesIn(exports), "files after the aborted export");
     assertNotEquals(0, export.awaitExit(), export::transcript);
   }
 
@@ -139,7 +140,7 @@ class BuiltServerIT {
 
   @Test
   @Tag("OPS-2")
-  void a_server_in_memory_serves_too() throws Exception {
+  void servesInMemory() throws Exception {
     StillpointProcess server = stillpoint.serve("--in-memory", "--port", "0");
 
     request(endpoint(server), "CreateTable", MUSIC);
@@ -147,23 +148,23 @@ class BuiltServerIT {
     assertEquals("{\"TableNames\":[\"Music\"]}", request(endpoint(server), "ListTables", "{}"));
   }
 
-  /** Two collectors would be one too many for a client. */
+  /** A client selects its own garbage collector and would fail to start with a second one. */
   @Test
   @Tag("OPS-2")
-  void the_servers_java_options_are_not_its_clients() throws Exception {
+  void appliesJavaOptionsOnlyToServer() throws Exception {
     stillpoint.environment("STILLPOINT_JAVA_OPTS", "-XX:+UseG1GC -Xmx300m");
     StillpointProcess server = stillpoint.serve("--data", "d", "--port", "0");
 
-    ended(0, "table:list", "--data", "d");
-    ended(0, "stop", "--data", "d");
+    runExpecting(0, "table:list", "--data", "d");
+    runExpecting(0, "stop", "--data", "d");
 
     assertEquals(0, server.awaitExit(), server::transcript);
   }
 
-  /** Its standard error is a pipe that is full and that nobody reads. */
+  /** Standard error is a full pipe with no reader. */
   @Test
   @Tag("OPS-8")
-  void a_terminal_that_takes_nothing_does_not_hold_up_a_stop() throws Exception {
+  void stopsWhileTerminalIsBlocked() throws Exception {
     Path etc = Files.createDirectories(folder.resolve("d/etc"));
     Files.writeString(etc.resolve("io.stillpoint.sqlite-a.cfg"), "instance=local\nmemory=true\n");
     Files.writeString(etc.resolve("io.stillpoint.http.cfg"), "prot=8000\n");
@@ -176,56 +177,56 @@ class BuiltServerIT {
     server.awaitLine("serves DynamoDB requests");
     assertTrue(
         Files.readString(folder.resolve("d/log/stillpoint.log")).contains(" WARN "),
-        "there is something to say");
+        "a warning must be pending");
 
-    ended(0, "server:stop", "--data", "d");
+    runExpecting(0, "server:stop", "--data", "d");
 
     assertEquals(0, server.awaitExit(), server::transcript);
   }
 
   @Test
   @Tag("OPS-8")
-  void a_run_of_the_contract_ends_with_its_server() throws Exception {
+  void stopsTckProcessOnShutdown() throws Exception {
     StillpointProcess server = stillpoint.serve("--data", "d", "--port", "0");
     StillpointProcess run =
         stillpoint.start("contract:run", folder.resolve("contract").toString(), "--data", "d");
     run.awaitError("COORD-");
-    List<ProcessHandle> kit = server.process().children().toList();
-    assertEquals(1, kit.size(), run::transcript);
+    List<ProcessHandle> tck = server.process().children().toList();
+    assertEquals(1, tck.size(), run::transcript);
 
-    ended(0, "stop", "--data", "d");
+    runExpecting(0, "stop", "--data", "d");
 
-    kit.get(0).onExit().get(30, TimeUnit.SECONDS);
+    tck.get(0).onExit().get(30, TimeUnit.SECONDS);
   }
 
   @Test
   @Tag("OPS-2")
-  void a_port_in_use_is_one_line() throws Exception {
+  void reportsPortInUse() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String port = Integer.toString(taken.getLocalPort());
 
-      refused(5, "ort " + port, "--data", "d", "--port", port);
+      assertStartFails(5, "ort " + port, "--data", "d", "--port", port);
     }
   }
 
   @Test
   @Tag("OPS-2")
-  void a_corrupt_database_is_one_line() throws Exception {
+  void reportsCorruptDatabase() throws Exception {
     Path database = databaseOfAStoppedServer();
     byte[] garbage = new byte[64 * 1024];
     Arrays.fill(garbage, (byte) 'x');
     Files.write(database, garbage);
-    // With it SQLite would restore the pages that were just destroyed.
+    // SQLite would otherwise recover the corrupted pages from the WAL.
     Files.deleteIfExists(database.resolveSibling("local.db-wal"));
     Files.deleteIfExists(database.resolveSibling("local.db-shm"));
 
-    refused(6, "the home instance 'local' does not serve: ", "--data", "d", "--port", "0");
+    assertStartFails(6, "the home instance 'local' has failed: ", "--data", "d", "--port", "0");
   }
 
   @Test
   @Tag("OPS-2")
   @Tag("RT-12")
-  void a_newer_format_is_one_line() throws Exception {
+  void reportsNewerDatabaseFormat() throws Exception {
     Path database = databaseOfAStoppedServer();
     SQLiteDataSource source = new SQLiteDataSource();
     source.setUrl("jdbc:sqlite:" + database);
@@ -234,7 +235,7 @@ class BuiltServerIT {
       statement.executeUpdate("INSERT INTO migrations VALUES (9999, datetime('now'))");
     }
 
-    refused(
+    assertStartFails(
         6,
         " has format 9999; this version of Stillpoint reads up to format ",
         "--data",
@@ -245,11 +246,11 @@ class BuiltServerIT {
 
   @Test
   @Tag("RT-10")
-  void a_request_is_served_soon_after_the_command() throws Exception {
+  void servesFirstRequestWithinStartupGoal() throws Exception {
     var system = ManagementFactory.getOperatingSystemMXBean();
     assumeTrue(
         system.getSystemLoadAverage() < system.getAvailableProcessors(),
-        "a machine that is busy with other work cannot say how fast a start is");
+        "the machine is too busy to measure startup time");
     Duration best = Duration.ofDays(1);
     for (int i = 0; i < ATTEMPTS; i++) {
       long start = System.nanoTime();

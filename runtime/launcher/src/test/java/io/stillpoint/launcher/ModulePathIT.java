@@ -22,9 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * API, engine and SQLite backend as modules, without OSGi: the distribution's own jars on the
- * module path, the libraries that travel inside the bundles beside them, and a module that requires
- * three by name (src/test/resources/module-path).
+ * Runs the API, engine and SQLite jars as Java modules without OSGi. The client module is in
+ * src/test/resources/module-path.
  */
 @Tag("RT-9")
 @Timeout(120)
@@ -37,7 +36,7 @@ class ModulePathIT {
   }
 
   @Test
-  void theJarsWorkAsModules() throws Exception {
+  void runsOnModulePath() throws Exception {
     Path modules = Files.createDirectory(folder.resolve("modules"));
     for (String bundle :
         List.of(
@@ -48,10 +47,10 @@ class ModulePathIT {
       Path jar = bundle(bundle + ".jar");
       Files.copy(jar, modules.resolve(jar.getFileName().toString()));
     }
-    takeOut("3-engine/stillpoint-engine.jar", "jackson-core.jar", modules);
-    takeOut("3-engine/stillpoint-engine.jar", "caffeine.jar", modules);
-    takeOut("2-storage/stillpoint-sqlite.jar", "sqlite-jdbc.jar", modules);
-    takeOut("2-storage/stillpoint-sqlite.jar", "backend-support.jar", modules);
+    extractNestedJar("3-engine/stillpoint-engine.jar", "jackson-core.jar", modules);
+    extractNestedJar("3-engine/stillpoint-engine.jar", "caffeine.jar", modules);
+    extractNestedJar("2-storage/stillpoint-sqlite.jar", "sqlite-jdbc.jar", modules);
+    extractNestedJar("2-storage/stillpoint-sqlite.jar", "backend-support.jar", modules);
     Path logging = distribution.resolve("lib/slf4j-api.jar");
     Files.copy(logging, modules.resolve("slf4j-api.jar"));
 
@@ -61,7 +60,7 @@ class ModulePathIT {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--module-path",
                 modules + File.pathSeparator + program,
-                // Automatic modules name no others: the libraries are asked for here.
+                // Automatic modules declare no dependencies, so add the libraries explicitly.
                 "--add-modules",
                 "ALL-MODULE-PATH",
                 "--module",
@@ -71,12 +70,12 @@ class ModulePathIT {
             .redirectOutput(folder.resolve("out").toFile())
             .start();
     try {
-      assertTrue(process.waitFor(60, TimeUnit.SECONDS), "it ends within 60 s");
+      assertTrue(process.waitFor(60, TimeUnit.SECONDS), "the program timed out");
     } finally {
       process.destroyForcibly();
     }
-    String said = Files.readString(folder.resolve("out"));
-    assertEquals(0, process.exitValue(), said);
+    String output = Files.readString(folder.resolve("out"));
+    assertEquals(0, process.exitValue(), output);
     for (String expected :
         List.of(
             "module io.stillpoint.api",
@@ -84,7 +83,7 @@ class ModulePathIT {
             "module io.stillpoint.sqlite",
             "\"Year\":{\"N\":\"1965\"}",
             "snapshot Music")) {
-      assertTrue(said.contains(expected), () -> "no '" + expected + "' in " + said);
+      assertTrue(output.contains(expected), () -> "no '" + expected + "' in " + output);
     }
   }
 
@@ -92,8 +91,8 @@ class ModulePathIT {
     return distribution.resolve("bundles").resolve(name);
   }
 
-  /** A bundle's nested jar is for OSGi only: here it has to be beside it. */
-  private void takeOut(String bundle, String nested, Path modules) throws Exception {
+  /** Extracts an embedded library, since the module system does not read nested jars. */
+  private void extractNestedJar(String bundle, String nested, Path modules) throws Exception {
     try (FileSystem jar = FileSystems.newFileSystem(bundle(bundle));
         InputStream in = Files.newInputStream(jar.getPath("lib", nested))) {
       Files.copy(in, modules.resolve(nested));

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.launcher.testing.Installation;
-import io.stillpoint.launcher.testing.OtherVersion;
+import io.stillpoint.launcher.testing.ModifiedSqliteJar;
 import io.stillpoint.launcher.testing.StillpointProcess;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bundles that an operator changes in the built server, and what its next start makes of them. */
+/** Tests bundle changes in the built server and their effect on the next start. */
 @Tag("RT-3")
 @Tag("RT-8")
 class PluginsIT {
@@ -36,7 +36,7 @@ class PluginsIT {
   @BeforeEach
   void install() throws Exception {
     stillpoint = Installation.built(folder);
-    jar = OtherVersion.write(folder.toRealPath().resolve("sqlite-0.1.7.jar"), "0.1.7");
+    jar = ModifiedSqliteJar.write(folder.toRealPath().resolve("sqlite-0.1.7.jar"), "0.1.7");
   }
 
   @AfterEach
@@ -44,7 +44,7 @@ class PluginsIT {
     stillpoint.close();
   }
 
-  /** Runs lines in one session, whose status is the last one's. */
+  /** Runs commands in one session and checks the last exit status. */
   private StillpointProcess shell(int status, String... lines) throws Exception {
     StillpointProcess shell = stillpoint.start("shell", "--data", "d");
     try (OutputStream in = shell.process().getOutputStream()) {
@@ -67,14 +67,14 @@ class PluginsIT {
   }
 
   @Test
-  void an_update_is_still_there_after_a_restart() throws Exception {
+  void keepsUpdateAcrossRestart() throws Exception {
     serve();
     StillpointProcess updated = shell(0, "backend:update " + jar, "backend:info local");
     assertShows(updated, "Updated io\\.stillpoint\\.sqlite .* to 0\\.1\\.7\\. Serving: local\\.");
     assertShows(updated, "Bundle: +io\\.stillpoint\\.sqlite 0\\.1\\.7");
     StillpointProcess again = shell(1, "backend:update sqlite");
     assertEquals(
-        SQLITE + " 0.1.7 runs already, of the same content. Nothing was changed.",
+        SQLITE + " 0.1.7 is already installed with identical content. Nothing was changed.",
         again.err().get(0));
     assertTrue(
         Files.readAllLines(folder.resolve("d/log/stillpoint.log")).stream()
@@ -91,19 +91,19 @@ class PluginsIT {
   }
 
   @Test
-  void a_pinned_server_takes_the_listed_jar_and_none_that_was_changed() throws Exception {
+  void acceptsOnlyPinnedJars() throws Exception {
     serve();
     Path settings = folder.resolve("d/etc/stillpoint.cfg");
     Files.writeString(settings, "\ntrust=pinned\n", StandardOpenOption.APPEND);
     String sha256 =
         HexFormat.of()
             .formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar)));
-    String refused = shell(1, "backend:update " + jar).err().get(0);
+    String rejection = shell(1, "backend:update " + jar).err().get(0);
     assertTrue(
-        refused.startsWith(
+        rejection.startsWith(
                 jar + " (" + SQLITE + " 0.1.7) is not among the jars that etc/stillpoint.cfg lists")
-            && refused.contains("its SHA-256 is " + sha256),
-        refused);
+            && rejection.contains("its SHA-256 is " + sha256),
+        rejection);
     Path unlisted = Files.copy(jar, folder.resolve("d/deploy/unlisted.jar"));
     StillpointProcess dropped =
         stillpoint.awaitShown("d", "backend:quarantine", unlisted.getFileName().toString());
@@ -116,13 +116,13 @@ class PluginsIT {
     stop();
 
     Path deployed = folder.resolve("d/deploy/" + SQLITE + ".jar");
-    OtherVersion.write(deployed, "0.1.8");
+    ModifiedSqliteJar.write(deployed, "0.1.8");
     StillpointProcess changed = stillpoint.start("--data", "d", "--port", "0");
     assertEquals(1, changed.awaitExit(), changed::transcript);
     assertTrue(
         changed.err().get(0).contains(deployed + " (" + SQLITE + " 0.1.8) is not among")
             && changed.err().get(0).contains("the jar was changed")
-            && changed.err().get(0).contains("The server does not start while it lies in"),
+            && changed.err().get(0).contains("The server cannot start while the jar is in"),
         changed::transcript);
 
     Files.delete(deployed);
@@ -134,23 +134,23 @@ class PluginsIT {
     assertTrue(two.err().get(0).contains("b.jar and a.jar are both the bundle"), two::transcript);
   }
 
-  /** As an upgrade of the distribution does it, under a server that runs. */
+  /** Simulates upgrading the distribution while the server is running. */
   @Test
-  void a_jar_that_is_replaced_in_the_distribution_runs_from_there() throws Exception {
+  void updatesShippedJarInPlace() throws Exception {
     stillpoint = Installation.copied(folder);
-    Path place =
+    Path shippedJar =
         folder.toRealPath().resolve("installation/bundles/2-storage/stillpoint-sqlite.jar");
     serve();
-    OtherVersion.write(
-        place, Map.of("Bundle-Version", "0.1.6", "Bundle-Activator", "com.example.Missing"));
+    ModifiedSqliteJar.write(
+        shippedJar, Map.of("Bundle-Version", "0.1.6", "Bundle-Activator", "com.example.Missing"));
     String broken = shell(1, "backend:update sqlite").err().get(0);
     assertTrue(
-        broken.startsWith(SQLITE + " 0.1.6 was not taken. The new bundle does not start")
+        broken.startsWith(SQLITE + " 0.1.6 was rejected. The new bundle failed to start")
             && broken.endsWith(
-                " serves again. The next start would run what lies in " + place + "."),
+                " is serving again. The next server start would still load " + shippedJar + "."),
         broken);
     for (String version : List.of("0.1.7", "0.1.8")) {
-      OtherVersion.write(place, version);
+      ModifiedSqliteJar.write(shippedJar, version);
       StillpointProcess updated = shell(0, "backend:update sqlite", "backend:info local");
       assertShows(updated, "Bundle: +io\\.stillpoint\\.sqlite " + version.replace(".", "\\."));
       assertFalse(Files.exists(folder.resolve("d/deploy/" + SQLITE + ".jar")));

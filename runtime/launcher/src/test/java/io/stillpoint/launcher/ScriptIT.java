@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What bin/stillpoint does before Java runs: finding Java, and the first build. */
+/** Tests how bin/stillpoint finds Java and runs the first build. */
 @Tag("OPS-2")
 class ScriptIT {
   @TempDir Path folder;
@@ -41,47 +41,47 @@ class ScriptIT {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
-  private void refused(StillpointProcess process, int status, String sentence) throws Exception {
+  private void assertFails(StillpointProcess process, int status, String message) throws Exception {
     assertEquals(status, process.awaitExit(), process::transcript);
-    assertEquals(List.of("stillpoint: " + sentence), process.err());
+    assertEquals(List.of("stillpoint: " + message), process.err());
   }
 
   @Test
-  void an_old_java_is_told_by_its_release_file() throws Exception {
+  void detectsOldJavaFromReleaseFile() throws Exception {
     Path java = folder.resolve("java11");
     program(java.resolve("bin/java"), "echo 'started the old Java' >&2", "exit 9");
     Files.writeString(java.resolve("release"), "IMPLEMENTOR=\"X\"\nJAVA_VERSION=\"11.0.22\"\n");
     stillpoint.environment("JAVA_HOME", java.toString());
 
-    refused(
+    assertFails(
         stillpoint.start("--data", "d"),
         2,
         "Java 11 found; Stillpoint needs 17 or newer. Set JAVA_HOME.");
   }
 
   @Test
-  void an_old_java_without_a_release_file_is_asked() throws Exception {
+  void detectsOldJavaFromVersionOutput() throws Exception {
     Path java = folder.resolve("java8");
     program(java.resolve("bin/java"), "echo 'openjdk version \"1.8.0_402\"' >&2");
     stillpoint.environment("JAVA_HOME", java.toString());
 
-    refused(
+    assertFails(
         stillpoint.start("--data", "d"),
         2,
         "Java 8 found; Stillpoint needs 17 or newer. Set JAVA_HOME.");
   }
 
   @Test
-  void a_java_home_without_java() throws Exception {
+  void rejectsJavaHomeWithoutJava() throws Exception {
     stillpoint.environment("JAVA_HOME", tools.toString());
 
-    refused(
+    assertFails(
         stillpoint.start("--data", "d"),
         2,
         "JAVA_HOME is " + tools + ", which has no bin/java. Stillpoint needs Java 17 or newer.");
   }
 
-  /** A project that has not been built, with a Maven of the test's making. */
+  /** Creates an unbuilt project whose mvn is the given shell script. */
   private Path cloneWith(String... mvn) throws Exception {
     Path clone = folder.toRealPath().resolve("clone");
     Files.createDirectories(clone.resolve("bin"));
@@ -92,7 +92,7 @@ class ScriptIT {
   }
 
   @Test
-  void the_first_use_builds_and_says_what() throws Exception {
+  void buildsOnFirstUse() throws Exception {
     Path built = Path.of(System.getProperty("stillpoint.distribution"));
     Path clone =
         cloneWith(
@@ -117,7 +117,7 @@ class ScriptIT {
   }
 
   @Test
-  void help_and_wrong_words_need_no_build() throws Exception {
+  void printsHelpAndUsageErrorsWithoutBuilding() throws Exception {
     Path clone = cloneWith("exit 1");
     Path sources = stillpoint.script().resolve("../../runtime/launcher/src").normalize();
     Files.createDirectories(clone.resolve("runtime/launcher"));
@@ -132,10 +132,10 @@ class ScriptIT {
     StillpointProcess version = stillpoint.run(List.of(script, "--version"));
     assertEquals(0, version.awaitExit(), version::transcript);
     assertTrue(version.out().get(0).startsWith("Stillpoint 7.8 on Java "), version::transcript);
-    refused(
+    assertFails(
         stillpoint.run(List.of(script, "--prot", "1")),
         2,
-        "Unknown option --prot. --help explains the command line.");
+        "Unknown option: '--prot'. See --help for usage.");
 
     StillpointProcess start = stillpoint.run(List.of(script));
     assertEquals(1, start.awaitExit(), start::transcript);
@@ -143,7 +143,7 @@ class ScriptIT {
   }
 
   @Test
-  void a_second_terminal_does_not_build_beside_the_first() throws Exception {
+  void rejectsConcurrentBuild() throws Exception {
     Path clone = cloneWith("\"$ASKED\" table:list; echo \"[ERROR] status $?\"; exit 1");
     Path script = clone.resolve("bin/stillpoint");
     stillpoint.environment("ASKED", script.toString());
@@ -154,7 +154,7 @@ class ScriptIT {
     Path log = clone.resolve("target/first-build.log");
     assertEquals(
         List.of(
-            "stillpoint: another terminal is building the server; run this again when it has ended"
+            "stillpoint: another process is building the server; retry when it has finished"
                 + " (log: "
                 + log
                 + ")",
@@ -163,7 +163,7 @@ class ScriptIT {
   }
 
   @Test
-  void a_build_that_fails_names_its_log() throws Exception {
+  void reportsLogOfFailedBuild() throws Exception {
     Path clone = cloneWith("echo '[ERROR] no network'", "exit 1");
 
     StillpointProcess first =
@@ -172,7 +172,7 @@ class ScriptIT {
     assertEquals(1, first.awaitExit(), first::transcript);
     Path log = clone.resolve("target/first-build.log");
     assertEquals(
-        List.of("[ERROR] no network", "stillpoint: the build failed; the whole log is " + log),
+        List.of("[ERROR] no network", "stillpoint: the build failed; see " + log),
         first.err().subList(1, 3));
     assertTrue(Files.readString(log).contains("no network"));
   }

@@ -21,12 +21,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The directory's rules about services: names, versions, states, departures. */
+/** Tests service registration, leasing, admission and draining. */
 @Tag("RT-1")
 class BackendDirectoryTest {
   private final BackendDirectory directory = new BackendDirectory(true);
 
-  /** A storage service of which the directory only ever calls {@code abort}. */
+  /** A stub storage service that records {@code abort}. */
   private static final class Storage {
     final CountDownLatch aborted = new CountDownLatch(1);
     final StorageEngine service =
@@ -47,7 +47,7 @@ class BackendDirectoryTest {
   }
 
   @Test
-  void lendsTheServiceOfAnInstance() {
+  void leasesRegisteredService() {
     Storage storage = new Storage();
     directory.services().addStorage(storage.service, properties("local"));
     try (Lease<StorageEngine> lease = directory.lease("local")) {
@@ -57,7 +57,7 @@ class BackendDirectoryTest {
   }
 
   @Test
-  void saysWhyAnInstanceCannotBeCalled() {
+  void reportsWhyInstanceIsUnavailable() {
     assertUnavailable("No backend instance 'pg' is running.", "pg");
 
     Map<String, Object> properties = properties("pg");
@@ -80,20 +80,20 @@ class BackendDirectoryTest {
 
   @Test
   @Tag("VEND-2")
-  void saysThatABackendWithoutACoordinationStoreCannotBeHome() {
+  void rejectsHomeWithoutCoordinationStore() {
     directory.services().addStorage(new Storage().service, properties("mem"));
-    ServiceException refusal =
+    ServiceException error =
         assertThrows(ServiceException.class, () -> directory.leaseCoordination("mem"));
-    assertEquals(ErrorType.SERVICE_UNAVAILABLE, refusal.type());
+    assertEquals(ErrorType.SERVICE_UNAVAILABLE, error.type());
     assertEquals(
-        "The backend instance 'mem' has no coordination store, so it cannot be the home instance;"
-            + " name another one as home= in etc/stillpoint.cfg. The request was not applied; send"
-            + " it again.",
-        refusal.getMessage());
+        "The backend instance 'mem' has no coordination store, so it cannot be the home"
+            + " instance; set home= in etc/stillpoint.cfg to another instance. The request "
+            + "was not applied; send it again.",
+        error.getMessage());
   }
 
   @Test
-  void takesOneServiceOfANameAndTheNextWhenItIsGone() throws InterruptedException {
+  void promotesDuplicateAfterFirstIsRemoved() throws InterruptedException {
     Storage first = new Storage();
     Storage second = new Storage();
     directory.services().addStorage(first.service, properties("local"));
@@ -105,8 +105,8 @@ class BackendDirectoryTest {
     assertEquals(2, states.size());
     assertEquals("", states.get(0).problem());
     assertEquals(
-        "A second StorageEngine calls itself instance 'local' and is not used while the first is"
-            + " there; give one of them another name.",
+        "A second StorageEngine registered as instance 'local' and is ignored while the"
+            + " first is registered; rename one of them.",
         states.get(1).problem());
 
     directory.services().removeStorage(first.service);
@@ -119,13 +119,13 @@ class BackendDirectoryTest {
 
   @Test
   @Tag("RT-7")
-  void refusesAnotherContractAndNamesBothVersions() {
+  void rejectsOtherContractVersion() {
     Map<String, Object> properties = properties("old");
     properties.put(BackendProperties.CONTRACT, "0.7");
     directory.services().addStorage(new Storage().service, properties);
     assertUnavailable(
-        "The backend 'test' of the instance 'old' was built for storage contract 0.7, this server"
-            + " speaks "
+        "The backend 'test' of the instance 'old' was built for storage contract 0.7, "
+            + "but this server implements "
             + BackendProperties.CONTRACT_VERSION
             + "; install a bundle built for "
             + BackendProperties.CONTRACT_VERSION
@@ -133,31 +133,30 @@ class BackendDirectoryTest {
         "old");
     assertTrue(directory.instances().get(0).rejected());
 
-    // And does not keep the name from one that fits.
-    Storage fitting = new Storage();
-    directory.services().addStorage(fitting.service, properties("old"));
+    // The rejected service does not reserve the name.
+    Storage compatible = new Storage();
+    directory.services().addStorage(compatible.service, properties("old"));
     try (Lease<StorageEngine> lease = directory.lease("old")) {
-      assertEquals(fitting.service.toString(), lease.service().toString());
+      assertEquals(compatible.service.toString(), lease.service().toString());
     }
   }
 
   @Test
-  void waitsForCallsBeforeItAborts() throws InterruptedException {
+  void drainsBeforeAborting() throws InterruptedException {
     Storage storage = new Storage();
     directory.services().addStorage(storage.service, properties("local"));
     Lease<StorageEngine> call = directory.lease("local");
 
-    // Returns although a call is inside: this is a bundle's callback.
+    // Must not wait for the open lease, since it runs in an OSGi callback.
     directory.services().removeStorage(storage.service);
     assertUnavailable("No backend instance 'local' is running.", "local");
-    assertFalse(
-        storage.aborted.await(100, TimeUnit.MILLISECONDS), "aborted while a call was inside");
+    assertFalse(storage.aborted.await(100, TimeUnit.MILLISECONDS), "aborted with a call in flight");
     call.close();
     assertTrue(storage.aborted.await(4, TimeUnit.SECONDS), "waited for abort after the last call");
   }
 
   @Test
-  void abortsCallsThatStayTooLong() throws InterruptedException {
+  void abortsAfterGracePeriod() throws InterruptedException {
     Storage storage = new Storage();
     directory.services().addStorage(storage.service, properties("local"));
     Lease<StorageEngine> stuck = directory.lease("local");
@@ -170,20 +169,21 @@ class BackendDirectoryTest {
   }
 
   @Test
-  void leavesInstancesAloneWhenTheEngineStops() throws InterruptedException {
+  void doesNotAbortOnEngineShutdown() throws InterruptedException {
     Storage storage = new Storage();
     directory.services().addStorage(storage.service, properties("local"));
     directory.close();
     assertThrows(ServiceException.class, () -> directory.lease("local"));
     directory.services().removeStorage(storage.service);
-    assertFalse(storage.aborted.await(100, TimeUnit.MILLISECONDS), "the instance outlives it");
+    assertFalse(
+        storage.aborted.await(100, TimeUnit.MILLISECONDS), "aborted by the engine's shutdown");
   }
 
   @Test
   void servesOnlyAdmittedInstances() {
     BackendDirectory strict = new BackendDirectory();
-    List<String> told = new ArrayList<>();
-    strict.services().addListener(told::add);
+    List<String> notified = new ArrayList<>();
+    strict.services().addListener(notified::add);
     Storage storage = new Storage();
     strict.services().addStorage(storage.service, properties("local"));
     assertThrows(ServiceException.class, () -> strict.lease("local"));
@@ -193,11 +193,11 @@ class BackendDirectoryTest {
     }
     strict.lease("local").close();
     assertNull(strict.admission().lease("local"), "nothing more to admit");
-    assertEquals(List.of("local", "local"), told);
+    assertEquals(List.of("local", "local"), notified);
   }
 
   @Test
-  void limitsCallsByTheInstancesBulkhead() {
+  void enforcesBulkheadLimit() {
     Map<String, Object> properties = properties("local");
     properties.put(BackendProperties.CONCURRENCY, 2);
     Storage storage = new Storage();
@@ -206,12 +206,12 @@ class BackendDirectoryTest {
     bulkhead.enter();
     assertTrue(bulkhead.tryEnter());
     assertFalse(bulkhead.tryEnter());
-    ServiceException refusal = assertThrows(ServiceException.class, bulkhead::enter);
-    assertEquals(ErrorType.SERVICE_UNAVAILABLE, refusal.type());
+    ServiceException error = assertThrows(ServiceException.class, bulkhead::enter);
+    assertEquals(ErrorType.SERVICE_UNAVAILABLE, error.type());
     assertEquals(
         "The backend instance 'local' is running 2 requests, its limit. The request was not"
             + " applied; send it again.",
-        refusal.getMessage());
+        error.getMessage());
     bulkhead.exit();
     assertTrue(bulkhead.tryEnter());
 
@@ -220,11 +220,11 @@ class BackendDirectoryTest {
     assertTrue(directory.bulkhead("local").tryEnter(), "the limit follows the property");
   }
 
-  private void assertUnavailable(String sentence, String instance) {
-    ServiceException refusal =
+  private void assertUnavailable(String reason, String instance) {
+    ServiceException error =
         assertThrows(ServiceException.class, () -> directory.lease(instance).close());
-    assertEquals(ErrorType.SERVICE_UNAVAILABLE, refusal.type());
-    assertEquals(sentence + " The request was not applied; send it again.", refusal.getMessage());
+    assertEquals(ErrorType.SERVICE_UNAVAILABLE, error.type());
+    assertEquals(reason + " The request was not applied; send it again.", error.getMessage());
   }
 
   private static Map<String, Object> properties(String instance) {

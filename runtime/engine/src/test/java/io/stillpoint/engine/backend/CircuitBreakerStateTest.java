@@ -8,21 +8,20 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** When an instance is put aside, for how long, and when it is forgiven. */
 @Tag("RT-6")
 class CircuitBreakerStateTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private final CircuitBreakerState offences = new CircuitBreakerState(null);
+  private final CircuitBreakerState breaker = new CircuitBreakerState(null);
 
-  /** As {@link System#nanoTime}, which may be anywhere, and pass the greatest long. */
+  /** Starts near the maximum, because {@link System#nanoTime} may overflow. */
   private long now = Long.MAX_VALUE - SECOND.toNanos();
 
   private Duration fail() {
-    return offences.recordFailure("threw", now);
+    return breaker.recordFailure("threw", now);
   }
 
-  private void pass(Duration time) {
+  private void advance(Duration time) {
     now += time.toNanos();
   }
 
@@ -33,50 +32,50 @@ class CircuitBreakerStateTest {
   }
 
   @Test
-  void fiveFailuresInAMinutePutItAside() {
+  void quarantinesAfterFiveFailuresInOneMinute() {
     failTimes(4);
-    pass(SECOND);
+    advance(SECOND);
     assertEquals(CircuitBreakerState.INITIAL_QUARANTINE, fail());
-    assertTrue(offences.isQuarantined());
-    assertEquals(Duration.ZERO, fail(), "calls that were under way");
-    pass(CircuitBreakerState.INITIAL_QUARANTINE.minus(SECOND));
-    assertFalse(offences.releaseIfExpired(now));
-    assertEquals(SECOND, offences.remaining(now));
-    pass(SECOND);
-    assertTrue(offences.releaseIfExpired(now));
-    assertFalse(offences.releaseIfExpired(now), "it is told once");
-    assertEquals(6, offences.failures());
+    assertTrue(breaker.isQuarantined());
+    assertEquals(Duration.ZERO, fail(), "calls in flight do not extend the quarantine");
+    advance(CircuitBreakerState.INITIAL_QUARANTINE.minus(SECOND));
+    assertFalse(breaker.releaseIfExpired(now));
+    assertEquals(SECOND, breaker.remaining(now));
+    advance(SECOND);
+    assertTrue(breaker.releaseIfExpired(now));
+    assertFalse(breaker.releaseIfExpired(now), "expiry is reported once");
+    assertEquals(6, breaker.failures());
   }
 
   @Test
-  void oneNowAndThenDoesNot() {
+  void toleratesOccasionalFailures() {
     for (int i = 0; i < 100; i++) {
       failTimes(1);
-      pass(CircuitBreakerState.WINDOW.dividedBy(4).plus(SECOND));
+      advance(CircuitBreakerState.WINDOW.dividedBy(4).plus(SECOND));
     }
-    assertFalse(offences.isQuarantined());
+    assertFalse(breaker.isQuarantined());
   }
 
   @Test
-  void eachTimeIsTwiceTheLastUntilItIsForgiven() {
+  void doublesQuarantineUntilReset() {
     failTimes(4);
-    Duration aside = fail();
+    Duration duration = fail();
     for (int i = 0; i < 12; i++) {
-      pass(aside);
-      assertTrue(offences.releaseIfExpired(now));
+      advance(duration);
+      assertTrue(breaker.releaseIfExpired(now));
       Duration next = fail();
-      Duration twice = aside.multipliedBy(2);
+      Duration twice = duration.multipliedBy(2);
       assertEquals(
           twice.compareTo(CircuitBreakerState.MAX_QUARANTINE) > 0
               ? CircuitBreakerState.MAX_QUARANTINE
               : twice,
           next);
-      aside = next;
+      duration = next;
     }
-    assertEquals(CircuitBreakerState.MAX_QUARANTINE, aside);
-    pass(aside);
-    assertTrue(offences.releaseIfExpired(now));
-    pass(CircuitBreakerState.RESET_AFTER.plus(SECOND));
+    assertEquals(CircuitBreakerState.MAX_QUARANTINE, duration);
+    advance(duration);
+    assertTrue(breaker.releaseIfExpired(now));
+    advance(CircuitBreakerState.RESET_AFTER.plus(SECOND));
     failTimes(4);
     assertEquals(CircuitBreakerState.INITIAL_QUARANTINE, fail());
   }

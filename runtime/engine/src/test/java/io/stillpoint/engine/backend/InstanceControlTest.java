@@ -14,14 +14,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the directory's instances mean to a change of their bundle. */
+/** Tests how the states of instances appear to the plugins bundle. */
 @Tag("RT-3")
 class InstanceControlTest {
   private static final long ID = 7;
 
   private final BackendDirectory directory = new BackendDirectory(true);
 
-  /** Something with an id and nothing else. */
   private static <T> T proxy(Class<T> type) {
     return type.cast(
         Proxy.newProxyInstance(
@@ -45,7 +44,7 @@ class InstanceControlTest {
   }
 
   @Test
-  void tablesInMemoryAreThereInQuarantineToo() {
+  void reportsQuarantinedInstanceAsInMemory() {
     add("quarantined", BackendProperties.CONTRACT_VERSION, false);
     add("durable", BackendProperties.CONTRACT_VERSION, true);
     add("rejected", "0.7", false);

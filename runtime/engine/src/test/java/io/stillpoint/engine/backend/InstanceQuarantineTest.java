@@ -18,7 +18,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whom a failure is held against. */
 @Tag("RT-6")
 class InstanceQuarantineTest {
   private static final String INSTANCE = "theirs";
@@ -33,7 +32,7 @@ class InstanceQuarantineTest {
     directory.close();
   }
 
-  /** Registers a service whose every call throws what no backend may throw. */
+  /** Registers a service that violates the contract on every call. */
   private StorageEngine register() {
     StorageEngine failing =
         (StorageEngine)
@@ -44,7 +43,7 @@ class InstanceQuarantineTest {
                   if (method.getName().equals("abort")) {
                     return null;
                   }
-                  throw new ArithmeticException("by order");
+                  throw new ArithmeticException("injected failure");
                 });
     directory
         .services()
@@ -69,7 +68,7 @@ class InstanceQuarantineTest {
   }
 
   @Test
-  void anotherJarBeginsAnew() {
+  void resetsFailuresWhenServiceIsReplaced() {
     StorageEngine old = register();
     fail(CircuitBreakerState.FAILURE_THRESHOLD);
     assertTrue(quarantine.isQuarantined(INSTANCE));
@@ -78,6 +77,6 @@ class InstanceQuarantineTest {
     fail(1);
     assertEquals(1, quarantine.list().get(0).failures());
     fail(CircuitBreakerState.FAILURE_THRESHOLD - 1);
-    assertTrue(quarantine.isQuarantined(INSTANCE), "a new one that fails too is put aside too");
+    assertTrue(quarantine.isQuarantined(INSTANCE), "the replacement can be quarantined too");
   }
 }

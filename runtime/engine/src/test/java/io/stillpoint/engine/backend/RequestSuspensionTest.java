@@ -10,22 +10,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** In which order parked calls begin once their hold has ended. */
 @Tag("RT-3")
 class RequestSuspensionTest {
-  /** As a batch does that needs a place on another instance too. */
+  /** The first request simulates a batch that waits for another instance's bulkhead. */
   @Test
-  void aCallThatFindsNoPlaceHoldsUpNoOther() throws Exception {
-    CompletableFuture<Boolean> begun = new CompletableFuture<>();
-    AtomicInteger looks = new AtomicInteger();
-    try (RequestSuspension hold =
+  void blockedRequestDoesNotDelayOthers() throws Exception {
+    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+    AtomicInteger attempts = new AtomicInteger();
+    try (RequestSuspension suspension =
         new BackendDirectory().suspensions().suspend("far", Duration.ofMinutes(1))) {
-      assertTrue(hold.park(isLast -> isLast || begun.isDone(), 1));
+      assertTrue(suspension.park(lastAttempt -> lastAttempt || resumed.isDone(), 1));
       assertTrue(
-          hold.park(isLast -> looks.incrementAndGet() > 2 && begun.complete(isLast), 1),
-          "one for which there is a place at the third look");
+          suspension.park(
+              lastAttempt -> attempts.incrementAndGet() > 2 && resumed.complete(lastAttempt), 1),
+          "parks a request that succeeds on its third attempt");
     }
-    assertFalse(
-        begun.get(30, TimeUnit.SECONDS), "it begins as soon as there is a place, not at the end");
+    assertFalse(resumed.get(30, TimeUnit.SECONDS), "the request must resume before the timeout");
   }
 }

@@ -16,32 +16,32 @@ import org.junit.jupiter.api.Timeout;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;
 
-/** Events of one service that overtake each other, as they do while a server starts. */
+/** Tests out-of-order service events, which occur during startup. */
 @Tag("RT-1")
 @Timeout(30)
 class ServiceEventsTest {
   private static final String STATUS = "status";
 
-  private final List<String> told = new ArrayList<>();
+  private final List<String> received = new ArrayList<>();
   private final ServiceEvents<String> events =
       new ServiceEvents<>(
-          (service, properties) -> told.add("arrived " + properties.get(STATUS)),
-          (service, properties) -> told.add("changed " + properties.get(STATUS)),
-          service -> told.add("left"));
+          (service, properties) -> received.add("arrived " + properties.get(STATUS)),
+          (service, properties) -> received.add("changed " + properties.get(STATUS)),
+          service -> received.add("left"));
 
   @Test
-  void aChangeThatOvertakesTheArrivalIsInIt() {
+  void mergesEarlyUpdateIntoBind() {
     Map<String, Object> properties = new ConcurrentHashMap<>();
     properties.put(STATUS, "CONNECTING");
     ServiceReference<String> reference = reference(properties, () -> {});
     properties.put(STATUS, "SERVING");
     events.update("service", reference);
     events.bind("service", reference);
-    assertEquals(List.of("arrived SERVING"), told);
+    assertEquals(List.of("arrived SERVING"), received);
   }
 
   @Test
-  void aChangeDuringTheArrivalIsToldAfterIt() throws Exception {
+  void deliversConcurrentUpdateAfterBind() throws Exception {
     Map<String, Object> properties = new ConcurrentHashMap<>();
     properties.put(STATUS, "CONNECTING");
     CountDownLatch reading = new CountDownLatch(1);
@@ -60,25 +60,25 @@ class ServiceEventsTest {
     changing.countDown();
     events.update("service", reference);
     arrival.get(10, TimeUnit.SECONDS);
-    assertEquals("changed SERVING", told.get(told.size() - 1));
-    assertEquals(2, told.size(), told::toString);
+    assertEquals("changed SERVING", received.get(received.size() - 1));
+    assertEquals(2, received.size(), received::toString);
   }
 
   @Test
-  void aDepartureThatOvertakesTheArrivalLeavesNothing() {
+  void ignoresBindAfterEarlyUnbind() {
     ServiceReference<String> reference = reference(new ConcurrentHashMap<>(), () -> {});
     events.unbind("service", reference);
     events.bind("service", reference);
-    assertEquals(List.of(), told);
+    assertEquals(List.of(), received);
   }
 
   @Test
-  void aServiceMayComeBackWithANewReference() {
+  void rebindsWithNewReference() {
     ServiceReference<String> first = reference(new ConcurrentHashMap<>(), () -> {});
     events.bind("service", first);
     events.unbind("service", first);
     events.bind("service", reference(new ConcurrentHashMap<>(), () -> {}));
-    assertEquals(List.of("arrived null", "left", "arrived null"), told);
+    assertEquals(List.of("arrived null", "left", "arrived null"), received);
   }
 
   private static void awaitOrFail(CountDownLatch latch) {
@@ -91,7 +91,7 @@ class ServiceEventsTest {
     }
   }
 
-  /** A reference whose first reader has read before {@code afterFirstRead} runs. */
+  /** Creates a reference that runs {@code afterFirstRead} after its properties are first copied. */
   @SuppressWarnings("unchecked")
   private static ServiceReference<String> reference(
       Map<String, Object> properties, Runnable afterFirstRead) {

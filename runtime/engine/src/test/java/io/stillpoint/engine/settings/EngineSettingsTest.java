@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What {@code etc/stillpoint.cfg} may say. */
+/** Tests the parsing of {@code etc/stillpoint.cfg}. */
 @Tag("OPS-5")
 class EngineSettingsTest {
   @Test
@@ -39,7 +39,7 @@ class EngineSettingsTest {
     assertTrue(
         assertThrows(IllegalArgumentException.class, () -> settings.isInGroup("shops", "Orders"))
             .getMessage()
-            .endsWith("There are: shop."));
+            .endsWith("Defined groups: shop."));
     assertThrows(
         IllegalArgumentException.class, () -> EngineSettings.of(Map.of("group.shop", "a/b")));
   }
@@ -51,16 +51,16 @@ class EngineSettingsTest {
   }
 
   @Test
-  void refusesABadValueAndKeepsTheLastGoodSettings() {
-    IllegalArgumentException refusal =
+  void keepsPreviousSettingsOnInvalidValue() {
+    IllegalArgumentException error =
         assertThrows(
             IllegalArgumentException.class,
             () -> EngineSettings.of(Map.of("home", "not a name", "place.a/b", "pg")));
     assertEquals(
         "home: 'not a name' is not an instance name; it must match [A-Za-z0-9_-]{1,64}."
-            + " place.a/b: 'a/b' is not a table name pattern; allowed are letters, digits, '_',"
-            + " '-', '.' and '*'.",
-        refusal.getMessage());
+            + " place.a/b: 'a/b' is not a table name pattern; use only letters, digits, '_', "
+            + "'-', '.' and '*'.",
+        error.getMessage());
 
     SettingsSource source = new SettingsSource(Map.of("home", "pg"));
     source.modified(Map.of("home", "not a name"));
@@ -70,7 +70,7 @@ class EngineSettingsTest {
   }
 
   @Test
-  void namesKeysThatMeanNothing() {
+  void listsUnknownKeys() {
     assertEquals(
         List.of("hoem", "plaec.logs-*"),
         EngineSettings.unknownKeys(

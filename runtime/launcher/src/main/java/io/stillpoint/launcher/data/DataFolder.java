@@ -1,7 +1,7 @@
 package io.stillpoint.launcher.data;
 
-import io.stillpoint.launcher.ExitStatus;
-import io.stillpoint.launcher.LaunchException;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -18,9 +18,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A server's data folder, held by this process from {@link #open} to {@link #close}. Its parts:
- * data/ (databases), etc/ (configuration), deploy/ (bundles to install), run/ (lock and shell
- * socket), log/, cache/ (may be deleted while no server runs).
+ * A server's data folder, locked by this process from {@link #open} until {@link #close}. Databases
+ * are in {@code data/}; the accessors describe the other subfolders.
  */
 public final class DataFolder implements AutoCloseable {
   private static final Set<PosixFilePermission> OWNER_ONLY =
@@ -28,38 +27,38 @@ public final class DataFolder implements AutoCloseable {
   private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY_ATTRIBUTE =
       PosixFilePermissions.asFileAttribute(OWNER_ONLY);
   private static final long LOCK_AND_LOG_BYTES = 64 << 10;
-  private static final List<String> PARTS = List.of("data", "etc", "deploy", "run", "log", "cache");
+  private static final List<String> SUBFOLDERS =
+      List.of("data", "etc", "deploy", "run", "log", "cache");
 
   private final Path root;
   private final FolderLock lock;
 
   /** Null if the folder is not temporary. */
-  private final FolderKeeper keeper;
+  private final TempFolderKeepAlive keepAlive;
 
   private DataFolder(Path root, boolean temporary, FolderLock lock) {
     this.root = root;
     this.lock = lock;
-    this.keeper = temporary ? FolderKeeper.start(root, FolderKeeper.DAILY) : null;
+    this.keepAlive = temporary ? TempFolderKeepAlive.start(root, TempFolderKeepAlive.DAILY) : null;
   }
 
   /**
-   * Makes what is missing of a data folder, checks that nobody else can write its configuration,
-   * and locks it.
+   * Creates any missing subfolders, checks their permissions and takes the lock.
    *
-   * @throws LaunchException if it cannot be used, or another server holds it; one sentence
+   * @throws LaunchException if the folder is unusable or locked by another server
    */
   public static DataFolder open(Path folder) throws LaunchException {
     try {
-      return open(makeRoot(folder), folder, false);
+      return open(createRoot(folder), folder, false);
     } catch (IOException e) {
       throw unusable(folder, e);
     }
   }
 
   /**
-   * A new folder for tables in memory, deleted by {@link #close}.
+   * Creates a folder for an in-memory server. {@link #close} deletes it.
    *
-   * @throws LaunchException if there is no room for temporary files
+   * @throws LaunchException if the system's temporary folder is unusable
    */
   public static DataFolder temporary() throws LaunchException {
     Path parent = Path.of(System.getProperty("java.io.tmpdir"));
@@ -73,11 +72,11 @@ public final class DataFolder implements AutoCloseable {
 
   private static DataFolder open(Path root, Path asGiven, boolean temporary)
       throws IOException, LaunchException {
-    FolderGuard guard = new FolderGuard();
-    guard.checkRoot(root);
-    Room.require(root, LOCK_AND_LOG_BYTES);
-    for (String part : PARTS) {
-      Path folder = root.resolve(part);
+    PermissionCheck permissions = new PermissionCheck();
+    permissions.checkRoot(root);
+    DiskSpaceCheck.require(root, LOCK_AND_LOG_BYTES);
+    for (String name : SUBFOLDERS) {
+      Path folder = root.resolve(name);
       if (!Files.isDirectory(folder)) {
         Files.createDirectory(folder, OWNER_ONLY_ATTRIBUTE);
       }
@@ -85,12 +84,12 @@ public final class DataFolder implements AutoCloseable {
         throw new AccessDeniedException(folder.toString());
       }
     }
-    guard.checkWithFiles(root.resolve("etc"));
-    guard.checkWithFiles(root.resolve("deploy"));
+    permissions.checkWithFiles(root.resolve("etc"));
+    permissions.checkWithFiles(root.resolve("deploy"));
     Path run = root.resolve("run");
-    // The shell's socket lies here, and the folder's mode is its first protection.
+    // The folder's mode protects the shell socket inside it.
     Files.setPosixFilePermissions(run, OWNER_ONLY);
-    FolderLock lock = FolderLock.take(run).orElseThrow(() -> alreadyRunning(root, asGiven));
+    FolderLock lock = FolderLock.tryAcquire(run).orElseThrow(() -> alreadyRunning(root, asGiven));
     DataFolder folder = new DataFolder(root, temporary, lock);
     try {
       DefaultFiles.writeIfEmpty(folder.etc(), temporary);
@@ -101,7 +100,7 @@ public final class DataFolder implements AutoCloseable {
     return folder;
   }
 
-  private static Path makeRoot(Path folder) throws IOException {
+  private static Path createRoot(Path folder) throws IOException {
     if (!Files.exists(folder)) {
       Path parent = folder.toAbsolutePath().normalize().getParent();
       if (parent != null) {
@@ -132,7 +131,7 @@ public final class DataFolder implements AutoCloseable {
             + holder
             + ". Stop it first (stillpoint stop --data "
             + asGiven
-            + "), or give this one a folder and a port of its own (--data, --port).");
+            + "), or choose a different folder and port (--data, --port).");
   }
 
   private static LaunchException unusable(Path folder, IOException e) {
@@ -142,7 +141,7 @@ public final class DataFolder implements AutoCloseable {
     } else if (e instanceof NotDirectoryException) {
       reason = "it is not a folder";
     } else if (e instanceof NoSuchFileException missing) {
-      reason = missing.getFile() + " cannot be made";
+      reason = missing.getFile() + " cannot be created";
     } else if (e instanceof FileSystemException system && system.getReason() != null) {
       reason = system.getFile() + ": " + system.getReason();
     } else {
@@ -157,47 +156,46 @@ public final class DataFolder implements AutoCloseable {
             + ". Choose another with --data, or change its owner or mode.");
   }
 
-  /** The folder itself: absolute, without symlinks. */
+  /** Returns the absolute path, with symlinks resolved. */
   public Path root() {
     return root;
   }
 
-  /** Configuration files, for Config Admin. */
+  /** Returns the folder of the configuration files. */
   public Path etc() {
     return root.resolve("etc");
   }
 
-  /** Lock and shell socket. */
+  /** Returns the folder of the lock file and the shell socket. */
   public Path run() {
     return root.resolve("run");
   }
 
-  /** Log files. */
   public Path log() {
     return root.resolve("log");
   }
 
-  /** What can be made again. */
+  /** Returns the folder of derived files, which is safe to delete while the server is stopped. */
   public Path cache() {
     return root.resolve("cache");
   }
 
-  /** Bundles to install. */
+  /** Returns the folder of additional backend jars. */
   public Path deploy() {
     return root.resolve("deploy");
   }
 
-  /** Whether {@link #close} deletes it. */
+  /** Returns whether {@link #close} deletes the folder. */
   public boolean isTemporary() {
-    return keeper != null;
+    return keepAlive != null;
   }
 
-  /** Releases the folder to the next server; deletes it if it is temporary. */
+  /** Releases the lock, and deletes the folder if it is temporary. */
   @Override
   public void close() {
     try {
-      if (keeper != null) {
-        keeper.close();
+      if (keepAlive != null) {
+        keepAlive.close();
         deleteAll(root);
       }
       lock.close();
@@ -206,7 +204,7 @@ public final class DataFolder implements AutoCloseable {
     }
   }
 
-  /** Deletes a folder with everything in it, following no symlink. */
+  /** Deletes a folder recursively, without following symlinks. */
   public static void deleteAll(Path folder) throws IOException {
     try (Stream<Path> paths = Files.walk(folder)) {
       for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {

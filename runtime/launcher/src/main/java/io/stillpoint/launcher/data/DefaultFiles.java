@@ -1,7 +1,7 @@
 package io.stillpoint.launcher.data;
 
-import io.stillpoint.launcher.ExitStatus;
-import io.stillpoint.launcher.LaunchException;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -11,38 +11,38 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Properties;
 import java.util.stream.Stream;
 
-/** The configuration that a first start writes, and the one key of it that the launcher reads. */
+/**
+ * Writes the default configuration on the first start, and reads the home instance name from it.
+ */
 public final class DefaultFiles {
-  /** The configuration of the server as a whole. */
-  static final String STILLPOINT = "stillpoint.cfg";
+  static final String SERVER_FILE = "stillpoint.cfg";
 
   /**
-   * The home instance, as a factory configuration of the SQLite bundle. File Install 3.7.4 parts
-   * the factory's PID from the label at the first hyphen; a file with Config Admin's own {@code ~}
-   * would become a configuration that no factory sees.
+   * Factory configuration of the default SQLite instance. File Install 3.7.4 separates the factory
+   * PID from the label at the first hyphen; it does not recognize Config Admin's {@code ~}
+   * separator.
    */
-  static final String LOCAL = "io.stillpoint.sqlite-local.cfg";
+  static final String INSTANCE_FILE = "io.stillpoint.sqlite-local.cfg";
 
   private static final String DEFAULT_HOME = "local";
 
-  private static final String STILLPOINT_TEXT =
+  private static final String SERVER_TEXT =
       """
-      # The server as a whole. Changes are taken up while the server runs.
+      # Server-wide settings. Changes take effect without a restart.
 
-      # The home instance: the backend instance that holds the names of all tables. It is needed for
-      # the server to start.
+      # The backend instance that holds the metadata store. The server cannot start without it.
       home=local
 
-      # Where CreateTable puts a table: the most specific place.<name pattern>=<instance> that fits, else
-      # the default, else the home instance. Each file <bundle>-<label>.cfg beside this one is an instance.
+      # Placement of new tables: the most specific place.<name pattern>=<instance> wins, then default,
+      # then home. Each <bundle>-<label>.cfg file in this folder defines one instance.
       #place.audit-*=archive
       #default=local
       """;
 
   private static final String FILE_TEXT =
       """
-      # A backend instance of the SQLite bundle: the part of this file's name after the hyphen is only a
-      # label, 'instance' is the name by which tables are placed on it.
+      # A SQLite backend instance. Other settings refer to it by the name below; the label after the
+      # hyphen in the file name has no meaning.
       instance=local
 
       # The database file. ${stillpoint.data} is the data folder. Only one instance may use a file.
@@ -51,23 +51,22 @@ public final class DefaultFiles {
 
   private static final String MEMORY_TEXT =
       """
-      # A backend instance of the SQLite bundle that keeps its tables in memory: they are gone when the
-      # server stops.
+      # An in-memory SQLite backend instance. Its tables are lost when the server stops.
       instance=local
       memory=true
       """;
 
   private DefaultFiles() {}
 
-  /** Writes the files, if nothing lies in etc/ yet: what an operator removed stays removed. */
+  /** Writes the defaults only if {@code etc/} is empty, so that a deleted file is not recreated. */
   static void writeIfEmpty(Path etc, boolean inMemory) throws IOException {
     try (Stream<Path> files = Files.list(etc)) {
       if (files.findAny().isPresent()) {
         return;
       }
     }
-    write(etc.resolve(LOCAL), inMemory ? MEMORY_TEXT : FILE_TEXT);
-    write(etc.resolve(STILLPOINT), STILLPOINT_TEXT);
+    write(etc.resolve(INSTANCE_FILE), inMemory ? MEMORY_TEXT : FILE_TEXT);
+    write(etc.resolve(SERVER_FILE), SERVER_TEXT);
   }
 
   private static void write(Path file, String text) throws IOException {
@@ -77,14 +76,14 @@ public final class DefaultFiles {
   }
 
   /**
-   * The name of the home instance: {@code home} of etc/stillpoint.cfg, else {@value #DEFAULT_HOME}.
+   * Returns the {@code home} setting, which defaults to {@value #DEFAULT_HOME}.
    *
-   * @throws LaunchException if that file cannot be read; the sentence names it
+   * @throws LaunchException if {@code stillpoint.cfg} is unreadable
    */
   public static String home(Path etc) throws LaunchException {
-    Path file = etc.resolve(STILLPOINT);
+    Path file = etc.resolve(SERVER_FILE);
     Properties properties = new Properties();
-    // As ISO 8859-1, like File Install, which gives it to the bundles.
+    // Read as ISO 8859-1 to match Felix File Install.
     try (InputStream bytes = Files.newInputStream(file)) {
       properties.load(bytes);
     } catch (NoSuchFileException e) {

@@ -16,49 +16,48 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The lock that makes a data folder one server's: an operating system lock on run/lock, which ends
- * with the process that holds it, however that ends. The file is the same one through any symlink.
+ * An operating system lock on {@code run/lock} that keeps a second server off a data folder. It
+ * works through symlinks and is released when the process exits for any reason.
  *
- * <p>A process must not open the file a second time while it holds the lock: POSIX drops a
- * process's locks on a file when it closes any of its descriptors.
+ * <p>The holder must not open the file again: POSIX releases a process's locks on a file when it
+ * closes any descriptor of that file.
  */
 public final class FolderLock implements AutoCloseable {
   private static final String NAME = "lock";
 
-  /** A client that asks whether a server runs holds a shared lock for a moment. */
-  private static final long CLIENT_MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  /** Allows for clients, which briefly take a shared lock to check whether a server is running. */
+  private static final long ACQUIRE_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final long RETRY_MILLIS = 10;
 
   /**
-   * Who holds the lock.
+   * The process that holds the lock.
    *
-   * @param pid the process id, in the holder's namespace
-   * @param start when it started, as this operating system tells it, to tell it from a later
-   *     process of the same id; 0 if it does not
+   * @param pid the process ID in the holder's namespace
+   * @param start the start time, which guards against PID reuse; 0 if unknown
    */
   public record Holder(long pid, long start) {
-    /** The process, if it can be seen from here and is the same one. */
+    /** Returns the process, if it is visible and its start time matches. */
     public Optional<ProcessHandle> process() {
       return ProcessHandle.of(pid).filter(handle -> startOf(handle) == start);
     }
 
     /**
-     * Ticks since the machine's start where /proc has them (proc(5), field 22 of stat): a time of
-     * day is made from those by the clock as it is now, so it changes when the clock is set.
+     * Returns the start time in ticks since boot (proc(5), field 22 of stat) where available. The
+     * wall-clock start time is only a fallback, because it shifts when the clock is adjusted.
      */
     private static long startOf(ProcessHandle handle) {
       try {
         String stat = Files.readString(Path.of("/proc/" + handle.pid() + "/stat"));
-        // The name in parentheses, field 2, may contain blanks and parentheses.
+        // Field 2, the parenthesized name, may itself contain spaces and parentheses.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return Long.parseLong(fields[22 - 3]);
       } catch (IOException | RuntimeException e) {
-        return timeOfDay(handle);
+        return wallClockStart(handle);
       }
     }
 
-    private static long timeOfDay(ProcessHandle handle) {
+    private static long wallClockStart(ProcessHandle handle) {
       return handle.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
     }
 
@@ -75,12 +74,12 @@ public final class FolderLock implements AutoCloseable {
   }
 
   /**
-   * Takes the lock for this process and notes its id.
+   * Takes the lock and writes this process's identity to the file.
    *
-   * @param run the folder run/
-   * @return empty if another process holds it
+   * @param run the {@code run/} folder
+   * @return empty if another process holds the lock
    */
-  public static Optional<FolderLock> take(Path run) throws IOException {
+  public static Optional<FolderLock> tryAcquire(Path run) throws IOException {
     FileChannel channel =
         FileChannel.open(
             run.resolve(NAME),
@@ -105,7 +104,7 @@ public final class FolderLock implements AutoCloseable {
   }
 
   private static boolean tryLock(FileChannel channel) throws IOException {
-    long deadline = System.nanoTime() + CLIENT_MOMENT_NANOS;
+    long deadline = System.nanoTime() + ACQUIRE_TIMEOUT_NANOS;
     while (channel.tryLock() == null) {
       if (System.nanoTime() - deadline > 0) {
         return false;
@@ -121,9 +120,7 @@ public final class FolderLock implements AutoCloseable {
   }
 
   /**
-   * Asks, from another process, who holds the lock.
-   *
-   * @return empty if nobody does
+   * Returns the lock holder, or empty if the lock is free. The holder itself must not call this.
    */
   public static Optional<Holder> holder(Path run) throws IOException {
     try (FileChannel channel = FileChannel.open(run.resolve(NAME), StandardOpenOption.READ)) {
@@ -142,7 +139,7 @@ public final class FolderLock implements AutoCloseable {
     try {
       return new Holder(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
     } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
-      // The holder has the lock and has not written yet.
+      // The holder has not written its identity yet.
       return new Holder(0, 0);
     }
   }

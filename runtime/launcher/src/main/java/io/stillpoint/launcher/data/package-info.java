@@ -1,4 +1,2 @@
-/**
- * The data folder: its layout, who may write to it, and the lock that keeps a second server out.
- */
+/** The data folder: layout, default configuration, permission checks and locking. */
 package io.stillpoint.launcher.data;

@@ -1,7 +1,7 @@
 package io.stillpoint.launcher.framework;
 
-import io.stillpoint.launcher.ExitStatus;
-import io.stillpoint.launcher.LaunchException;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.plugins.jar.BundleFile;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -12,28 +12,28 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What was built: lib/ (the class path of this process) and bundles/, whose folders are named
- * {@code <start level>-<topic>}. A stop goes through the levels backwards, so that the endpoint
- * refuses new work before the engine goes, and the engine before its databases.
+ * The bundles shipped with the server. They are in subfolders of {@code bundles/} named {@code
+ * <start level>-<topic>}. Shutdown runs through the levels in reverse: the endpoint stops first,
+ * then the engine, then the backends.
  *
- * @param folder where they lie
- * @param bundles the bundles, in the order of their start levels, then names
+ * @param folder the {@code bundles/} folder
+ * @param bundles the jars, ordered by start level and name
  */
 public record Distribution(Path folder, List<BundleFile> bundles) {
-  /** System property: the folder that holds lib/ and bundles/, where it is not this jar's own. */
+  /** System property that overrides the folder containing {@code lib/} and {@code bundles/}. */
   private static final String HOME = "stillpoint.home";
 
   /**
    * Lists the distribution that this process runs from.
    *
-   * @throws LaunchException if it is not whole
+   * @throws LaunchException if it is incomplete
    */
   public static Distribution find() throws LaunchException {
     String home = System.getProperty(HOME);
     try {
       return of(home == null ? folderOfThisJar() : Path.of(home));
     } catch (IOException | URISyntaxException e) {
-      throw broken(e.toString());
+      throw incomplete(e.toString());
     }
   }
 
@@ -48,14 +48,14 @@ public record Distribution(Path folder, List<BundleFile> bundles) {
     for (Path folder : sorted(home.resolve("bundles"))) {
       int level = Character.digit(folder.getFileName().toString().charAt(0), 10);
       if (level < 1 || !Files.isDirectory(folder)) {
-        throw broken(folder + " is not named <start level>-<topic>");
+        throw incomplete(folder + " is not named <start level>-<topic>");
       }
       for (Path jar : sorted(folder)) {
         bundles.add(new BundleFile(jar, level));
       }
     }
     if (bundles.isEmpty()) {
-      throw broken("no bundles in " + home.resolve("bundles"));
+      throw incomplete("no bundles in " + home.resolve("bundles"));
     }
     return new Distribution(home.resolve("bundles"), bundles);
   }
@@ -66,11 +66,11 @@ public record Distribution(Path folder, List<BundleFile> bundles) {
     }
   }
 
-  private static LaunchException broken(String problem) {
+  private static LaunchException incomplete(String problem) {
     return new LaunchException(
         ExitStatus.FAILED,
-        "the build is not whole: "
+        "the distribution is incomplete: "
             + problem
-            + ". Build it again (docs/operating/README.md, Building).");
+            + ". Rebuild it (docs/operating/README.md, Building).");
   }
 }

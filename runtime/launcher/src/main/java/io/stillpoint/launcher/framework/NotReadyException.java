@@ -1,9 +1,12 @@
 package io.stillpoint.launcher.framework;
 
-import io.stillpoint.launcher.ExitStatus;
-import io.stillpoint.launcher.LaunchException;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
 
-/** The server did not get ready in time. Its sentence says what is missing, but not why. */
+/**
+ * Thrown when startup times out. The message names the missing component; the cause is usually in
+ * the log.
+ */
 public final class NotReadyException extends LaunchException {
   private static final long serialVersionUID = 1L;
 

@@ -1,7 +1,7 @@
 package io.stillpoint.launcher.framework;
 
-import io.stillpoint.launcher.ExitStatus;
-import io.stillpoint.launcher.LaunchException;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.plugins.jar.DeployFolder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,10 +20,11 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.framework.SynchronousBundleListener;
 
 /**
- * Waits until the server serves: the home instance is SERVING, the engine takes requests and lets
- * them through to it, and the endpoint is LISTENING. All are known by interface name and service
- * properties, whose meaning is documented in {@code io.stillpoint.api.backend.BackendProperties},
- * {@code io.stillpoint.engine.admin.ServingInstances} and {@code io.stillpoint.http.Endpoint}.
+ * Waits until the home instance is serving, the engine has admitted it, and the HTTP endpoint is
+ * listening.
+ *
+ * <p>The launcher cannot load bundle classes, so it reads service properties only. They are
+ * documented in {@code BackendProperties}, {@code ServingInstances} and {@code Endpoint}.
  */
 public final class Readiness implements AllServiceListener, SynchronousBundleListener {
   private static final String STORAGE_ENGINE = "io.stillpoint.api.storage.StorageEngine";
@@ -46,16 +47,14 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   }
 
   /**
-   * Waits.
+   * Waits until the server is ready.
    *
-   * @param context the framework's own
-   * @param home the home instance's name
-   * @param bound how long at most
-   * @return the endpoint's address, for example {@code http://127.0.0.1:8000}
-   * @throws LaunchException if one of them says that it failed, or does not get there in time, or
-   *     the framework is stopped meanwhile; the sentence gives its own reason
+   * @param context the system bundle's context
+   * @param home the name of the home instance
+   * @return the endpoint address, such as {@code http://127.0.0.1:8000}
+   * @throws LaunchException if a component fails, the deadline passes or the framework stops
    */
-  public static String await(BundleContext context, String home, Bound bound)
+  public static String await(BundleContext context, String home, Deadline deadline)
       throws LaunchException, InterruptedException {
     Readiness readiness = new Readiness(context, home);
     String filter =
@@ -68,32 +67,32 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       throw new IllegalStateException(e);
     }
     try {
-      return readiness.await(bound);
+      return readiness.await(deadline);
     } finally {
-      readiness.forget();
+      readiness.removeListeners();
     }
   }
 
-  private void forget() {
+  private void removeListeners() {
     try {
       context.removeServiceListener(this);
       context.removeBundleListener(this);
     } catch (IllegalStateException e) {
-      // The framework has stopped, and forgotten them.
+      // The framework has stopped and already dropped its listeners.
     }
   }
 
   @Override
   public void serviceChanged(ServiceEvent event) {
-    change();
+    signalChange();
   }
 
   @Override
   public void bundleChanged(BundleEvent event) {
-    change();
+    signalChange();
   }
 
-  private void change() {
+  private void signalChange() {
     lock.lock();
     try {
       changes++;
@@ -103,7 +102,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     }
   }
 
-  private String await(Bound bound) throws LaunchException, InterruptedException {
+  private String await(Deadline deadline) throws LaunchException, InterruptedException {
     while (true) {
       long seen = changes();
       if (framework.getState() != Bundle.ACTIVE) {
@@ -115,12 +114,12 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       if (storage.ready() && engine.ready() && endpoint.ready()) {
         return endpoint.text();
       }
-      if (bound.left() <= 0) {
+      if (deadline.remainingNanos() <= 0) {
         State missing = storage.ready() ? (engine.ready() ? endpoint : engine) : storage;
         throw new NotReadyException(
-            missing.status(), "not ready after " + bound + ": waiting for " + missing.text());
+            missing.status(), "not ready after " + deadline + ": waiting for " + missing.text());
       }
-      awaitChange(seen, bound.left());
+      awaitChange(seen, deadline.remainingNanos());
     }
   }
 
@@ -134,11 +133,11 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   }
 
   private void awaitChange(long seen, long nanos) throws InterruptedException {
-    long left = nanos;
+    long remaining = nanos;
     lock.lock();
     try {
-      while (changes == seen && left > 0) {
-        left = changed.awaitNanos(left);
+      while (changes == seen && remaining > 0) {
+        remaining = changed.awaitNanos(remaining);
       }
     } finally {
       lock.unlock();
@@ -146,10 +145,10 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   }
 
   /**
-   * Whether a part is ready, and what there is to say of it.
+   * The readiness of one component.
    *
-   * @param status the exit status if it does not get ready
-   * @param text the address of an endpoint that is ready, else what is waited for
+   * @param status the exit status if it never becomes ready
+   * @param text the address for a ready endpoint; otherwise a description of what is missing
    */
   private record State(ExitStatus status, boolean ready, String text) {}
 
@@ -159,12 +158,14 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     String name = "the home instance '" + home + "'";
     if (reference == null) {
       return new State(
-          ExitStatus.STORAGE, false, name + ", which no backend has registered. " + advice());
+          ExitStatus.STORAGE,
+          false,
+          name + ", which no backend has registered. " + missingHomeAdvice());
     }
     String status = text(reference, "stillpoint.status");
     String reason = text(reference, "stillpoint.status.reason");
     if (status.equals(FAILED)) {
-      throw new LaunchException(ExitStatus.STORAGE, name + " does not serve: " + reason);
+      throw new LaunchException(ExitStatus.STORAGE, name + " has failed: " + reason);
     }
     return new State(
         ExitStatus.STORAGE,
@@ -172,23 +173,23 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
         name + ", which is " + status + withReason(reason));
   }
 
-  /** Where a home instance comes from, for an operator who misses it. */
-  private String advice() {
+  private String missingHomeAdvice() {
     String deploy = context.getProperty("stillpoint.deploy");
-    List<Path> marks = deploy == null ? List.of() : marks(new DeployFolder(Path.of(deploy)));
+    List<Path> removalMarkers =
+        deploy == null ? List.of() : removalMarkers(new DeployFolder(Path.of(deploy)));
     String configured =
         "It is named by home= in etc/stillpoint.cfg and configured by a file in etc/, such as"
             + " io.stillpoint.sqlite-"
             + home
             + ".cfg";
-    return marks.isEmpty()
+    return removalMarkers.isEmpty()
         ? configured
         : configured
-            + ". If its bundle was uninstalled, delete the file that keeps it out: "
-            + marks.stream().map(Path::toString).collect(Collectors.joining(", "));
+            + ". If its bundle was uninstalled, delete the removal marker: "
+            + removalMarkers.stream().map(Path::toString).collect(Collectors.joining(", "));
   }
 
-  private static List<Path> marks(DeployFolder deploy) {
+  private static List<Path> removalMarkers(DeployFolder deploy) {
     try {
       return deploy.removed().stream().map(deploy::removalMarker).toList();
     } catch (IOException e) {
@@ -204,7 +205,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     return new State(
         ExitStatus.FAILED,
         find(SERVING_INSTANCES, "(stillpoint.engine.serving=" + escaped(home) + ")") != null,
-        "the engine, which does not let calls through to the home instance '" + home + "' yet");
+        "the engine, which has not admitted the home instance '" + home + "' yet");
   }
 
   private State endpoint() throws LaunchException {
@@ -216,7 +217,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     String status = text(reference, "stillpoint.http.status");
     String reason = text(reference, "stillpoint.http.reason");
     if (status.equals(FAILED)) {
-      throw new LaunchException(ExitStatus.ENDPOINT, "the endpoint does not listen: " + reason);
+      throw new LaunchException(ExitStatus.ENDPOINT, "the endpoint cannot listen: " + reason);
     }
     return status.equals("LISTENING")
         ? new State(ExitStatus.ENDPOINT, true, text(reference, "stillpoint.http.address"))
@@ -243,7 +244,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     return reason.isEmpty() ? "" : " (" + reason + ")";
   }
 
-  /** RFC 4515, as OSGi filters have it. */
+  /** Escapes a value for an OSGi filter (RFC 4515). */
   private static String escaped(String value) {
     return value.replaceAll("[\\\\*()]", "\\\\$0");
   }

@@ -1,9 +1,9 @@
 package io.stillpoint.launcher.framework;
 
-import io.stillpoint.launcher.ExitStatus;
-import io.stillpoint.launcher.LaunchException;
 import io.stillpoint.launcher.data.DataFolder;
-import io.stillpoint.launcher.data.Room;
+import io.stillpoint.launcher.data.DiskSpaceCheck;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.launcher.log.FrameworkLog;
 import io.stillpoint.launcher.log.OsgiLog;
 import io.stillpoint.plugins.jar.BundleFile;
@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One Felix framework with the distribution's bundles. {@link #start} and {@link #stop} may come
- * from different threads; the others are for the thread that starts.
+ * Configures, starts and stops the Felix framework. {@link #stop} may be called from any thread;
+ * the other methods belong to the starting thread.
  */
 public final class ServerFramework {
   private static final Logger LOG = LoggerFactory.getLogger(ServerFramework.class);
@@ -41,8 +41,8 @@ public final class ServerFramework {
   private final Framework framework;
   private final List<BundleFile> bundles;
   private final int startLevel;
-  private final FrameworkLife life = new FrameworkLife();
-  private volatile boolean stuck;
+  private final FrameworkMonitor monitor = new FrameworkMonitor();
+  private volatile boolean startTimedOut;
 
   private ServerFramework(Framework framework, List<BundleFile> bundles, int startLevel) {
     this.framework = framework;
@@ -51,34 +51,34 @@ public final class ServerFramework {
   }
 
   /**
-   * Prepares a framework on a data folder; nothing runs yet.
+   * Configures a framework for a data folder without starting it.
    *
-   * @param settings further framework properties, for the bundles
-   * @throws LaunchException if what lies in deploy/ may not be installed
+   * @param settings additional framework properties
+   * @throws LaunchException if a jar in {@code deploy/} is rejected or the cache is unusable
    */
   public static ServerFramework create(
       Distribution distribution, DataFolder folder, Map<String, String> settings)
       throws LaunchException {
     Map<String, Object> properties = new HashMap<>(settings);
-    properties.putAll(places(folder));
+    properties.putAll(folderProperties(folder));
     properties.put("stillpoint.bundles", distribution.folder().toString());
     properties.put("stillpoint.kit", distribution.folder().resolveSibling("lib/kit").toString());
     List<BundleFile> bundles = bundlesToInstall(distribution, folder);
     try {
-      properties.putAll(framework(folder));
-      Room.require(folder.cache(), unpacked(bundles));
+      properties.putAll(felixProperties(folder));
+      DiskSpaceCheck.require(folder.cache(), cacheBytes(bundles));
     } catch (IOException e) {
       throw new LaunchException(
           ExitStatus.STORAGE, folder.cache() + " cannot be cleared: " + e.getMessage());
     }
-    properties.putAll(fileInstall(folder));
+    properties.putAll(fileInstallProperties(folder));
     int highest =
         distribution.bundles().stream().mapToInt(BundleFile::startLevel).max().orElseThrow();
     return new ServerFramework(new FrameworkFactory().newFramework(properties), bundles, highest);
   }
 
-  /** What they take in the cache: a copy of each, and the jars inside it beside that. */
-  private static long unpacked(List<BundleFile> bundles) throws IOException {
+  /** Estimates the cache size: Felix stores each bundle and also extracts its nested jars. */
+  private static long cacheBytes(List<BundleFile> bundles) throws IOException {
     long bytes = 0;
     for (BundleFile bundle : bundles) {
       bytes += 2 * Files.size(bundle.jar());
@@ -103,7 +103,7 @@ public final class ServerFramework {
     }
   }
 
-  private static Map<String, String> places(DataFolder folder) {
+  private static Map<String, String> folderProperties(DataFolder folder) {
     return Map.of(
         "stillpoint.data", folder.root().toString(),
         "stillpoint.etc", folder.etc().toString(),
@@ -112,9 +112,8 @@ public final class ServerFramework {
         "stillpoint.cache", folder.cache().toString());
   }
 
-  private static Map<String, Object> framework(DataFolder folder) throws IOException {
-    // Always made anew: it is quick, and a cache that outlives an update of the bundles would run
-    // the old ones.
+  private static Map<String, Object> felixProperties(DataFolder folder) throws IOException {
+    // Always rebuild the cache. That is fast, and a stale cache would run outdated bundles.
     Path cache = folder.cache().resolve("framework");
     if (Files.exists(cache)) {
       DataFolder.deleteAll(cache);
@@ -122,14 +121,13 @@ public final class ServerFramework {
     return Map.of(
         Constants.FRAMEWORK_STORAGE,
         cache.toString(),
-        // None: start() raises it, with a bound.
+        // start() raises the level asynchronously, so that it can time out.
         Constants.FRAMEWORK_BEGINNING_STARTLEVEL,
         "0",
         FelixConstants.LOG_LOGGER_PROP,
         new FrameworkLog(),
-        // One logging for the whole process: bundles use the launcher's SLF4J, and the Log
-        // Service's
-        // API is shared so that its entries can be read here.
+        // Share the launcher's SLF4J and Log Service API with the bundles, so that there is one
+        // log.
         Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA,
         String.join(
             ",",
@@ -144,8 +142,8 @@ public final class ServerFramework {
     return name + ";version=\"" + sample.getPackage().getImplementationVersion() + "\"";
   }
 
-  /** Config Admin reads etc/; nothing else is watched, and nothing is written back. */
-  private static Map<String, String> fileInstall(DataFolder folder) {
+  /** Configures File Install to load {@code etc/} into Config Admin and never write to it. */
+  private static Map<String, String> fileInstallProperties(DataFolder folder) {
     return Map.of(
         "felix.fileinstall.dir", folder.etc().toString(),
         "felix.fileinstall.filter", ".*\\.(cfg|config)",
@@ -156,50 +154,51 @@ public final class ServerFramework {
   }
 
   /**
-   * Installs and starts every bundle; returns when all are started, or somebody stops it. What they
-   * offer may take longer: {@link Readiness}.
+   * Installs and starts all bundles, returning early if shutdown begins. Their services may appear
+   * later; see {@link Readiness}.
    *
-   * @throws LaunchException if a bundle cannot be installed or started, or its start does not end
-   *     within the bound; naming it
+   * @throws LaunchException if a bundle fails to install or start, or the deadline passes
    */
-  public void start(Bound bound) throws LaunchException, InterruptedException {
+  public void start(Deadline deadline) throws LaunchException, InterruptedException {
     try {
       framework.init();
       BundleContext context = framework.getBundleContext();
-      context.addBundleListener(life);
+      context.addBundleListener(monitor);
       new OsgiLog(context).open();
       for (BundleFile file : bundles) {
         install(context, file);
       }
       framework.start();
-      // Goes on by itself, one bundle after the other.
+      // The framework starts the bundles sequentially on its own thread.
       framework
           .adapt(FrameworkStartLevel.class)
-          .setStartLevel(startLevel, event -> life.hasStarted());
+          .setStartLevel(startLevel, event -> monitor.markStarted());
     } catch (BundleException e) {
       throw failed(oneLine(e));
     }
-    if (!life.awaitStart(bound.left())) {
-      stuck = true;
+    if (!monitor.awaitStart(deadline.remainingNanos())) {
+      startTimedOut = true;
       throw new NotReadyException(
-          ExitStatus.FAILED, "not ready after " + bound + ": waiting for " + life.latestStart());
+          ExitStatus.FAILED,
+          "not ready after " + deadline + ": waiting for " + monitor.reportBlockedStart());
     }
     if (!isStopping()) {
       checkStarted();
     }
   }
 
-  /** Events tell of a bundle that did not start, but at a time of their own. */
+  /** Checks the bundle states directly, because error events arrive asynchronously. */
   private void checkStarted() throws LaunchException {
     for (Bundle bundle : framework.getBundleContext().getBundles()) {
       boolean fragment =
           (bundle.adapt(BundleRevision.class).getTypes() & BundleRevision.TYPE_FRAGMENT) != 0;
       if (!fragment && (bundle.getState() & (Bundle.INSTALLED | Bundle.RESOLVED)) != 0) {
         try {
-          // Fails again, and says why.
+          // Retry to obtain the exception.
           bundle.start(Bundle.START_TRANSIENT);
         } catch (BundleException e) {
-          throw failed("the bundle " + bundle.getSymbolicName() + " does not start: " + oneLine(e));
+          throw failed(
+              "the bundle " + bundle.getSymbolicName() + " failed to start: " + oneLine(e));
         }
       }
     }
@@ -210,7 +209,7 @@ public final class ServerFramework {
       Bundle bundle = context.installBundle(file.jar().toUri().toString());
       bundle.adapt(BundleStartLevel.class).setStartLevel(file.startLevel());
       if ((bundle.adapt(BundleRevision.class).getTypes() & BundleRevision.TYPE_FRAGMENT) == 0) {
-        // The framework is not at its start level yet, so this only marks the bundle.
+        // The start level is still 0, so this only marks the bundle for starting.
         bundle.start(Bundle.START_ACTIVATION_POLICY);
       }
     } catch (BundleException e) {
@@ -231,47 +230,46 @@ public final class ServerFramework {
     return text.replaceAll("\\s*[\\r\\n]+\\s*", " ");
   }
 
-  /** What {@link Readiness} watches; not null once {@link #start} has begun to install. */
+  /** Returns the system bundle's context; null before {@link #start}. */
   public BundleContext context() {
     return framework.getBundleContext();
   }
 
-  /** Whether somebody stops it, or has stopped it. */
+  /** Returns whether shutdown has begun or finished. */
   public boolean isStopping() {
-    // The state changes before the event comes.
-    return framework.getState() == Bundle.STOPPING || life.hasBegunToStop();
+    // The state changes before the event is delivered.
+    return framework.getState() == Bundle.STOPPING || monitor.isStopping();
   }
 
   /**
-   * Waits, without a bound, until somebody stops the framework, and then for its end.
+   * Waits indefinitely for shutdown to begin, and then up to the timeout for it to finish.
    *
-   * @param bound how long its stop may take
-   * @return whether all bundles have stopped within that
+   * @return false on timeout
    */
-  public boolean awaitStop(Duration bound) throws InterruptedException {
-    life.awaitStopping();
-    return hasStopped(bound);
+  public boolean awaitStop(Duration timeout) throws InterruptedException {
+    monitor.awaitStopping();
+    return waitForStop(timeout);
   }
 
-  private boolean hasStopped(Duration bound) throws InterruptedException {
-    return framework.waitForStop(bound.toMillis()).getType() != FrameworkEvent.WAIT_TIMEDOUT;
+  private boolean waitForStop(Duration timeout) throws InterruptedException {
+    return framework.waitForStop(timeout.toMillis()).getType() != FrameworkEvent.WAIT_TIMEDOUT;
   }
 
   /**
-   * Stops the bundles, from the highest start level down.
+   * Stops the bundles in descending start level order.
    *
-   * @return whether all have stopped within the bound
+   * @return whether all stopped within the timeout
    */
-  public boolean stop(Duration bound) {
-    if (stuck) {
-      // It would begin when the start has ended.
+  public boolean stop(Duration timeout) {
+    if (startTimedOut) {
+      // Shutdown would queue behind the blocked start.
       return false;
     }
     try {
       framework.stop();
-      return hasStopped(bound);
+      return waitForStop(timeout);
     } catch (BundleException e) {
-      LOG.error("the framework does not stop", e);
+      LOG.error("Cannot stop the OSGi framework", e);
       return false;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

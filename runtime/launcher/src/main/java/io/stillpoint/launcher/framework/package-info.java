@@ -1,5 +1,2 @@
-/**
- * The OSGi framework: which bundles start in which order, and when the server is ready. Knows the
- * bundles by their service properties only; no class of a bundle is visible here.
- */
+/** Starts and stops the OSGi framework and detects when the server is ready. */
 package io.stillpoint.launcher.framework;

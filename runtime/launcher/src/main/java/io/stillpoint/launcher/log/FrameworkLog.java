@@ -3,7 +3,7 @@ package io.stillpoint.launcher.log;
 import org.apache.felix.framework.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Felix's own messages, in the server's log instead of on standard output. */
+/** Redirects Felix's messages from standard output to the server log. */
 public final class FrameworkLog extends Logger {
   private static final org.slf4j.Logger LOG = LoggerFactory.getLogger("org.apache.felix.framework");
 

@@ -12,15 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies what bundles say to the OSGi Log Service (Declarative Services reports failed activations
- * there) into the server's log.
+ * Forwards the OSGi Log Service to the server log. Declarative Services reports failed activations
+ * there.
  */
 public final class OsgiLog extends ServiceTracker<LogReaderService, LogReaderService>
     implements LogListener {
-  /** The framework's events, which the Log Service logs under names that begin like this. */
+  /** Logger name prefix under which the Log Service records framework events. */
   private static final String EVENTS = "Events.";
 
-  /** What Declarative Services says of a component whose activating constructor throws. */
+  /** Matches the Declarative Services message for a component whose constructor threw. */
   private static final Pattern FAILED_COMPONENT =
       Pattern.compile(
           "bundle (\\S+?):\\S* \\(\\d+\\)\\s*\\[([^\\](]+)[^\\]]*\\] :"
@@ -42,7 +42,7 @@ public final class OsgiLog extends ServiceTracker<LogReaderService, LogReaderSer
   @Override
   public void logged(LogEntry entry) {
     if (entry.getLoggerName().startsWith(EVENTS)) {
-      // The framework's own logger has told of them already.
+      // FrameworkLog already covers these.
       return;
     }
     String bundle = entry.getBundle() == null ? "osgi" : entry.getBundle().getSymbolicName();
@@ -51,7 +51,7 @@ public final class OsgiLog extends ServiceTracker<LogReaderService, LogReaderSer
     Throwable thrown = entry.getException();
     Matcher component = FAILED_COMPONENT.matcher(String.valueOf(message));
     if (thrown != null && component.matches()) {
-      logFailed(log, component, thrown);
+      logActivationFailure(log, component, thrown);
       return;
     }
     switch (entry.getLogLevel()) {
@@ -62,22 +62,25 @@ public final class OsgiLog extends ServiceTracker<LogReaderService, LogReaderSer
     }
   }
 
-  /** One line with the next step; where it failed comes after it, and to the file alone. */
-  private static void logFailed(Logger log, Matcher component, Throwable thrown) {
+  /**
+   * Logs a one-line error with advice, then the stack trace at INFO so that it stays off the
+   * terminal.
+   */
+  private static void logActivationFailure(Logger log, Matcher component, Throwable thrown) {
     Throwable cause = thrown;
     while (cause.getCause() != null) {
       cause = cause.getCause();
     }
-    boolean value = cause instanceof IllegalArgumentException;
+    boolean badConfiguration = cause instanceof IllegalArgumentException;
     log.error(
-        "The component {} of the bundle {} does not start: {}. Next step: {}.",
+        "The component {} of the bundle {} failed to start: {}. Next step: {}.",
         component.group(2),
         component.group(1),
-        value ? cause.getMessage() : cause,
-        value
-            ? "correct its file in etc/, which is read again when it changes"
-            : "mend that, and update the bundle or restart the server; the log has the place where"
-                + " it failed");
-    log.info("Where it failed:", thrown);
+        badConfiguration ? cause.getMessage() : cause,
+        badConfiguration
+            ? "correct its file in etc/, which is reloaded automatically"
+            : "fix the cause, then update the bundle or restart the server; the stack trace "
+                + "is in the log");
+    log.info("Stack trace:", thrown);
   }
 }

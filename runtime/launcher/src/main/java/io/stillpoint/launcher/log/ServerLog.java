@@ -15,19 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's logging: everything from INFO up to log/stillpoint.log, which is rolled at 10 MiB
- * and kept five times; warnings to the terminal as well. Set up in code, since reading a
- * configuration file costs a tenth of the start.
+ * Configures logging. INFO and above go to {@code log/stillpoint.log}, which rolls at 10 MiB with
+ * five archives. Warnings also go to the terminal. The setup is programmatic because parsing a
+ * Logback file slows startup.
  */
 public final class ServerLog {
   private static final FileSize MAX_FILE = new FileSize(10L * 1024 * 1024);
   private static final int OLD_FILES = 5;
 
   /**
-   * The pool of connections warns here of each connection that has died, and advises a setting of
-   * its own, which no operator has. That a database is away is said by its instance.
+   * HikariCP warns about every dead connection and recommends a setting that operators cannot
+   * change. The instance already reports the outage.
    */
-  private static final String DEAD_CONNECTIONS = "com.zaxxer.hikari.pool.PoolBase";
+  private static final String HIKARI_POOL_LOGGER = "com.zaxxer.hikari.pool.PoolBase";
 
   private final Path file;
   private final LoggerContext context;
@@ -40,15 +40,15 @@ public final class ServerLog {
   }
 
   /**
-   * Points every logger of the process at the file.
+   * Reconfigures all loggers of the process.
    *
-   * @param folder the folder log/, which exists
-   * @param screen where warnings appear
+   * @param folder the existing {@code log/} folder
+   * @param screen receives the warnings
    */
   public static ServerLog start(Path folder, Terminal screen) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
-    context.addTurboFilter(new FloodFilter(System::nanoTime));
+    context.addTurboFilter(new RateLimitFilter(System::nanoTime));
     Path file = folder.resolve("stillpoint.log");
     TerminalAppender terminal = new TerminalAppender(screen);
     terminal.setContext(context);
@@ -57,7 +57,7 @@ public final class ServerLog {
     root.setLevel(Level.INFO);
     root.addAppender(terminal);
     root.addAppender(fileAppender(context, file));
-    context.getLogger(DEAD_CONNECTIONS).setLevel(Level.ERROR);
+    context.getLogger(HIKARI_POOL_LOGGER).setLevel(Level.ERROR);
     return new ServerLog(file, context, terminal);
   }
 
@@ -92,22 +92,21 @@ public final class ServerLog {
     return appender;
   }
 
-  /** The file that is written. */
   public Path file() {
     return file;
   }
 
-  /** From now on warnings appear on the terminal, with those that came so far. */
+  /** Starts printing warnings on the terminal, beginning with those buffered during startup. */
   public void openTerminal() {
     terminal.open();
   }
 
-  /** What the first error of this process said, in one line: often the cause of the later ones. */
+  /** Returns the first logged error as one line. It is often the root cause of a failed startup. */
   public Optional<String> firstError() {
     return Optional.ofNullable(terminal.firstError());
   }
 
-  /** Closes the file. Lines that come later are lost. */
+  /** Closes the log file. Later messages are discarded. */
   public void stop() {
     context.stop();
   }

@@ -1,5 +1,6 @@
 package io.stillpoint.launcher.log;
 
+import io.stillpoint.support.concurrent.Threads;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -10,44 +11,37 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What a server says on its terminal, printed by a thread of its own: a terminal may take nothing
- * for hours (Ctrl-S, a full pipe), and whoever has something to say must not wait for it. Beyond
- * {@value #MAX_WAITING} texts that wait, the newest are left out, and a line says how many. Any
- * thread.
+ * Prints messages on a background thread, so that a blocked terminal (Ctrl-S, a full pipe) cannot
+ * block the server. Once {@value #MAX_QUEUED} messages are queued, new ones are dropped and
+ * counted. Thread safe.
  */
 public final class Terminal {
-  static final int MAX_WAITING = 1_000;
+  static final int MAX_QUEUED = 1_000;
 
   private final PrintStream out;
   private final PrintStream err;
-  private final AtomicLong leftOut = new AtomicLong();
+  private final AtomicLong dropped = new AtomicLong();
   private final ThreadPoolExecutor printer =
       new ThreadPoolExecutor(
           1,
           1,
           0,
           TimeUnit.SECONDS,
-          new ArrayBlockingQueue<>(MAX_WAITING),
-          Terminal::daemon,
-          (text, full) -> leftOut.incrementAndGet());
+          new ArrayBlockingQueue<>(MAX_QUEUED),
+          Threads.factory("stillpoint-terminal"),
+          (text, full) -> dropped.incrementAndGet());
 
   public Terminal(PrintStream out, PrintStream err) {
     this.out = out;
     this.err = err;
   }
 
-  private static Thread daemon(Runnable prints) {
-    Thread thread = new Thread(prints, "stillpoint-terminal");
-    thread.setDaemon(true);
-    return thread;
-  }
-
-  /** Prints to standard output, soon. */
-  public void say(String text) {
+  /** Queues a line for standard output. */
+  public void info(String text) {
     print(out, text);
   }
 
-  /** Prints to standard error, soon. */
+  /** Queues a line for standard error. */
   public void warn(String text) {
     print(err, text);
   }
@@ -56,24 +50,24 @@ public final class Terminal {
     printer.execute(
         () -> {
           stream.println(text);
-          tellLeftOut();
+          reportDropped();
         });
   }
 
-  /** Once all that waited is printed, since what was left out came after that. */
-  private void tellLeftOut() {
-    long lines = printer.getQueue().isEmpty() ? leftOut.getAndSet(0) : 0;
+  /** Reports dropped lines once the queue is empty, which is where they would have appeared. */
+  private void reportDropped() {
+    long lines = printer.getQueue().isEmpty() ? dropped.getAndSet(0) : 0;
     if (lines > 0) {
-      err.println(lines + " lines are left out here: the terminal took none. See the log.");
+      err.println(lines + " lines were dropped while the terminal was blocked. See the log.");
     }
   }
 
-  /** Waits until all that was said is printed, but not for a terminal that takes nothing. */
-  public void flush(Duration bound) {
+  /** Waits until the queued messages are printed or the timeout expires. */
+  public void flush(Duration timeout) {
     try {
-      printer.submit(this::tellLeftOut).get(bound.toMillis(), TimeUnit.MILLISECONDS);
+      printer.submit(this::reportDropped).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      // Nobody reads it now.
+      // The terminal is blocked; give up.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -12,15 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Warnings and errors as one line each on the terminal. It keeps what comes before {@link #open}: a
- * start that fails is told in one sentence by the launcher, not by the warnings that led to it,
- * which are in the file.
+ * Prints each warning or error as one line on the terminal. Output is buffered until {@link #open},
+ * so that a failed startup shows only the launcher's one-line explanation.
  */
 final class TerminalAppender extends AppenderBase<ILoggingEvent> {
-  private static final int MAX_KEPT = 100;
+  private static final int MAX_BUFFERED = 100;
 
   private final Terminal terminal;
-  private final List<String> kept = new ArrayList<>();
+  private final List<String> buffered = new ArrayList<>();
   private String firstError;
   private boolean open;
 
@@ -28,14 +27,14 @@ final class TerminalAppender extends AppenderBase<ILoggingEvent> {
     this.terminal = terminal;
   }
 
-  /** Prints what was kept, and from now on every warning as it comes. */
+  /** Prints the buffered warnings and stops buffering. */
   synchronized void open() {
     open = true;
-    kept.forEach(terminal::warn);
-    kept.clear();
+    buffered.forEach(terminal::warn);
+    buffered.clear();
   }
 
-  /** The first error of this process, without time and level, or null. */
+  /** Returns the text of the first error, or null. */
   synchronized String firstError() {
     return firstError;
   }
@@ -50,8 +49,8 @@ final class TerminalAppender extends AppenderBase<ILoggingEvent> {
     }
     if (open) {
       terminal.warn(line(event));
-    } else if (kept.size() < MAX_KEPT) {
-      kept.add(line(event));
+    } else if (buffered.size() < MAX_BUFFERED) {
+      buffered.add(line(event));
     }
   }
 
@@ -64,7 +63,7 @@ final class TerminalAppender extends AppenderBase<ILoggingEvent> {
     return String.format("%tT %s %s", time, event.getLevel(), text(event));
   }
 
-  /** The message, and the message of what caused it if that says more, as one line. */
+  /** Formats the message and its root cause as one line. */
   private static String text(ILoggingEvent event) {
     String text = event.getFormattedMessage();
     IThrowableProxy thrown = event.getThrowableProxy();

@@ -1,2 +1,2 @@
-/** Where log lines go: everything to a file, warnings to the terminal. */
+/** Routes logging to the log file and the terminal. */
 package io.stillpoint.launcher.log;

@@ -1,37 +1,40 @@
 package io.stillpoint.launcher.shell;
 
-import io.stillpoint.launcher.ExitStatus;
-import io.stillpoint.launcher.LaunchException;
 import io.stillpoint.launcher.data.FolderLock;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Finds the server of a data folder and connects to its shell. */
+/**
+ * Connects to the shell socket of the server on a data folder. The socket is {@code
+ * run/shell.sock}, unless that path is too long and {@code run/shell.path} names another location.
+ */
 final class ServerConnection {
   private ServerConnection() {}
 
   /**
-   * Connects.
+   * Opens a connection that the caller must close.
    *
-   * @throws LaunchException with {@link ExitStatus#NO_SERVER} if no server holds the folder
+   * @throws LaunchException with {@link ExitStatus#NO_SERVER} if no server holds the folder's lock
    */
   static SocketChannel connect(Path data) throws LaunchException {
     Path run = data.resolve("run");
     try {
-      Path socket = find(run);
+      Path socket = socketPath(run);
       return SocketChannel.open(UnixDomainSocketAddress.of(socket));
     } catch (IOException e) {
       throw explain(data, run, e);
     }
   }
 
-  private static Path find(Path run) throws IOException {
-    Path note = run.resolve("shell.path");
-    return Files.exists(note)
-        ? Path.of(Files.readString(note).strip())
+  private static Path socketPath(Path run) throws IOException {
+    Path redirect = run.resolve("shell.path");
+    return Files.exists(redirect)
+        ? Path.of(Files.readString(redirect).strip())
         : run.toRealPath().resolve("shell.sock");
   }
 
@@ -43,24 +46,26 @@ final class ServerConnection {
     } catch (IOException unreadable) {
       return new LaunchException(
           ExitStatus.FAILED,
-          "cannot look into "
+          "cannot read "
               + run
               + ": "
               + unreadable.getMessage()
-              + ". The shell is for the user that runs the server, and for root.");
+              + ". Only the server's user and root can use the shell.");
     }
     return new LaunchException(
         ExitStatus.FAILED,
         "the server on "
             + data
-            + " has no shell at the moment ("
+            + " is not accepting shell connections ("
             + e.getMessage()
-            + "): it is starting or stopping, or its log says why.");
+            + "). It may be starting or stopping; otherwise see its log.");
   }
 
   static LaunchException noServer(Path data) {
     return new LaunchException(
         ExitStatus.NO_SERVER,
-        "no server runs on " + data.toAbsolutePath().normalize() + "; --data names another folder");
+        "no server runs on "
+            + data.toAbsolutePath().normalize()
+            + "; use --data to select another folder");
   }
 }

@@ -1,7 +1,7 @@
 package io.stillpoint.launcher.shell;
 
-import io.stillpoint.launcher.ExitStatus;
-import io.stillpoint.launcher.LaunchException;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.DataInputStream;
@@ -16,15 +16,18 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Sends command lines to a running server and prints what comes back. */
+/**
+ * Sends commands to a running server and prints their output. A frame is a type byte, a length and
+ * a payload; the types are C (command), O (output), E (error output) and X (exit status).
+ */
 public final class ShellClient implements AutoCloseable {
   /**
-   * System property, set by bin/stillpoint: whether standard input is a terminal. Java before 22
-   * and after do not agree on what {@code System.console()} says of that.
+   * System property that bin/stillpoint sets when it runs on a terminal. {@code System.console()}
+   * is unsuitable, because its meaning changed in Java 22.
    */
   private static final String TERMINAL = "stillpoint.terminal";
 
-  private static final int MAX_FRAME = 1 << 24;
+  private static final int MAX_FRAME_BYTES = 1 << 24;
 
   private final SocketChannel channel;
   private final DataInputStream in;
@@ -39,35 +42,35 @@ public final class ShellClient implements AutoCloseable {
   }
 
   /**
-   * Runs one command in the server of a data folder.
+   * Runs one command on the server of a data folder.
    *
    * @return the command's exit status
-   * @throws LaunchException if there is no server, or it went away
+   * @throws LaunchException if no server is running or the connection is lost
    */
   public static int exec(Path data, String command) throws LaunchException {
     try (ShellClient client = connect(data)) {
       return client.run(command);
     } catch (IOException e) {
-      throw lost(data, e);
+      throw connectionLost(data, e);
     }
   }
 
   /**
-   * Runs lines until their end, or one that says {@code exit}: with editing, history and completion
-   * where standard input is a terminal, else the lines of standard input as they are.
+   * Runs commands from standard input until {@code exit} or end of input. On a terminal, adds line
+   * editing, history and completion.
    *
    * @return the last command's exit status
-   * @throws LaunchException if there is no server, or it went away
+   * @throws LaunchException if no server is running or the connection is lost
    */
   public static int interactive(Path data) throws LaunchException {
     try {
-      return Boolean.getBoolean(TERMINAL) ? TerminalShell.run(data) : lines(data);
+      return Boolean.getBoolean(TERMINAL) ? TerminalShell.run(data) : runPipedInput(data);
     } catch (IOException e) {
-      throw lost(data, e);
+      throw connectionLost(data, e);
     }
   }
 
-  private static int lines(Path data) throws LaunchException, IOException {
+  private static int runPipedInput(Path data) throws LaunchException, IOException {
     Charset charset =
         Charset.forName(System.getProperty("native.encoding", Charset.defaultCharset().name()));
     int status = ExitStatus.OK.code();
@@ -85,30 +88,28 @@ public final class ShellClient implements AutoCloseable {
     }
   }
 
-  /** A new session whose output goes to this process's. */
+  /** Opens a session that prints to this process's standard streams. */
   static ShellClient connect(Path data) throws LaunchException {
     return connect(data, System.out, System.err);
   }
 
-  /** A new session. */
   static ShellClient connect(Path data, OutputStream out, OutputStream err) throws LaunchException {
     return new ShellClient(ServerConnection.connect(data), out, err);
   }
 
-  /** Says in a sentence that the server of a data folder went away. */
-  static LaunchException lost(Path data, IOException e) {
+  static LaunchException connectionLost(Path data, IOException e) {
     return new LaunchException(
         ExitStatus.FAILED,
         e instanceof EOFException
-            ? "the server on " + data + " ended before it answered"
-            : "the connection to the server on " + data + " broke: " + e.getMessage());
+            ? "the server on " + data + " closed the connection before the command finished"
+            : "the connection to the server on " + data + " failed: " + e.getMessage());
   }
 
   /**
-   * Runs a line to its end, and prints what comes.
+   * Runs a command and prints its output.
    *
-   * @return its exit status
-   * @throws IOException if the connection ends before
+   * @return the command's exit status
+   * @throws IOException if the connection closes first
    */
   int run(String command) throws IOException {
     byte[] line = command.getBytes(StandardCharsets.UTF_8);
@@ -119,22 +120,22 @@ public final class ShellClient implements AutoCloseable {
         channel.write(frame);
       }
     } catch (IOException e) {
-      // A server that refuses a connection says why, and closes it without reading anything.
+      // A server that rejects a connection sends the reason and closes without reading.
       try {
-        return answer();
-      } catch (IOException unanswered) {
+        return readResponse();
+      } catch (IOException noResponse) {
         throw e;
       }
     }
-    return answer();
+    return readResponse();
   }
 
-  private int answer() throws IOException {
+  private int readResponse() throws IOException {
     while (true) {
       byte type = in.readByte();
       int length = in.readInt();
-      if (length < 0 || length > MAX_FRAME) {
-        throw new IOException("it sent a frame of " + length + " bytes");
+      if (length < 0 || length > MAX_FRAME_BYTES) {
+        throw new IOException("invalid frame length of " + length + " bytes");
       }
       byte[] payload = in.readNBytes(length);
       if (payload.length < length) {
@@ -146,7 +147,7 @@ public final class ShellClient implements AutoCloseable {
         case 'X' -> {
           return ByteBuffer.wrap(payload).getInt();
         }
-        default -> throw new IOException("it sent a frame of the unknown type " + type);
+        default -> throw new IOException("unknown frame type " + type);
       }
     }
   }
@@ -156,14 +157,12 @@ public final class ShellClient implements AutoCloseable {
     stream.flush();
   }
 
-  /**
-   * Closes the connection under a command that runs: it ends here and in the server. Any thread.
-   */
-  void abandon() {
+  /** Closes the connection, which interrupts the running command. May be called from any thread. */
+  void cancel() {
     try {
       close();
     } catch (IOException e) {
-      // Closed or broken, it is over.
+      // The connection is unusable either way.
     }
   }
 

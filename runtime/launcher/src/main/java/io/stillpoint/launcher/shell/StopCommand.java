@@ -1,8 +1,8 @@
 package io.stillpoint.launcher.shell;
 
-import io.stillpoint.launcher.ExitStatus;
-import io.stillpoint.launcher.LaunchException;
 import io.stillpoint.launcher.data.FolderLock;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -12,20 +12,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * {@code stop}: sends SIGTERM to the process that holds the data folder's lock, and waits for its
- * end. It needs no shell, so it also stops a server that is still starting.
+ * Implements {@code stop}: sends SIGTERM to the holder of the data folder's lock and waits for it
+ * to exit. It does not use the shell, so it also works during startup.
  */
 public final class StopCommand {
-  /** Longer than the bound that a server sets itself. */
-  private static final Duration BOUND = Duration.ofSeconds(30);
+  /** Longer than the server's own shutdown timeout. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private StopCommand() {}
 
   /**
-   * Stops the server of a data folder.
+   * Stops the server of a data folder and returns exit status 0.
    *
-   * @return 0
-   * @throws LaunchException if there is none, or it does not end
+   * @throws LaunchException if no server is running or it does not exit
    */
   public static int run(Path data, PrintStream out) throws LaunchException {
     FolderLock.Holder holder;
@@ -33,7 +32,7 @@ public final class StopCommand {
       holder =
           FolderLock.holder(data.resolve("run")).orElseThrow(() -> ServerConnection.noServer(data));
     } catch (IOException e) {
-      throw failed("cannot look into " + data + ": " + e.getMessage());
+      throw failed("cannot read " + data + ": " + e.getMessage());
     }
     ProcessHandle process =
         holder
@@ -51,13 +50,13 @@ public final class StopCommand {
       throw failed("no permission to stop process " + holder.pid());
     }
     try {
-      process.onExit().get(BOUND.toSeconds(), TimeUnit.SECONDS);
+      process.onExit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       throw failed(
           "process "
               + holder.pid()
-              + " was told to stop and still runs after "
-              + BOUND.toSeconds()
+              + " received SIGTERM but is still running after "
+              + TIMEOUT.toSeconds()
               + " s");
     } catch (InterruptedException | ExecutionException e) {
       throw failed("interrupted while process " + holder.pid() + " was stopping");

@@ -1,7 +1,7 @@
 package io.stillpoint.launcher.shell;
 
-import io.stillpoint.launcher.ExitStatus;
-import io.stillpoint.launcher.LaunchException;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -24,17 +24,16 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
 /**
- * The shell on a terminal: editing, history and completion. Only this class touches JLine, so that
- * other forms of the client do not load it.
+ * The interactive shell, with line editing, history and completion. Only this class uses JLine, so
+ * one-shot commands do not load it.
  *
- * <p>Ctrl-C ends the command that runs: its connection is closed, which interrupts it in the
- * server, and a new one is made; variables of the session go with it. At the prompt it drops the
- * line. Ctrl-D and {@code exit} leave.
+ * <p>Ctrl-C cancels a running command by reconnecting, which also discards the session's variables.
+ * At the prompt it clears the line. Ctrl-D or {@code exit} quits.
  */
 final class TerminalShell {
   private static final String PROMPT = "stillpoint> ";
 
-  /** The status of a command that Ctrl-C ended, as POSIX shells have it. */
+  /** The conventional exit status after Ctrl-C (128 + SIGINT). */
   private static final int INTERRUPTED = 130;
 
   private static final String HISTORY = "shell.history";
@@ -49,19 +48,15 @@ final class TerminalShell {
     this.client = ShellClient.connect(data);
   }
 
-  /**
-   * Runs until the user leaves.
-   *
-   * @return the last command's exit status
-   */
+  /** Runs until the user quits, and returns the last command's exit status. */
   static int run(Path data) throws LaunchException, IOException {
-    // It warns of terminals that it cannot drive fully; it still drives them.
+    // Suppress JLine's harmless warnings about limited terminals.
     Logger.getLogger("org.jline").setLevel(Level.OFF);
     try (Terminal terminal =
         TerminalBuilder.builder()
             .name("stillpoint")
             .system(true)
-            // stty does all that is needed: no native library to unpack and load.
+            // The stty provider is sufficient and needs no native library.
             .provider(TerminalBuilder.PROP_PROVIDER_EXEC)
             .build()) {
       return new TerminalShell(data, terminal).loop();
@@ -70,7 +65,7 @@ final class TerminalShell {
 
   private int loop() throws LaunchException {
     DefaultParser parser = new DefaultParser();
-    // Words go to the server as they were typed; Gogo alone gives quotes and escapes a meaning.
+    // Send lines verbatim; the server's Gogo shell interprets quotes and escapes.
     parser.setEscapeChars(null);
     parser.setQuoteChars(new char[0]);
     LineReader reader =
@@ -82,15 +77,15 @@ final class TerminalShell {
             .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
             .option(LineReader.Option.HISTORY_TIMESTAMPED, false)
             .build();
-    keepHistory(reader);
-    // Between a command and the next prompt there is nothing to interrupt.
+    enableHistory(reader);
+    // Ignore Ctrl-C between the end of a command and the next prompt.
     terminal.handle(Terminal.Signal.INT, Terminal.SignalHandler.SIG_IGN);
     terminal
         .writer()
         .println(
             "Connected to the server on "
                 + data
-                + ". Tab completes, 'help' lists the commands, 'exit' leaves.");
+                + ". Tab completes, 'help' lists the commands, 'exit' quits.");
     int status = ExitStatus.OK.code();
     while (true) {
       try {
@@ -102,7 +97,7 @@ final class TerminalShell {
           status = run(line);
         }
       } catch (UserInterruptException e) {
-        // The line is dropped, the shell stays.
+        // Ctrl-C at the prompt discards the line.
       } catch (EndOfFileException e) {
         return status;
       } finally {
@@ -111,8 +106,8 @@ final class TerminalShell {
     }
   }
 
-  /** In the data folder, which only its owner reads: lines may hold what others shall not see. */
-  private void keepHistory(LineReader reader) {
+  /** Stores the history in an owner-only file, since commands may contain sensitive data. */
+  private void enableHistory(LineReader reader) {
     Path file = data.resolve("run").resolve(HISTORY);
     try {
       if (!Files.exists(file)) {
@@ -122,14 +117,14 @@ final class TerminalShell {
       }
       reader.setVariable(LineReader.HISTORY_FILE, file.toAbsolutePath());
     } catch (IOException | UnsupportedOperationException e) {
-      // A shell without a memory is still a shell.
-      terminal.writer().println("No history is kept: " + e.getMessage());
+      // The shell is still usable without history.
+      terminal.writer().println("Command history is disabled: " + e.getMessage());
     }
   }
 
   int run(String line) throws LaunchException {
-    // Set by what comes first, its end or Ctrl-C. Ctrl-C closes the connection even if the answer
-    // has come and is only being printed.
+    // Decides the race between completion and Ctrl-C. If Ctrl-C wins it closes the connection, even
+    // when the response has already arrived, so the shell must reconnect.
     AtomicBoolean ended = new AtomicBoolean();
     ShellClient running = client;
     Terminal.SignalHandler before =
@@ -137,7 +132,7 @@ final class TerminalShell {
             Terminal.Signal.INT,
             signal -> {
               if (ended.compareAndSet(false, true)) {
-                running.abandon();
+                running.cancel();
               }
             });
     int status;
@@ -145,7 +140,7 @@ final class TerminalShell {
       status = running.run(line);
     } catch (IOException e) {
       if (ended.compareAndSet(false, true)) {
-        throw ShellClient.lost(data, e);
+        throw ShellClient.connectionLost(data, e);
       }
       terminal.writer().println();
       status = INTERRUPTED;
@@ -161,13 +156,15 @@ final class TerminalShell {
   private void complete(ParsedLine line, List<Candidate> candidates) {
     ByteArrayOutputStream found = new ByteArrayOutputStream();
     String typed = line.line().substring(0, line.cursor());
-    // A connection of its own: it must not wait for, or break, the session of the commands.
-    try (ShellClient asking = ShellClient.connect(data, found, OutputStream.nullOutputStream())) {
-      if (asking.run("server:complete " + Words.quoted(typed)) != ExitStatus.OK.code()) {
+    // Use a separate connection, so that completion cannot block or break the session.
+    try (ShellClient completionClient =
+        ShellClient.connect(data, found, OutputStream.nullOutputStream())) {
+      if (completionClient.run("server:complete " + GogoSyntax.quote(typed))
+          != ExitStatus.OK.code()) {
         return;
       }
     } catch (IOException | LaunchException e) {
-      // The next command says that the server is gone.
+      // The next command will report the lost connection.
       return;
     }
     found

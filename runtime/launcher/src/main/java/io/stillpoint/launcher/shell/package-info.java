@@ -1,5 +1,5 @@
 /**
- * The client of a running server: {@code exec}, {@code shell} and {@code stop}. The protocol is
- * described in the package {@code io.stillpoint.console.socket} of the console bundle.
+ * The client commands {@code exec}, {@code shell} and {@code stop}. The package {@code
+ * io.stillpoint.console.socket} documents the protocol.
  */
 package io.stillpoint.launcher.shell;

@@ -9,14 +9,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the launcher itself reads of the configuration. */
 @Tag("OPS-2")
 class DefaultFilesTest {
   @TempDir Path etc;
 
-  /** File Install, which gives the file to the bundles, takes any encoding of a comment too. */
+  /** Felix File Install also accepts comments in any encoding. */
   @Test
-  void aCommentInLatin1IsNoHindrance() throws Exception {
+  void readsHomeRegardlessOfCommentEncoding() throws Exception {
     Path file = etc.resolve("stillpoint.cfg");
     Files.writeString(file, "# f\u00fcr alle\nhome=main\n", StandardCharsets.ISO_8859_1);
     assertEquals("main", DefaultFiles.home(etc));

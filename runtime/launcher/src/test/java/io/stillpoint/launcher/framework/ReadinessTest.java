@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.launcher.ExitStatus;
-import io.stillpoint.launcher.LaunchException;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.hooks.service.ListenerHook;
 import org.osgi.framework.launch.Framework;
 
-/** When a server is ready, in a real framework whose services the test registers. */
+/** Tests readiness in a real framework with stub services. */
 @Tag("OPS-2")
 class ReadinessTest {
   private static final String STORAGE = "io.stillpoint.api.storage.StorageEngine";
@@ -102,11 +102,11 @@ class ReadinessTest {
         Map.of("stillpoint.http.status", "LISTENING", "stillpoint.http.address", "http://a:1"));
   }
 
-  private String await(Duration bound) throws LaunchException, InterruptedException {
-    return Readiness.await(framework.getBundleContext(), "local", new Bound(bound));
+  private String await(Duration timeout) throws LaunchException, InterruptedException {
+    return Readiness.await(framework.getBundleContext(), "local", new Deadline(timeout));
   }
 
-  private CompletableFuture<String> awaitElsewhere() {
+  private CompletableFuture<String> awaitAsync() {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
@@ -118,7 +118,7 @@ class ReadinessTest {
   }
 
   @Test
-  void all_that_is_there_already() throws Exception {
+  void returnsWhenAlreadyReady() throws Exception {
     registerHome("SERVING");
     registerEngine();
     registerEndpoint();
@@ -127,8 +127,8 @@ class ReadinessTest {
   }
 
   @Test
-  void it_waits_for_services_and_for_changes_of_their_properties() throws Exception {
-    CompletableFuture<String> address = awaitElsewhere();
+  void waitsForServicesAndPropertyChanges() throws Exception {
+    CompletableFuture<String> address = awaitAsync();
     ServiceRegistration<?> home = registerHome("CONNECTING");
     registerEndpoint();
     registerEngine();
@@ -139,16 +139,16 @@ class ReadinessTest {
   }
 
   @Test
-  void a_failure_ends_the_wait_at_once() {
-    CompletableFuture<String> address = awaitElsewhere();
+  void failsImmediatelyWhenHomeFails() {
+    CompletableFuture<String> address = awaitAsync();
     ServiceRegistration<?> home = registerHome("CONNECTING");
     home.setProperties(FrameworkUtil.asDictionary(home("FAILED")));
 
     CompletionException thrown = assertThrows(CompletionException.class, address::join);
 
-    LaunchException refused = (LaunchException) thrown.getCause();
-    assertEquals(ExitStatus.STORAGE, refused.status());
-    assertEquals("the home instance 'local' does not serve: because.", refused.getMessage());
+    LaunchException failure = (LaunchException) thrown.getCause();
+    assertEquals(ExitStatus.STORAGE, failure.status());
+    assertEquals("the home instance 'local' has failed: because.", failure.getMessage());
   }
 
   private NotReadyException notReady() {
@@ -156,7 +156,7 @@ class ReadinessTest {
   }
 
   @Test
-  void at_the_bound_it_names_what_it_waits_for() {
+  void namesMissingComponentOnTimeout() {
     registerEndpoint();
     NotReadyException noHome = notReady();
     assertEquals(ExitStatus.STORAGE, noHome.status());
@@ -177,18 +177,16 @@ class ReadinessTest {
     assertEquals(ExitStatus.FAILED, notReady().status());
     assertTrue(notReady().getMessage().contains("the engine"), () -> notReady().getMessage());
 
-    // The backend serves and the engine runs, but the engine has not seen whose the backend is.
+    // The backend and the engine are running, but the home instance is not admitted yet.
     register(ENGINE, Map.of());
     register(SERVING, Map.of("stillpoint.engine.serving", new String[] {"far"}));
     assertTrue(
-        notReady()
-            .getMessage()
-            .endsWith("does not let calls through to the home instance 'local' yet"),
+        notReady().getMessage().endsWith("has not admitted the home instance 'local' yet"),
         () -> notReady().getMessage());
   }
 
   @Test
-  void another_instance_is_not_the_home() {
+  void ignoresOtherInstances() {
     register(STORAGE, Map.of("stillpoint.instance", "archive", "stillpoint.status", "SERVING"));
     register(ENGINE, Map.of());
     registerEndpoint();
@@ -197,19 +195,19 @@ class ReadinessTest {
   }
 
   @Test
-  void an_uninstalled_bundle_is_named_by_the_file_that_keeps_it_out() throws Exception {
+  void namesRemovalMarkerOnTimeout() throws Exception {
     Path mark = Files.createFile(folder.resolve("com.example.db.removed"));
 
     assertTrue(
-        notReady().getMessage().endsWith("delete the file that keeps it out: " + mark),
+        notReady().getMessage().endsWith("delete the removal marker: " + mark),
         () -> notReady().getMessage());
   }
 
   @Test
-  void a_stop_from_inside_ends_the_wait() throws Exception {
+  void failsWhenFrameworkStops() throws Exception {
     CountDownLatch waits = new CountDownLatch(1);
     framework.getBundleContext().registerService(ListenerHook.class, new Listeners(waits), null);
-    CompletableFuture<String> address = awaitElsewhere();
+    CompletableFuture<String> address = awaitAsync();
     waits.await();
 
     framework.stop();
@@ -219,12 +217,12 @@ class ReadinessTest {
     assertEquals("stopped before it was ready", thrown.getCause().getMessage());
   }
 
-  /** Is told of each listener for services, those that were there before at once. */
-  private record Listeners(CountDownLatch ofEngine) implements ListenerHook {
+  /** Signals once Readiness has registered its service listener. */
+  private record Listeners(CountDownLatch registered) implements ListenerHook {
     @Override
     public void added(Collection<ListenerInfo> added) {
       if (added.stream().anyMatch(one -> String.valueOf(one.getFilter()).contains(ENGINE))) {
-        ofEngine.countDown();
+        registered.countDown();
       }
     }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Constants;
 
-/** A bundle that blocks keeps a server neither starting nor stopping for ever. */
+/** Checks that a blocked bundle cannot hang startup or shutdown. */
 class ServerFrameworkTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -36,24 +36,24 @@ class ServerFrameworkTest {
 
   @Test
   @Tag("OPS-2")
-  void aBundleWhoseStartDoesNotEndIsNamed() throws Exception {
+  void namesBundleThatBlocksStartup() throws Exception {
     ServerFramework framework = with(FakeBundle.START_BLOCKS);
 
     NotReadyException late =
         assertThrows(
-            NotReadyException.class, () -> framework.start(new Bound(Duration.ofSeconds(10))));
+            NotReadyException.class, () -> framework.start(new Deadline(Duration.ofSeconds(10))));
 
     assertEquals(
-        "not ready after 10 s: waiting for the bundle blocking, whose start does not end",
+        "not ready after 10 s: waiting for the bundle blocking, which is still starting",
         late.getMessage());
-    assertFalse(framework.stop(LONG), "it says at once that it cannot");
+    assertFalse(framework.stop(LONG), "stop must fail after a blocked start");
   }
 
   @Test
   @Tag("OPS-8")
-  void aStopFromInsideHasABoundToo() throws Exception {
+  void timesOutWhenBundleBlocksShutdown() throws Exception {
     ServerFramework framework = with(FakeBundle.STOP_BLOCKS);
-    framework.start(new Bound(LONG));
+    framework.start(new Deadline(LONG));
 
     framework.context().getBundle(Constants.SYSTEM_BUNDLE_LOCATION).stop();
 

@@ -23,34 +23,33 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A terminal that takes nothing (Ctrl-S, a full pipe) holds up nobody who logs. */
 @Tag("OPS-8")
 @Timeout(60)
 class TerminalTest {
   private static final Duration LONG = Duration.ofSeconds(30);
-  private static final Duration SOON = Duration.ofMillis(100);
+  private static final Duration SHORT = Duration.ofMillis(100);
   private static final int TOO_MANY = 10;
 
-  private final CountDownLatch taking = new CountDownLatch(1);
-  private final CountDownLatch asked = new CountDownLatch(1);
+  private final CountDownLatch unblocked = new CountDownLatch(1);
+  private final CountDownLatch writing = new CountDownLatch(1);
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
 
-  /** A stream that takes nothing until the test lets it. */
-  private PrintStream held() {
-    OutputStream held =
+  /** Returns a stream that blocks until the test releases it. */
+  private PrintStream blockedStream() {
+    OutputStream blockedStream =
         new FilterOutputStream(printed) {
           @Override
           public void write(byte[] bytes, int from, int count) throws IOException {
-            asked.countDown();
+            writing.countDown();
             try {
-              taking.await();
+              unblocked.await();
             } catch (InterruptedException e) {
               throw new InterruptedIOException();
             }
             out.write(bytes, from, count);
           }
         };
-    return new PrintStream(held, true, StandardCharsets.UTF_8);
+    return new PrintStream(blockedStream, true, StandardCharsets.UTF_8);
   }
 
   private List<String> lines() {
@@ -58,36 +57,36 @@ class TerminalTest {
   }
 
   @Test
-  void whoLogsDoesNotWaitForIt(@TempDir Path folder) throws Exception {
-    PrintStream stream = held();
+  void logsWithoutWaitingForBlockedTerminal(@TempDir Path folder) throws Exception {
+    PrintStream stream = blockedStream();
     Terminal terminal = new Terminal(stream, stream);
     ServerLog log = ServerLog.start(folder, terminal);
     log.openTerminal();
     Logger logger = LoggerFactory.getLogger("com.example");
     logger.warn("the first");
-    asked.await();
+    writing.await();
     assertTimeoutPreemptively(
         LONG,
         () -> {
-          for (int i = 0; i < Terminal.MAX_WAITING + TOO_MANY; i++) {
+          for (int i = 0; i < Terminal.MAX_QUEUED + TOO_MANY; i++) {
             logger.warn("line {}", i);
           }
-          terminal.flush(SOON);
+          terminal.flush(SHORT);
           log.stop();
         });
 
     assertEquals(List.of(), lines());
-    taking.countDown();
-    while (lines().size() < Terminal.MAX_WAITING + 2) {
-      terminal.flush(SOON);
+    unblocked.countDown();
+    while (lines().size() < Terminal.MAX_QUEUED + 2) {
+      terminal.flush(SHORT);
     }
 
     assertTrue(lines().get(0).endsWith(" WARN the first"), lines().get(0));
-    assertTrue(lines().get(Terminal.MAX_WAITING).endsWith(" line 999"));
-    assertTrue(lines().get(Terminal.MAX_WAITING + 1).contains(" lines are left out here"));
+    assertTrue(lines().get(Terminal.MAX_QUEUED).endsWith(" line 999"));
+    assertTrue(lines().get(Terminal.MAX_QUEUED + 1).contains(" lines were dropped"));
     assertTrue(
         Files.readString(folder.resolve("stillpoint.log"))
-            .contains("line " + (Terminal.MAX_WAITING + TOO_MANY - 1)),
-        "the file has them all");
+            .contains("line " + (Terminal.MAX_QUEUED + TOO_MANY - 1)),
+        "the log file must contain every line");
   }
 }

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Ctrl-C does to the session, against a server that answers each line at once. */
+/** Tests Ctrl-C handling against a stub server. */
 @Tag("OPS-1")
 @Timeout(60)
 class TerminalShellTest {
   @TempDir Path data;
 
-  /** Answers on each connection until the client closes it: output and status come together. */
+  /** Responds to every command with its output and exit status in a single write. */
   private static void serve(ServerSocketChannel server) {
     try {
       while (true) {
@@ -51,7 +51,7 @@ class TerminalShellTest {
   }
 
   @Test
-  void a_ctrl_c_as_the_command_ends_leaves_a_shell_that_goes_on() throws Exception {
+  void reconnectsWhenCtrlCRacesWithCompletion() throws Exception {
     Path run = Files.createDirectory(data.resolve("run"));
     PrintStream out = System.out;
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -62,14 +62,14 @@ class TerminalShellTest {
       serving.start();
       System.setOut(new PrintStream(new Interrupting(terminal), true));
       TerminalShell shell = new TerminalShell(data, terminal);
-      assertEquals(7, shell.run("first"), "its status had come");
+      assertEquals(7, shell.run("first"), "the exit status had already arrived");
       assertEquals(7, shell.run("second"), "the next command runs");
     } finally {
       System.setOut(out);
     }
   }
 
-  /** Its user presses Ctrl-C when output appears. */
+  /** Simulates Ctrl-C as soon as output appears. */
   private static final class Interrupting extends OutputStream {
     private final Terminal terminal;
 

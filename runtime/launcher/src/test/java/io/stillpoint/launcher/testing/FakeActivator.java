@@ -12,8 +12,8 @@ import org.osgi.framework.ServiceFactory;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * The activator of {@link FakeBundle}: registers what its manifest says. The launcher knows a home
- * instance and an endpoint by interface names and service properties, so that is all there is.
+ * Registers the stub services that a {@link FakeBundle}'s manifest describes. The launcher reads
+ * only interface names and service properties.
  */
 public final class FakeActivator implements BundleActivator {
   @Override
@@ -31,7 +31,10 @@ public final class FakeActivator implements BundleActivator {
     }
   }
 
-  /** The header's value is properties, {@code name=value} parted by {@code ;}. */
+  /**
+   * Registers a service whose properties are the header's semicolon-separated {@code name=value}
+   * pairs.
+   */
   private static void register(
       BundleContext context, Dictionary<String, String> headers, String header, String type) {
     String value = headers.get(header);
@@ -43,7 +46,7 @@ public final class FakeActivator implements BundleActivator {
       int equals = property.indexOf('=');
       properties.put(property.substring(0, equals), property.substring(equals + 1));
     }
-    // A factory: the framework would look for the interface at the class of any other object.
+    // A factory avoids the framework's check that the object implements the interface.
     context.registerService(
         type,
         new ServiceFactory<Object>() {

@@ -14,10 +14,7 @@ import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
-/**
- * Writes bundles that stand for the real home instance or endpoint, in a state of the test's
- * choice.
- */
+/** Writes stub bundles that simulate the home instance, the engine or the endpoint. */
 public final class FakeBundle {
   /** Header: the service properties of a home instance. */
   public static final String HOME = "Fake-Home";
@@ -31,10 +28,10 @@ public final class FakeBundle {
   /** Header: the message of an exception that the activator throws. */
   public static final String THROWS = "Fake-Throws";
 
-  /** Header, of any value: the bundle's start does not end. */
+  /** Header: if present, the bundle blocks forever in start. */
   public static final String START_BLOCKS = "Fake-Start-Blocks";
 
-  /** Header, of any value: the bundle's stop does not end. */
+  /** Header: if present, the bundle blocks forever in stop. */
   public static final String STOP_BLOCKS = "Fake-Stop-Blocks";
 
   /** Header: a line that the bundle prints when it is started. */
@@ -43,19 +40,18 @@ public final class FakeBundle {
   /** Header: a line that the bundle prints when it is stopped. */
   public static final String STOP_LINE = "Fake-Stop-Line";
 
-  /** Value of {@link #HOME}: a home that serves. */
+  /** Value of {@link #HOME} for a serving instance. */
   public static final String SERVING = "stillpoint.instance=local;stillpoint.status=SERVING";
 
-  /** Value of {@link #ENGINE}: an engine that lets calls through to that home. */
+  /** Value of {@link #ENGINE} for an engine that has admitted the home instance. */
   public static final String OPEN = "stillpoint.engine.serving=local";
 
-  /** Value of {@link #ENDPOINT}: an endpoint that listens (it does not; nobody connects). */
+  /** Value of {@link #ENDPOINT} for an endpoint that claims to be listening. */
   public static final String LISTENING =
       "stillpoint.http.status=LISTENING;stillpoint.http.address=http://127.0.0.1:12345";
 
   private FakeBundle() {}
 
-  /** Writes one bundle. */
   public static void write(Path jar, Map<String, String> headers) throws IOException {
     Manifest manifest = new Manifest();
     Attributes main = manifest.getMainAttributes();
@@ -81,7 +77,7 @@ public final class FakeBundle {
     }
   }
 
-  /** Copies a bundle without the components that it would run: what is left are its packages. */
+  /** Copies a bundle with its components disabled, so that it only exports packages. */
   public static void writeWithoutComponents(Path jar, Path original) throws IOException {
     Files.createDirectories(jar.getParent());
     try (JarFile from = new JarFile(original.toFile())) {

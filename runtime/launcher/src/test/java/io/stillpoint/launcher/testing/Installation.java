@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The built server with the bundles of a test's choice, called through the real bin/stillpoint. Its
- * framework, engine and console bundles are the built ones; home and endpoint are {@link
- * FakeBundle}s.
+ * Runs the real bin/stillpoint against the built distribution, optionally with {@link FakeBundle}
+ * stubs.
  */
 public final class Installation implements AutoCloseable {
-  /** System property of the build: the assembled distribution. */
+  /** System property with the path of the built distribution. */
   private static final String DISTRIBUTION = "stillpoint.distribution";
 
-  /** A short life: half the processor time of the flags that suit a server. */
-  private static final String FAST = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dstillpoint.home=";
+  /** JVM options that reduce the CPU cost of short-lived servers. */
+  private static final String FAST_START_OPTIONS =
+      "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dstillpoint.home=";
 
   private final Path script;
   private final Path home;
@@ -33,15 +33,15 @@ public final class Installation implements AutoCloseable {
     this.folder = folder;
   }
 
-  /** The assembled distribution. */
   public static Path distribution() throws IOException {
     return Path.of(System.getProperty(DISTRIBUTION)).toRealPath();
   }
 
   /**
-   * Makes an installation whose home serves and whose endpoint listens.
+   * Creates an installation with the real console and stubs for the home instance, engine and
+   * endpoint.
    *
-   * @param folder an empty folder, also the one in which commands are run
+   * @param folder an empty working directory
    */
   public static Installation in(Path folder) throws IOException {
     Path built = distribution();
@@ -54,7 +54,7 @@ public final class Installation implements AutoCloseable {
         built.resolve("bundles/3-engine/stillpoint-engine.jar"));
     Path root = built.resolve("../../../..").normalize();
     Installation installation = new Installation(root.resolve("bin/stillpoint"), home, folder);
-    installation.environment.put("STILLPOINT_JAVA_OPTS", FAST + home);
+    installation.environment.put("STILLPOINT_JAVA_OPTS", FAST_START_OPTIONS + home);
     installation.bundle("home", Map.of(FakeBundle.HOME, FakeBundle.SERVING));
     installation.bundle("engine", Map.of(FakeBundle.ENGINE, FakeBundle.OPEN));
     installation.bundle("endpoint", Map.of(FakeBundle.ENDPOINT, FakeBundle.LISTENING));
@@ -62,9 +62,9 @@ public final class Installation implements AutoCloseable {
   }
 
   /**
-   * The built distribution as it is, nothing replaced.
+   * Uses the built distribution unchanged.
    *
-   * @param folder the folder in which commands are run
+   * @param folder the working directory
    */
   public static Installation built(Path folder) throws IOException {
     Path built = distribution();
@@ -73,9 +73,9 @@ public final class Installation implements AutoCloseable {
   }
 
   /**
-   * A copy of the built distribution, whose jars a test may replace.
+   * Copies the built distribution, so that a test can replace its jars.
    *
-   * @param folder an empty folder, also the one in which commands are run
+   * @param folder an empty working directory
    */
   public static Installation copied(Path folder) throws IOException {
     Path home = folder.resolve("installation");
@@ -85,7 +85,7 @@ public final class Installation implements AutoCloseable {
       }
     }
     Installation installation = new Installation(built(folder).script, home, folder);
-    installation.environment.put("STILLPOINT_JAVA_OPTS", FAST + home);
+    installation.environment.put("STILLPOINT_JAVA_OPTS", FAST_START_OPTIONS + home);
     return installation;
   }
 
@@ -105,7 +105,7 @@ public final class Installation implements AutoCloseable {
     return bundle("5-fakes", name, headers);
   }
 
-  /** Adds a fake bundle at a start level, as the built ones are laid out. */
+  /** Adds a fake bundle to a {@code <start level>-<topic>} folder. */
   public Installation bundle(String part, String name, Map<String, String> headers)
       throws IOException {
     Path jar = home.resolve("bundles").resolve(part).resolve("fake-" + name + ".jar");
@@ -113,7 +113,7 @@ public final class Installation implements AutoCloseable {
     return this;
   }
 
-  /** Sets a variable of the environment for the processes to come. */
+  /** Sets an environment variable for subsequent processes. */
   public Installation environment(String name, String value) {
     environment.put(name, value);
     return this;
@@ -127,9 +127,9 @@ public final class Installation implements AutoCloseable {
     return folder;
   }
 
-  /** Runs bin/stillpoint with these words. */
-  public StillpointProcess start(String... words) throws IOException {
-    return startAs(List.of(), words);
+  /** Starts bin/stillpoint. */
+  public StillpointProcess start(String... args) throws IOException {
+    return startAs(List.of(), args);
   }
 
   /** Runs any command line in the folder. */
@@ -139,22 +139,22 @@ public final class Installation implements AutoCloseable {
     return process;
   }
 
-  /** Runs bin/stillpoint behind another program that takes its command line, such as setpriv. */
-  public StillpointProcess startAs(List<String> prefix, String... words) throws IOException {
+  /** Starts bin/stillpoint through a wrapper command such as setpriv. */
+  public StillpointProcess startAs(List<String> prefix, String... args) throws IOException {
     List<String> command = new ArrayList<>(prefix);
     command.add(script.toString());
-    command.addAll(List.of(words));
+    command.addAll(List.of(args));
     return run(command);
   }
 
   /** Starts a server and waits until it serves. */
-  public StillpointProcess serve(String... words) throws IOException, InterruptedException {
-    StillpointProcess server = start(words);
+  public StillpointProcess serve(String... args) throws IOException, InterruptedException {
+    StillpointProcess server = start(args);
     server.awaitLine("serves DynamoDB requests");
     return server;
   }
 
-  /** Asks a server the same until its answer contains a text; that answer. */
+  /** Repeats a command until its output contains a text, and returns that run. */
   public StillpointProcess awaitShown(String data, String command, String wanted)
       throws IOException, InterruptedException {
     StillpointProcess shown = null;
@@ -165,10 +165,10 @@ public final class Installation implements AutoCloseable {
         return shown;
       }
     }
-    throw new AssertionError("waited in vain for '" + wanted + "'; " + shown.transcript());
+    throw new AssertionError("timed out waiting for '" + wanted + "'; " + shown.transcript());
   }
 
-  /** Ends the processes that still run. */
+  /** Kills the remaining processes. */
   @Override
   public void close() {
     started.forEach(StillpointProcess::kill);

@@ -8,24 +8,24 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 
-/** Single DynamoDB requests, by nothing but HTTP. */
+/** Sends DynamoDB requests over plain HTTP, without an SDK. */
 public final class Requests {
-  private static final Duration BOUND = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private Requests() {}
 
-  /** Where a server that serves says that it listens. */
+  /** Returns the endpoint address from a server's banner. */
   public static String endpoint(StillpointProcess server) throws InterruptedException {
     return server.awaitLine("  endpoint  ").strip().split(" +", 2)[1];
   }
 
-  /** Sends a request, whose answer must have status 200; the answer's body. */
+  /** Sends a request, asserts status 200 and returns the response body. */
   public static String request(String endpoint, String operation, String body) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(endpoint))
             .header("Content-Type", "application/x-amz-json-1.0")
             .header("X-Amz-Target", "DynamoDB_20120810." + operation)
-            .timeout(BOUND)
+            .timeout(TIMEOUT)
             .POST(HttpRequest.BodyPublishers.ofString(body))
             .build();
     HttpResponse<String> response =

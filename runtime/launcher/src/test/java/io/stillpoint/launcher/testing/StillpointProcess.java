@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** A run of bin/stillpoint, with what it printed. */
+/** A bin/stillpoint process and its captured output. */
 public final class StillpointProcess {
-  private static final long BOUND_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   private final Process process;
   private final ReentrantLock lock = new ReentrantLock();
@@ -35,7 +35,7 @@ public final class StillpointProcess {
   public static StillpointProcess start(
       Path folder, Map<String, String> environment, List<String> command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
-    // Flags of the build (coverage, debugging) are not meant for what it starts.
+    // Do not pass the build's coverage or debugging options to the child.
     builder.environment().remove("JAVA_TOOL_OPTIONS");
     builder.environment().putAll(environment);
     return new StillpointProcess(builder.start());
@@ -77,7 +77,7 @@ public final class StillpointProcess {
     return awaitLines(part, 1);
   }
 
-  /** Waits for so many lines of standard output that contain a text, and returns the last. */
+  /** Waits for {@code count} lines of standard output that contain a text, and returns the last. */
   public String awaitLines(String part, int count) throws InterruptedException {
     return await(out, part, count);
   }
@@ -88,7 +88,7 @@ public final class StillpointProcess {
   }
 
   private String await(List<String> lines, String part, int count) throws InterruptedException {
-    long left = TimeUnit.SECONDS.toNanos(BOUND_SECONDS);
+    long remaining = TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     lock.lock();
     try {
       while (true) {
@@ -98,27 +98,27 @@ public final class StillpointProcess {
             return line;
           }
         }
-        if (openStreams == 0 || left <= 0) {
+        if (openStreams == 0 || remaining <= 0) {
           throw new AssertionError(
-              "waited for line " + count + " of '" + part + "'; " + transcript());
+              "did not see occurrence " + count + " of '" + part + "'; " + transcript());
         }
-        left = changed.awaitNanos(left);
+        remaining = changed.awaitNanos(remaining);
       }
     } finally {
       lock.unlock();
     }
   }
 
-  /** Waits for the end and returns the exit status. */
+  /** Waits for the process to exit and returns its status. */
   public int awaitExit() throws InterruptedException {
-    if (!process.waitFor(BOUND_SECONDS, TimeUnit.SECONDS)) {
-      throw new AssertionError("waited for the end of the process; " + transcript());
+    if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      throw new AssertionError("the process did not exit; " + transcript());
     }
-    long left = TimeUnit.SECONDS.toNanos(BOUND_SECONDS);
+    long remaining = TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     lock.lock();
     try {
-      while (openStreams > 0 && left > 0) {
-        left = changed.awaitNanos(left);
+      while (openStreams > 0 && remaining > 0) {
+        remaining = changed.awaitNanos(remaining);
       }
     } finally {
       lock.unlock();
@@ -145,7 +145,7 @@ public final class StillpointProcess {
     }
   }
 
-  /** Everything it printed, for the message of a failed assertion. */
+  /** Returns all output, for assertion messages. */
   public String transcript() {
     return "it printed:\n"
         + String.join("\n", out())
@@ -162,7 +162,7 @@ public final class StillpointProcess {
     return process;
   }
 
-  /** Ends it with SIGKILL. */
+  /** Sends SIGKILL to the process and its descendants. */
   public void kill() {
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly();

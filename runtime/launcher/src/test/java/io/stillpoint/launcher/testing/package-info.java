@@ -1,4 +1,2 @@
-/**
- * What the launcher's tests share: processes, and bundles that stand for a home and an endpoint.
- */
+/** Process helpers and stub bundles for the launcher's tests. */
 package io.stillpoint.launcher.testing;

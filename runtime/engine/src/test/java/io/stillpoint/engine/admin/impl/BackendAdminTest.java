@@ -18,7 +18,7 @@ class BackendAdminTest {
   /** A database whose disk is full still serves reads. */
   @Test
   @Tag("OPS-1")
-  void saysWhatAnInstanceThatServesRefuses() {
+  void showsReasonOfDegradedInstance() {
     BackendDirectory directory = new BackendDirectory(true);
     directory
         .services()

@@ -60,7 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The engine's snapshots on SQLite: the list, exports, and how they end. */
+/** Tests exports, online copies and the snapshot list on SQLite. */
 @Tag("OPS-1")
 @Timeout(60)
 class SnapshotAdminTest {
@@ -101,7 +101,7 @@ class SnapshotAdminTest {
     backend.close();
   }
 
-  private static Deadline soon() {
+  private static Deadline defaultDeadline() {
     return Deadline.after(Duration.ofSeconds(10));
   }
 
@@ -131,8 +131,9 @@ class SnapshotAdminTest {
                     name,
                     definition.spaces(),
                     TableDocument.encode(definition)),
-                soon());
-    registry.add(new TableRegistration(ACCOUNT, name, definition.id(), "local", 0), soon());
+                defaultDeadline());
+    registry.add(
+        new TableRegistration(ACCOUNT, name, definition.id(), "local", 0), defaultDeadline());
     List<Entry> entries = new ArrayList<>();
     for (int i = 0; i < items; i++) {
       Map<String, AttributeValue> item = Map.of("n", AttributeValue.n((i * 7919L) % items));
@@ -141,7 +142,7 @@ class SnapshotAdminTest {
       entries.add(
           new Entry(key, WriteId.fresh(), ItemEntry.value(key, (int) ItemSize.of(item), json)));
     }
-    backend.storage().load(table.at(), Spaces.ITEMS, entries, soon());
+    backend.storage().load(table.at(), Spaces.ITEMS, entries, defaultDeadline());
   }
 
   private List<String> files() throws Exception {
@@ -155,12 +156,12 @@ class SnapshotAdminTest {
   }
 
   @Test
-  void an_export_has_every_item_in_key_order() throws Exception {
+  void exportsAllItemsInKeyOrder() throws Exception {
     table("Numbers", 3000);
     Path file = folder.resolve("numbers.jsonl");
     Instant before = Instant.now();
     ExportSummary done =
-        snapshots.export(ExportRequest.of(ACCOUNT, "Numbers", file), sofar -> true);
+        snapshots.export(ExportRequest.of(ACCOUNT, "Numbers", file), progress -> true);
     assertFalse(done.snapshotTime().isBefore(before) || done.snapshotTime().isAfter(Instant.now()));
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < 3000; i++) {
@@ -175,35 +176,35 @@ class SnapshotAdminTest {
     assertEquals(List.of("numbers.jsonl"), files());
   }
 
-  /** Two configurations say instance=local; the database of the first is refused. */
+  /** Two configurations use instance=local, and the first is rejected. */
   @Test
-  void an_export_is_of_the_service_that_serves() throws Exception {
-    Map<String, Object> refused = new HashMap<>(PROPERTIES);
-    refused.put(BackendProperties.CONTRACT, "0");
+  void exportsFromServingDuplicate() throws Exception {
+    Map<String, Object> rejected = new HashMap<>(PROPERTIES);
+    rejected.put(BackendProperties.CONTRACT, "0");
     Map<String, Object> serving = new HashMap<>(PROPERTIES);
     serving.put("service.pid", "second");
     try (TestBackend first = backend) {
-      backends.services().updateStorage(first.storage(), refused);
+      backends.services().updateStorage(first.storage(), rejected);
       backend = TestBackend.inMemory();
       backends.services().addStorage(backend.storage(), serving);
       directory.addSnapshots(backend.snapshots(), serving);
       table("Numbers", 3);
       Path file = folder.resolve("numbers.jsonl");
-      snapshots.export(ExportRequest.of(ACCOUNT, "Numbers", file), sofar -> true);
+      snapshots.export(ExportRequest.of(ACCOUNT, "Numbers", file), progress -> true);
       assertEquals(3, Files.readAllLines(file).size());
     }
   }
 
-  /** The items lie as they were loaded, which is not by key. */
+  /** SQLite stores the items in load order, which differs from key order. */
   @Test
   @Tag("SNAP-5")
-  void an_export_in_any_order_has_them_as_they_are_read_fastest() throws Exception {
+  void exportsInStorageOrderOnRequest() throws Exception {
     table("Numbers", 3000);
     Path sorted = folder.resolve("sorted.jsonl");
-    snapshots.export(ExportRequest.of(ACCOUNT, "Numbers", sorted), sofar -> true);
+    snapshots.export(ExportRequest.of(ACCOUNT, "Numbers", sorted), progress -> true);
     Path file = folder.resolve("numbers.jsonl");
     ExportSummary done =
-        snapshots.export(ExportRequest.of(ACCOUNT, "Numbers", file).inAnyOrder(), sofar -> true);
+        snapshots.export(ExportRequest.of(ACCOUNT, "Numbers", file).inAnyOrder(), progress -> true);
     List<String> lines = Files.readAllLines(file);
     assertEquals("{\"Item\":{\"n\":{\"N\":\"1919\"}}}", lines.get(1), "the second that was loaded");
     assertEquals(Set.copyOf(Files.readAllLines(sorted)), Set.copyOf(lines));
@@ -212,9 +213,9 @@ class SnapshotAdminTest {
   }
 
   @Test
-  void an_open_snapshot_is_listed_and_can_be_ended() throws Exception {
+  void listsAndClosesOpenSnapshot() throws Exception {
     table("Numbers", 3000);
-    Future<ExportSummary> export = pacedExport();
+    Future<ExportSummary> export = startSlowExport();
     SnapshotSummary shown = awaitListed();
     assertEquals("Numbers", shown.table());
     assertEquals("local", shown.instance());
@@ -228,48 +229,49 @@ class SnapshotAdminTest {
             AdminException.class,
             () ->
                 snapshots.export(
-                    ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("b")), sofar -> true));
+                    ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("b")), progress -> true));
     assertTrue(full.getMessage().contains("the only slot is taken: 1 snapshot"), full.getMessage());
     snapshots.close(shown.id());
     assertEquals(
-        "Table Numbers was not exported: snapshot:close ended it", refusal(export).getMessage());
+        "Table Numbers was not exported: it was closed by snapshot:close",
+        awaitFailure(export).getMessage());
     assertEquals(List.of(), files());
     assertEquals(List.of(), snapshots.list());
     assertThrows(AdminException.class, () -> snapshots.close(shown.id()));
   }
 
-  /** Of several pages, and of one, which the backend has read to its end long before. */
+  /** Covers a multi-page snapshot and one that the backend has already buffered completely. */
   @ParameterizedTest
   @ValueSource(ints = {3000, 900})
   @Tag("OPS-8")
-  void a_stop_of_the_engine_ends_an_export_and_leaves_no_file(int items) throws Exception {
+  void abortsExportOnEngineShutdown(int items) throws Exception {
     table("Numbers", items);
-    Future<ExportSummary> export = pacedExport();
+    Future<ExportSummary> export = startSlowExport();
     SnapshotSummary unused = awaitListed();
     snapshots.close();
     assertEquals(List.of(), files(), "files when the stop has returned");
     assertEquals(
-        "Table Numbers was not exported: the engine stopped", refusal(export).getMessage());
+        "Table Numbers was not exported: the engine stopped", awaitFailure(export).getMessage());
   }
 
-  private Future<ExportSummary> pacedExport() {
+  private Future<ExportSummary> startSlowExport() {
     return threads.submit(
         () ->
             snapshots.export(
                 ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("a")).withRateLimit(100),
-                sofar -> true));
+                progress -> true));
   }
 
   private SnapshotSummary awaitListed() {
-    Deadline deadline = soon();
+    Deadline deadline = defaultDeadline();
     while (snapshots.list().isEmpty() || snapshots.list().get(0).items() == 0) {
-      assertFalse(deadline.hasPassed(), "waited 10 s in vain for the export's snapshot");
+      assertFalse(deadline.hasPassed(), "the snapshot was not listed within 10 s");
       Thread.onSpinWait();
     }
     return snapshots.list().get(0);
   }
 
-  private static AdminException refusal(Future<?> export) throws Exception {
+  private static AdminException awaitFailure(Future<?> export) throws Exception {
     ExecutionException failed =
         assertThrows(ExecutionException.class, () -> export.get(10, TimeUnit.SECONDS));
     return (AdminException) failed.getCause();
@@ -277,52 +279,53 @@ class SnapshotAdminTest {
 
   @Test
   @Tag("SNAP-2")
-  void a_snapshot_ends_when_its_service_goes() throws Exception {
+  void expiresSnapshotWhenServiceIsRemoved() throws Exception {
     table("Numbers", 3000);
-    Future<ExportSummary> export = pacedExport();
+    Future<ExportSummary> export = startSlowExport();
     awaitListed();
     directory.removeSnapshots(backend.snapshots());
     assertEquals(
-        "Table Numbers was not exported: its backend instance left service",
-        refusal(export).getMessage());
+        "Table Numbers was not exported: its backend instance was stopped",
+        awaitFailure(export).getMessage());
     assertEquals(List.of(), files());
     AdminException none =
         assertThrows(
             AdminException.class,
             () ->
                 snapshots.export(
-                    ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("b")), sofar -> true));
-    assertTrue(none.getMessage().contains("(sqlite) has no snapshots"), none.getMessage());
+                    ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("b")), progress -> true));
+    assertTrue(
+        none.getMessage().contains("(sqlite) does not support snapshots"), none.getMessage());
     assertEquals(1, backend.storage().limits().freePermits());
   }
 
   @Test
-  void an_export_can_be_cancelled_and_paced() throws Exception {
+  void throttlesAndCancelsExport() throws Exception {
     table("Numbers", 3000);
     List<ExportSummary> seen = new ArrayList<>();
-    AdminException cancelled =
+    AdminException canceled =
         assertThrows(
             AdminException.class,
             () ->
                 snapshots.export(
                     ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("a")).withRateLimit(500),
-                    sofar -> {
-                      seen.add(sofar);
+                    progress -> {
+                      seen.add(progress);
                       return false;
                     }));
-    assertTrue(cancelled.getMessage().contains("cancelled"), cancelled.getMessage());
+    assertTrue(canceled.getMessage().contains("canceled"), canceled.getMessage());
     assertEquals(1, seen.size());
     double rate = seen.get(0).itemsPerSecond();
-    assertTrue(rate > 200 && rate < 520, "500 items a second were asked for, seen: " + rate);
+    assertTrue(rate > 200 && rate < 520, "expected about 500 items/s, got " + rate);
     assertEquals(List.of(), files());
     assertEquals(1, backend.storage().limits().freePermits());
   }
 
   @Test
-  void what_cannot_be_done_is_one_sentence_and_leaves_nothing() throws Exception {
+  void rejectsInvalidExportWithoutLeavingFiles() throws Exception {
     table("Numbers", 10);
     Path there = Files.createFile(folder.resolve("there"));
-    Map<Path, String> refusals =
+    Map<Path, String> errors =
         Map.of(
             there,
             "exists",
@@ -330,38 +333,38 @@ class SnapshotAdminTest {
             "absolute",
             folder.resolve("no/where"),
             "no folder");
-    refusals.forEach(
-        (file, says) -> {
-          AdminException refused =
+    errors.forEach(
+        (file, expected) -> {
+          AdminException rejected =
               assertThrows(
                   AdminException.class,
                   () ->
-                      snapshots.export(ExportRequest.of(ACCOUNT, "Numbers", file), sofar -> true));
-          assertTrue(refused.getMessage().contains(says), refused.getMessage());
+                      snapshots.export(
+                          ExportRequest.of(ACCOUNT, "Numbers", file), progress -> true));
+          assertTrue(rejected.getMessage().contains(expected), rejected.getMessage());
         });
     AdminException missing =
         assertThrows(
             AdminException.class,
             () ->
                 snapshots.export(
-                    ExportRequest.of(ACCOUNT, "Numberz", folder.resolve("a")), sofar -> true));
+                    ExportRequest.of(ACCOUNT, "Numberz", folder.resolve("a")), progress -> true));
     assertTrue(missing.getMessage().startsWith("There is no table Numberz"), missing.getMessage());
     assertEquals(List.of("there"), files());
   }
 
-  /** The name was free when it began. */
   @Test
-  void an_export_replaces_no_file_that_came_meanwhile() throws Exception {
+  void doesNotOverwriteFileCreatedDuringExport() throws Exception {
     table("Numbers", 3000);
     Path file = folder.resolve("a");
-    AdminException refused =
+    AdminException rejected =
         assertThrows(
             AdminException.class,
             () ->
                 snapshots.export(
                     ExportRequest.of(ACCOUNT, "Numbers", file).withRateLimit(2000),
-                    sofar -> write(file, "another's")));
-    assertTrue(refused.getMessage().contains("exists; choose another"), refused.getMessage());
+                    progress -> write(file, "another's")));
+    assertTrue(rejected.getMessage().contains("exists; choose another"), rejected.getMessage());
     assertEquals("another's", Files.readString(file));
     assertEquals(List.of("a"), files());
   }
@@ -375,36 +378,36 @@ class SnapshotAdminTest {
     }
   }
 
-  /** As the backend directory has it: the first of a name counts, then the one that waited. */
   @Test
   @Tag("RT-1")
-  void a_second_instance_of_a_name_has_its_copies_once_the_first_is_gone() throws Exception {
+  void copiesFromDuplicateAfterFirstIsRemoved() throws Exception {
     table("Numbers", 1000);
     try (TestBackend second = TestBackend.inFile(folder.resolve("second.db"))) {
       backends.services().addStorage(second.storage(), PROPERTIES);
       directory.addCopies(second.copies(), PROPERTIES);
-      long first = snapshots.copy("local", folder.resolve("a.db"), sofar -> {});
+      long first = snapshots.copy("local", folder.resolve("a.db"), progress -> {});
       backends.services().removeStorage(backend.storage());
       directory.removeCopies(backend.copies());
-      assertTrue(snapshots.copy("local", folder.resolve("b.db"), sofar -> {}) < first);
+      assertTrue(snapshots.copy("local", folder.resolve("b.db"), progress -> {}) < first);
     }
   }
 
   @Test
   @Tag("LITE-5")
-  void a_database_is_copied_by_its_instances_name() throws Exception {
+  void copiesDatabaseByInstanceName() throws Exception {
     table("Numbers", 10);
     Path copy = folder.resolve("copy.db");
-    long bytes = snapshots.copy("local", copy, sofar -> {});
+    long bytes = snapshots.copy("local", copy, progress -> {});
     assertEquals(Files.size(copy), bytes);
     assertTrue(bytes > 0);
     directory.removeCopies(backend.copies());
     AdminException none =
         assertThrows(
             AdminException.class,
-            () -> snapshots.copy("local", folder.resolve("b.db"), sofar -> {}));
+            () -> snapshots.copy("local", folder.resolve("b.db"), progress -> {}));
     assertTrue(none.getMessage().contains("no file to copy"), none.getMessage());
     assertThrows(
-        AdminException.class, () -> snapshots.copy("other", folder.resolve("b.db"), sofar -> {}));
+        AdminException.class,
+        () -> snapshots.copy("other", folder.resolve("b.db"), progress -> {}));
   }
 }

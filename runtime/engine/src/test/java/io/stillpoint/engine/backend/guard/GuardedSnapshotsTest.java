@@ -26,12 +26,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Who is said to keep permits. */
+/** Tests the detection of leaked permits. */
 @Tag("RT-6")
 class GuardedSnapshotsTest {
   private static final int PERMITS = 8;
 
-  private final List<String> told = new ArrayList<>();
+  private final List<String> violations = new ArrayList<>();
 
   /** Permits that are taken, by the engine or by others. */
   private int taken;
@@ -46,21 +46,20 @@ class GuardedSnapshotsTest {
                 taken++;
                 return proxy(TableSnapshot.class, this::storedTable);
               }),
-          new BackendMonitor("theirs", misconduct -> told.add(misconduct.description())),
+          new BackendMonitor("theirs", violation -> violations.add(violation.description())),
           () -> new Limits(1, 1, PERMITS, PERMITS - taken, 0, 0));
 
-  /** What each method of a service does. */
   @FunctionalInterface
-  private interface Behaviour {
+  private interface Behavior {
     Object call();
   }
 
-  private static <T> T proxy(Class<T> type, Behaviour behaviour) {
+  private static <T> T proxy(Class<T> type, Behavior behavior) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (proxy, method, arguments) -> behaviour.call()));
+            (proxy, method, arguments) -> behavior.call()));
   }
 
   @Test
@@ -94,21 +93,21 @@ class GuardedSnapshotsTest {
     return Stream.generate(() -> snapshots.openTableSnapshot("a", "t")).limit(count).toList();
   }
 
-  /** As an export does: the last page gives the permit back, the file is closed, then this. */
+  /** As in an export, each permit is released at the last page, before the snapshot is closed. */
   @Test
-  void snapshotsThatOverlapAndEndAreNoOffence() {
+  void acceptsOverlappingSnapshots() {
     taken = 3;
     List<TableSnapshot> exports = open(5);
     taken = 3;
     exports.forEach(TableSnapshot::close);
-    assertEquals(List.of(), told);
+    assertEquals(List.of(), violations);
   }
 
   @Test
-  void permitsThatStayTakenAreOne() {
+  void reportsLeakedPermits() {
     for (int i = 0; i < 3; i++) {
       open(2).forEach(TableSnapshot::close);
     }
-    assertEquals(List.of("keeps the permits of snapshots that were closed"), told.subList(0, 1));
+    assertEquals(List.of("leaked the permits of closed snapshots"), violations.subList(0, 1));
   }
 }

@@ -42,24 +42,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a backend does against the contract ends in one call, and is told. */
+/** Checks that a contract violation fails one call and is reported. */
 @Tag("RT-6")
 class GuardedStorageTest {
   private static final TableId TABLE = new TableId(new UUID(0, 1));
   private static final TableRevision REVISION = new TableRevision(TABLE, 1);
   private static final Duration NO_GRACE = Duration.ZERO;
 
-  private final List<String> told = new ArrayList<>();
-  private final BackendMonitor conduct =
-      new BackendMonitor("theirs", misconduct -> told.add(misconduct.description()));
+  private final List<String> violations = new ArrayList<>();
+  private final BackendMonitor monitor =
+      new BackendMonitor("theirs", violation -> violations.add(violation.description()));
 
-  /** A backend whose every method does the same. */
+  /** The behavior of every method of a stub. */
   @FunctionalInterface
-  private interface Behaviour {
+  private interface Behavior {
     Object call() throws Exception;
   }
 
-  /** What each method does, by its name. */
+  /** The behavior of a stub by method name. */
   @FunctionalInterface
   private interface Methods {
     Object call(String method) throws Exception;
@@ -73,16 +73,16 @@ class GuardedStorageTest {
             (proxy, method, arguments) -> methods.call(method.getName())));
   }
 
-  private StorageEngine guarded(ScanOrder order, Behaviour behaviour) {
+  private StorageEngine guarded(ScanOrder order, Behavior behavior) {
     StorageEngine storage =
         proxy(
             StorageEngine.class,
-            method -> method.equals("commitMayBlock") ? false : behaviour.call());
-    return new GuardedStorage(storage, order, conduct);
+            method -> method.equals("commitMayBlock") ? false : behavior.call());
+    return new GuardedStorage(storage, order, monitor);
   }
 
-  private StorageEngine guarded(Behaviour behaviour) {
-    return guarded(ScanOrder.KEY, behaviour);
+  private StorageEngine guarded(Behavior behavior) {
+    return guarded(ScanOrder.KEY, behavior);
   }
 
   private static Entry entry(int key) {
@@ -93,24 +93,25 @@ class GuardedStorageTest {
     return new EntryKey(Bytes.utf8("p" + key), Bytes.EMPTY);
   }
 
-  private static Deadline soon() {
+  private static Deadline defaultDeadline() {
     return Deadline.after(Duration.ofSeconds(30));
   }
 
   private static List<Entry> read(StorageEngine storage, int key) {
-    return storage.read(List.of(REVISION), List.of(new ReadKey(TABLE, 0, key(key))), true, soon());
+    return storage.read(
+        List.of(REVISION), List.of(new ReadKey(TABLE, 0, key(key))), true, defaultDeadline());
   }
 
-  private static Page scan(StorageEngine storage, int most) {
+  private static Page scan(StorageEngine storage, int maxEntries) {
     return storage.range(
         new RangeRequest(
-            REVISION, 0, new KeyRange.OfSpace(null, null), most, 1000, Fetch.VALUES, true),
-        soon());
+            REVISION, 0, new KeyRange.OfSpace(null, null), maxEntries, 1000, Fetch.VALUES, true),
+        defaultDeadline());
   }
 
   /** A method that is added to the contract must not fall back to its default here. */
   @Test
-  void everyMethodReachesTheBackend() {
+  void overridesEveryMethod() {
     List<String> missing =
         Arrays.stream(StorageEngine.class.getMethods())
             .filter(
@@ -128,67 +129,69 @@ class GuardedStorageTest {
   }
 
   @Test
-  void errorsOfTheContractPass() {
+  void propagatesStorageExceptions() {
     StorageEngine storage =
         guarded(
             () -> {
               throw new TransientException("away");
             });
     assertThrows(TransientException.class, () -> read(storage, 1));
-    assertEquals(List.of(), told);
+    assertEquals(List.of(), violations);
   }
 
   @Test
-  void othersBecomeOneOfThem() {
+  void translatesUnexpectedExceptions() {
     StorageEngine storage =
         guarded(
             () -> {
               throw new NoClassDefFoundError("com/example/Missing");
             });
     assertThrows(InternalException.class, () -> read(storage, 1));
-    assertThrows(OutcomeUnknownException.class, () -> storage.delete(TABLE, soon()));
+    assertThrows(OutcomeUnknownException.class, () -> storage.delete(TABLE, defaultDeadline()));
     CompletionException failed =
         assertThrows(
             CompletionException.class,
-            () -> storage.commit(null, soon()).toCompletableFuture().join());
+            () -> storage.commit(null, defaultDeadline()).toCompletableFuture().join());
     assertTrue(failed.getCause() instanceof OutcomeUnknownException, failed::toString);
-    assertEquals("threw java.lang.NoClassDefFoundError: com/example/Missing in read", told.get(0));
-    assertEquals(3, told.size());
+    assertEquals(
+        "threw java.lang.NoClassDefFoundError: com/example/Missing in read", violations.get(0));
+    assertEquals(3, violations.size());
   }
 
-  /** Others would wait for them until the deadline. */
+  /** Otherwise other writers would block until the deadline. */
   @Test
-  void keysWhoseEntriesCannotBeHadAreLetGo() {
-    for (Behaviour answer : List.<Behaviour>of(() -> List.of().get(0), () -> List.of(entry(2)))) {
+  void releasesLockWhenEntriesAreInvalid() {
+    for (Behavior response : List.<Behavior>of(() -> List.of().get(0), () -> List.of(entry(2)))) {
       AtomicBoolean closed = new AtomicBoolean();
       KeyLock held =
           proxy(
               KeyLock.class,
               method -> {
                 closed.compareAndSet(false, method.equals("close"));
-                return method.equals("entries") ? answer.call() : null;
+                return method.equals("entries") ? response.call() : null;
               });
       StorageEngine storage = guarded(() -> Optional.of(held));
       assertThrows(
           InternalException.class,
-          () -> storage.lock(List.of(REVISION), List.of(new ReadKey(TABLE, 0, key(1))), soon()));
+          () ->
+              storage.lock(
+                  List.of(REVISION), List.of(new ReadKey(TABLE, 0, key(1))), defaultDeadline()));
       assertTrue(closed.get());
     }
   }
 
   @Test
-  void anotherKeyIsNoAnswer() {
+  void rejectsMismatchedReadResponse() {
     assertEquals(1, read(guarded(() -> List.of(entry(1))), 1).size());
     assertThrows(InternalException.class, () -> read(guarded(() -> List.of(entry(2))), 1));
     assertThrows(InternalException.class, () -> read(guarded(List::of), 1));
     assertEquals(
-        List.of(
-            "answered another key than it was asked for", "answered 0 entries to a read of 1 keys"),
-        told);
+        List.of("returned a key that was not requested", "returned 0 entries for a read of 1 keys"),
+        violations);
   }
 
   @Test
-  void aReadThatAnswersLaterIsHeldToTheSame() {
+  void validatesAsynchronousReads() {
     CompletableFuture<List<Entry>> never = new CompletableFuture<>();
     requireInternal(CompletableFuture.completedStage(List.of(entry(2))));
     requireInternal(CompletableFuture.completedStage(null));
@@ -196,16 +199,16 @@ class GuardedStorageTest {
     requireInternal(never);
     assertEquals(
         List.of(
-            "answered another key than it was asked for",
-            "ended a read with null",
-            "ended a read with java.lang.IllegalStateException: broken",
-            "had not returned from read 0 s after its time"),
-        told);
+            "returned a key that was not requested",
+            "completed a read with null",
+            "completed a read with java.lang.IllegalStateException: broken",
+            "had not returned from read 0 s after its deadline"),
+        violations);
   }
 
-  private void requireInternal(CompletionStage<List<Entry>> answer) {
+  private void requireInternal(CompletionStage<List<Entry>> response) {
     CompletableFuture<List<Entry>> read =
-        guarded(() -> Optional.of(answer))
+        guarded(() -> Optional.of(response))
             .beginRead(
                 List.of(REVISION),
                 List.of(new ReadKey(TABLE, 0, key(1))),
@@ -213,29 +216,29 @@ class GuardedStorageTest {
                 Deadline.after(NO_GRACE))
             .orElseThrow()
             .toCompletableFuture();
-    conduct.cancelOverdueCalls(NO_GRACE);
+    monitor.cancelOverdueCalls(NO_GRACE);
     CompletionException failed = assertThrows(CompletionException.class, read::join);
     assertTrue(failed.getCause() instanceof InternalException, failed::toString);
   }
 
   @Test
-  void pagesAreInOrderAndHaveWhatTheyPromise() {
+  void validatesPageOrderAndSize() {
     Page unordered = new Page(List.of(entry(2), entry(1)), false);
     assertThrows(InternalException.class, () -> scan(guarded(() -> unordered), 5));
     assertEquals(2, scan(guarded(ScanOrder.TOKEN, () -> unordered), 5).entries().size());
-    Page long2 = new Page(List.of(entry(1), entry(2)), false);
-    assertThrows(InternalException.class, () -> scan(guarded(() -> long2), 1));
+    Page oversized = new Page(List.of(entry(1), entry(2)), false);
+    assertThrows(InternalException.class, () -> scan(guarded(() -> oversized), 1));
     assertThrows(InternalException.class, () -> scan(guarded(() -> new Page(List.of(), true)), 5));
     assertEquals(
         List.of(
-            "answered a range out of order",
-            "answered 2 entries where 1 were asked",
-            "ended a page before its first entry"),
-        told);
+            "returned a range out of order",
+            "returned 2 entries although only 1 were requested",
+            "returned an empty page although more entries remain"),
+        violations);
   }
 
   @Test
-  void aCallThatDoesNotComeBackIsInterrupted() throws Exception {
+  void interruptsOverdueCall() throws Exception {
     CountDownLatch inside = new CountDownLatch(1);
     StorageEngine storage =
         guarded(
@@ -253,20 +256,20 @@ class GuardedStorageTest {
     Thread thread = new Thread(call, "caller");
     thread.start();
     assertTrue(inside.await(20, TimeUnit.SECONDS));
-    conduct.cancelOverdueCalls(NO_GRACE);
-    assertFalse(call.get(20, TimeUnit.SECONDS), "the thread's next work is not interrupted");
-    assertEquals(List.of("had not returned from tables 0 s after its time"), told);
+    monitor.cancelOverdueCalls(NO_GRACE);
+    assertFalse(call.get(20, TimeUnit.SECONDS), "the interrupt must be cleared");
+    assertEquals(List.of("had not returned from tables 0 s after its deadline"), violations);
   }
 
   @Test
-  void aCommitThatIsNeverAnsweredIsUnknown() {
+  void reportsUnknownOutcomeForOverdueCommit() {
     CompletableFuture<CommitOutcome> never = new CompletableFuture<>();
-    CompletableFuture<CommitOutcome> answer =
+    CompletableFuture<CommitOutcome> response =
         guarded(() -> never).commit(null, Deadline.after(NO_GRACE)).toCompletableFuture();
-    conduct.cancelOverdueCalls(NO_GRACE);
-    CompletionException failed = assertThrows(CompletionException.class, answer::join);
+    monitor.cancelOverdueCalls(NO_GRACE);
+    CompletionException failed = assertThrows(CompletionException.class, response::join);
     assertTrue(failed.getCause() instanceof OutcomeUnknownException, failed::toString);
-    conduct.cancelOverdueCalls(NO_GRACE);
-    assertEquals(1, told.size(), "it is told once");
+    monitor.cancelOverdueCalls(NO_GRACE);
+    assertEquals(1, violations.size(), "reported violations");
   }
 }

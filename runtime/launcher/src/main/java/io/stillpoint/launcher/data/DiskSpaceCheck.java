@@ -1,27 +1,26 @@
 package io.stillpoint.launcher.data;
 
-import io.stillpoint.launcher.ExitStatus;
-import io.stillpoint.launcher.LaunchException;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Says of a full disk that it is full, before something fails on it and says less. */
-public final class Room {
+/** Detects a full disk at startup, before it causes a less obvious failure. */
+public final class DiskSpaceCheck {
   private static final long MEGABYTE = 1L << 20;
 
-  private Room() {}
+  private DiskSpaceCheck() {}
 
   /**
-   * Checks that a start has the room that it needs.
+   * Checks that the disk of an existing folder has the given free space.
    *
-   * @param folder an existing one
-   * @throws LaunchException if its disk has less; one sentence
+   * @throws LaunchException if it does not
    */
   public static void require(Path folder, long bytes) throws IOException, LaunchException {
     FileStore disk = Files.getFileStore(folder);
-    // Some file systems do not tell, and say 0 of both.
+    // Some file systems report 0 for both sizes.
     if (disk.getTotalSpace() > 0 && disk.getUsableSpace() < bytes) {
       throw new LaunchException(
           ExitStatus.STORAGE,
@@ -29,7 +28,7 @@ public final class Room {
               + folder
               + " is full: "
               + disk.getUsableSpace() / MEGABYTE
-              + " MB are free, and a start needs "
+              + " MB are free, and startup needs "
               + Math.max(1, bytes / MEGABYTE)
               + ". Free space there, or choose another folder with --data");
     }

@@ -14,16 +14,14 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.zip.Deflater;
 
-/** The distribution's SQLite bundle with other headers in its manifest. */
-public final class OtherVersion {
-  private OtherVersion() {}
+/** Writes copies of the shipped SQLite bundle with modified manifest headers. */
+public final class ModifiedSqliteJar {
+  private ModifiedSqliteJar() {}
 
-  /** Writes the jar under another version of the bundle. */
   public static Path write(Path to, String version) throws IOException {
     return write(to, Map.of("Bundle-Version", version));
   }
 
-  /** Writes the jar. */
   public static Path write(Path to, Map<String, String> headers) throws IOException {
     Path built =
         Path.of(System.getProperty("stillpoint.distribution"))

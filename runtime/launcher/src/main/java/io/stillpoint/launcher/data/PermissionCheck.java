@@ -1,29 +1,29 @@
 package io.stillpoint.launcher.data;
 
 import com.sun.security.auth.module.UnixSystem;
-import io.stillpoint.launcher.ExitStatus;
-import io.stillpoint.launcher.LaunchException;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Refuses folders whose files somebody else could write: what lies in etc/ and deploy/ decides what
- * code this server runs (DESIGN.md 6).
+ * Rejects files and folders that other users can modify. The contents of {@code etc/} and {@code
+ * deploy/} determine which code the server runs.
  */
-final class FolderGuard {
+final class PermissionCheck {
   private static final int GROUP_WRITE = 0020;
   private static final int OTHERS_WRITE = 0002;
   private static final int STICKY = 01000;
 
-  private final long self = new UnixSystem().getUid();
+  private final long uid = new UnixSystem().getUid();
 
   /**
-   * Checks the data folder itself: whoever can write it can put another etc/ in its place. In a
-   * sticky folder (/tmp) others can add files, but neither rename nor delete ours.
+   * Checks the data folder itself, since write access to it allows replacing {@code etc/}. A sticky
+   * folder such as /tmp is exempt: other users cannot rename or delete our files there.
    *
-   * @throws LaunchException naming the path, its mode or owner, and the command that mends it
+   * @throws LaunchException with the unsafe path and the command that fixes it
    */
   void checkRoot(Path folder) throws IOException, LaunchException {
     if ((mode(folder) & STICKY) == 0) {
@@ -31,12 +31,12 @@ final class FolderGuard {
     }
   }
 
-  /** Checks a folder and the files directly in it, with the same refusals. */
+  /** Checks a folder and its direct children. */
   void checkWithFiles(Path folder) throws IOException, LaunchException {
     check(folder);
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.toList()) {
-        // What a dangling link would point to does not exist, so nobody can write it.
+        // Skip dangling symlinks.
         if (Files.exists(file)) {
           check(file);
         }
@@ -47,7 +47,7 @@ final class FolderGuard {
   private void check(Path path) throws IOException, LaunchException {
     int mode = mode(path);
     if ((mode & (GROUP_WRITE | OTHERS_WRITE)) != 0) {
-      throw refused(
+      throw unsafe(
           path
               + " is writable by other users (mode "
               + Integer.toOctalString(mode & 07777)
@@ -55,13 +55,13 @@ final class FolderGuard {
               + path);
     }
     int owner = (Integer) Files.getAttribute(path, "unix:uid");
-    if (owner != self && owner != 0) {
-      throw refused(
+    if (owner != uid && owner != 0) {
+      throw unsafe(
           path
               + " belongs to another user (uid "
               + owner
               + "), who could make this server run their code. Run: chown "
-              + self
+              + uid
               + " "
               + path);
     }
@@ -71,7 +71,7 @@ final class FolderGuard {
     return (Integer) Files.getAttribute(path, "unix:mode");
   }
 
-  private static LaunchException refused(String sentence) {
-    return new LaunchException(ExitStatus.STORAGE, sentence);
+  private static LaunchException unsafe(String message) {
+    return new LaunchException(ExitStatus.STORAGE, message);
   }
 }

@@ -12,22 +12,21 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A bundle that floods the log leaves the others their lines. */
 @Tag("RT-6")
-class FloodFilterTest {
+class RateLimitFilterTest {
   private final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
   private long now = Long.MAX_VALUE;
 
   @BeforeEach
   void listen() {
-    context.addTurboFilter(new FloodFilter(() -> now));
+    context.addTurboFilter(new RateLimitFilter(() -> now));
     lines.start();
     context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(lines);
   }
 
   @AfterEach
-  void forget() {
+  void detach() {
     context.resetTurboFilterList();
     context.getLogger(Logger.ROOT_LOGGER_NAME).detachAppender(lines);
   }
@@ -38,28 +37,28 @@ class FloodFilterTest {
     }
   }
 
-  private long taken(String source) {
+  private long logged(String source) {
     return lines.list.stream().filter(line -> line.getLoggerName().startsWith(source)).count();
   }
 
   @Test
-  void whatIsTooMuchOfOneSourceIsLeftOut() {
-    flood("com.example.tables.Store", FloodFilter.LINES);
+  void dropsExcessLinesPerSource() {
+    flood("com.example.tables.Store", RateLimitFilter.MAX_LINES);
     flood("com.example.tables.deep.Other", 500);
     flood("com.example.quiet", 10);
     flood("stillpoint.audit", 10);
-    assertEquals(FloodFilter.LINES, taken("com.example.tables"));
-    assertEquals(10, taken("com.example.quiet"));
-    assertEquals(10, taken("stillpoint.audit"));
+    assertEquals(RateLimitFilter.MAX_LINES, logged("com.example.tables"));
+    assertEquals(10, logged("com.example.quiet"));
+    assertEquals(10, logged("stillpoint.audit"));
     assertEquals(
-        "com.example.tables writes more than 2000 lines in 10 s: the rest of that time is left"
-            + " out.",
+        "com.example.tables logged more than 2000 lines in 10 s; dropping its output "
+            + "for the rest of that interval.",
         lines.list.stream()
             .filter(line -> line.getLoggerName().equals("stillpoint.log"))
             .map(ILoggingEvent::getFormattedMessage)
             .reduce("", String::concat));
-    now += FloodFilter.WINDOW_NANOS + 1;
+    now += RateLimitFilter.WINDOW_NANOS + 1;
     flood("com.example.tables.Store", 10);
-    assertEquals(FloodFilter.LINES + 10, taken("com.example.tables"));
+    assertEquals(RateLimitFilter.MAX_LINES + 10, logged("com.example.tables"));
   }
 }

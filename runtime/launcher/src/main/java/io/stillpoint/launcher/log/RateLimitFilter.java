@@ -13,32 +13,30 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /**
- * Lets no bundle flood the log (RT-6): of each source, which is the first three parts of its
- * loggers' names, {@value #LINES} lines are taken in ten seconds. The rest of that time is left
- * out, and one line says so, and of whom. Audit lines are always taken.
+ * Limits each log source to {@value #MAX_LINES} lines per ten seconds, so that a bundle cannot
+ * flood the log (RT-6). A source is the first three segments of a logger name. Excess lines are
+ * dropped with one warning. The audit log is exempt.
  */
-final class FloodFilter extends TurboFilter {
-  static final int LINES = 2_000;
+final class RateLimitFilter extends TurboFilter {
+  static final int MAX_LINES = 2_000;
   static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final int PARTS = 3;
+  private static final int SOURCE_SEGMENTS = 3;
 
   private final Map<String, Window> windows = new ConcurrentHashMap<>();
   private final LongSupplier clock;
 
-  /**
-   * @param clock as {@link System#nanoTime}
-   */
-  FloodFilter(LongSupplier clock) {
+  /** Creates a filter whose clock behaves like {@link System#nanoTime}. */
+  RateLimitFilter(LongSupplier clock) {
     this.clock = clock;
   }
 
-  /** What a source wrote since a moment. */
-  private record Window(long began, AtomicInteger lines) {}
+  /** The line count of one source in its current window. */
+  private record Window(long startNanos, AtomicInteger lines) {}
 
   @Override
   public FilterReply decide(
       Marker marker, Logger logger, Level level, String format, Object[] values, Throwable thrown) {
-    // Without a text it is the question whether a level is on.
+    // A null format means a level check such as isInfoEnabled().
     if (format == null
         || !level.isGreaterOrEqual(logger.getEffectiveLevel())
         || logger.getName().startsWith("stillpoint.")) {
@@ -50,24 +48,25 @@ final class FloodFilter extends TurboFilter {
         windows.compute(
             source,
             (name, last) ->
-                last == null || now - last.began() > WINDOW_NANOS
+                last == null || now - last.startNanos() > WINDOW_NANOS
                     ? new Window(now, new AtomicInteger())
                     : last);
     int lines = window.lines().incrementAndGet();
-    if (lines == LINES + 1) {
+    if (lines == MAX_LINES + 1) {
       LoggerFactory.getLogger("stillpoint.log")
           .warn(
-              "{} writes more than {} lines in {} s: the rest of that time is left out.",
+              "{} logged more than {} lines in {} s; dropping its output for the rest of that"
+                  + " interval.",
               source,
-              LINES,
+              MAX_LINES,
               TimeUnit.NANOSECONDS.toSeconds(WINDOW_NANOS));
     }
-    return lines > LINES ? FilterReply.DENY : FilterReply.NEUTRAL;
+    return lines > MAX_LINES ? FilterReply.DENY : FilterReply.NEUTRAL;
   }
 
   private static String source(String name) {
     int end = -1;
-    for (int i = 0; i < PARTS; i++) {
+    for (int i = 0; i < SOURCE_SEGMENTS; i++) {
       end = name.indexOf('.', end + 1);
       if (end < 0) {
         return name;

@@ -1,5 +1,6 @@
 package io.stillpoint.launcher.data;
 
+import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -14,24 +15,22 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes a temporary folder look used, once in a while. Systems delete what lies under the folder
- * for temporary files and was not touched for days (systemd-tmpfiles: ten); a server in memory that
- * lost its configuration in that way would close its tables.
+ * Touches a temporary data folder periodically. Cleaners such as systemd-tmpfiles delete files that
+ * were unused for days, and an in-memory instance loses its tables if its configuration file
+ * disappears.
  */
-final class FolderKeeper implements AutoCloseable {
+final class TempFolderKeepAlive implements AutoCloseable {
   static final Duration DAILY = Duration.ofDays(1);
 
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  private FolderKeeper() {}
+  private TempFolderKeepAlive() {}
 
-  /** Begins, on a thread of its own; first after one period. */
-  static FolderKeeper start(Path folder, Duration period) {
-    FolderKeeper keeper = new FolderKeeper();
-    Thread thread = new Thread(() -> keeper.run(folder, period), "stillpoint-keeper");
-    thread.setDaemon(true);
-    thread.start();
-    return keeper;
+  /** Starts a background thread that touches the folder after every period. */
+  static TempFolderKeepAlive start(Path folder, Duration period) {
+    TempFolderKeepAlive keepAlive = new TempFolderKeepAlive();
+    Threads.start("stillpoint-keep-alive", () -> keepAlive.run(folder, period));
+    return keepAlive;
   }
 
   private void run(Path folder, Duration period) {
@@ -42,7 +41,7 @@ final class FolderKeeper implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException e) {
-      throw new IllegalStateException("the visitor passes over what fails", e);
+      throw new IllegalStateException("unreachable: the visitor ignores I/O errors", e);
     }
   }
 
@@ -50,26 +49,26 @@ final class FolderKeeper implements AutoCloseable {
     @Override
     public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
       try {
-        // The time of the last access alone.
+        // Update only the access time.
         Files.getFileAttributeView(folder, BasicFileAttributeView.class)
             .setTimes(null, FileTime.from(Instant.now()), null);
       } catch (IOException e) {
-        // It goes with the server, or is not ours.
+        // Best effort: the folder was deleted or belongs to another user.
       }
       return FileVisitResult.CONTINUE;
     }
 
     /**
-     * Gives a file the mode that it has, which renews the time of its last change of status. Its
-     * other times cannot be set without opening it, and this process would lose its locks on it
-     * then; and a new time of modification has configuration read again.
+     * Reapplies the file's mode, which updates its ctime. Setting the other times would open and
+     * close the file, releasing this process's POSIX locks on it. A new mtime would also reload the
+     * configuration.
      */
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
       try {
         Files.setPosixFilePermissions(file, Files.getPosixFilePermissions(file));
       } catch (IOException e) {
-        // As above.
+        // Best effort, as for folders.
       }
       return FileVisitResult.CONTINUE;
     }
@@ -85,7 +84,6 @@ final class FolderKeeper implements AutoCloseable {
     }
   }
 
-  /** Ends it. */
   @Override
   public void close() {
     closed.countDown();

@@ -9,15 +9,18 @@ import org.osgi.framework.SynchronousBundleListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which bundle a framework starts, and whether it has begun to stop, by its own events. */
-final class FrameworkLife implements SynchronousBundleListener {
-  private static final Logger LOG = LoggerFactory.getLogger(FrameworkLife.class);
+/**
+ * Follows bundle events to track which bundle is starting and whether the framework is stopping.
+ * Thread safe.
+ */
+final class FrameworkMonitor implements SynchronousBundleListener {
+  private static final Logger LOG = LoggerFactory.getLogger(FrameworkMonitor.class);
 
   private final CountDownLatch started = new CountDownLatch(1);
   private final CountDownLatch stopping = new CountDownLatch(1);
   private volatile Start latest;
 
-  private record Start(Bundle bundle, Thread by) {}
+  private record Start(Bundle bundle, Thread thread) {}
 
   @Override
   public void bundleChanged(BundleEvent event) {
@@ -26,45 +29,43 @@ final class FrameworkLife implements SynchronousBundleListener {
     } else if (event.getType() == BundleEvent.STOPPING
         && event.getBundle().getBundleId() == Constants.SYSTEM_BUNDLE_ID) {
       stopping.countDown();
-      // It tells nobody any more that it has come to a start level.
+      // A stopping framework never reports that it reached its start level.
       started.countDown();
     }
   }
 
-  /** Every bundle was started, or could not be. */
-  void hasStarted() {
+  /** Records that the framework has reached its final start level. */
+  void markStarted() {
     started.countDown();
   }
 
-  /**
-   * Waits until every bundle is started, or somebody stops the framework; false if neither came.
-   */
+  /** Waits until startup completes or shutdown begins. Returns false on timeout. */
   boolean awaitStart(long nanos) throws InterruptedException {
     return started.await(nanos, TimeUnit.NANOSECONDS);
   }
 
-  boolean hasBegunToStop() {
+  boolean isStopping() {
     return stopping.getCount() == 0;
   }
 
-  /** Waits, without a bound, until somebody stops the framework. */
+  /** Waits indefinitely for shutdown to begin. */
   void awaitStopping() throws InterruptedException {
     stopping.await();
   }
 
   /**
-   * The bundle whose start has begun last, for a sentence; where that stands goes to the log. The
-   * framework starts one after the other, so that is the one that holds up the others.
+   * Describes the bundle that blocks startup and logs its stack trace. Bundles start sequentially,
+   * so it is the one that began last.
    */
-  String latestStart() {
+  String reportBlockedStart() {
     Start start = latest;
     if (start == null) {
       return "the framework, which has started no bundle yet";
     }
     String name = start.bundle().getSymbolicName();
-    Throwable place = new Throwable("where it stands");
-    place.setStackTrace(start.by().getStackTrace());
-    LOG.info("The start of the bundle {} does not end:", name, place);
-    return "the bundle " + name + ", whose start does not end";
+    Throwable stack = new Throwable("stack trace of the starting thread");
+    stack.setStackTrace(start.thread().getStackTrace());
+    LOG.info("The bundle {} is still starting:", name, stack);
+    return "the bundle " + name + ", which is still starting";
   }
 }

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server in the foreground: what it prints, what it leaves, and every way to stop it. */
-class ServerLifeIT {
+/** Tests a foreground server's output, its files and each way to stop it. */
+class ServerLifecycleIT {
   @TempDir Path folder;
 
   private Installation stillpoint;
@@ -38,7 +38,7 @@ class ServerLifeIT {
 
   @Test
   @Tag("OPS-2")
-  void the_banner_says_where_everything_is_and_what_to_type_next() throws Exception {
+  void printsBanner() throws Exception {
     StillpointProcess server = stillpoint.serve("--data", "my tables");
 
     Path data = folder.toRealPath().resolve("my tables");
@@ -48,13 +48,12 @@ class ServerLifeIT {
     server.awaitLine(
         "aws dynamodb list-tables --region us-east-1 --endpoint-url http://127.0.0.1:12345");
     assertEquals("Stillpoint", server.out().get(0).split(" ", -1)[0], server::transcript);
-    assertEquals(List.of(), server.err(), "a good start has nothing to warn of");
+    assertEquals(List.of(), server.err(), "warnings during a normal startup");
   }
 
-  /** The folder is the default one, and the next terminal opens in another. */
   @Test
   @Tag("OPS-2")
-  void the_banners_commands_work_from_anywhere() throws Exception {
+  void bannerCommandsWorkFromAnyDirectory() throws Exception {
     Path link = Files.createSymbolicLink(folder.resolve("sp"), stillpoint.script());
     StillpointProcess server = stillpoint.run(List.of("./" + link.getFileName()));
     server.awaitLine("serves DynamoDB requests");
@@ -71,7 +70,7 @@ class ServerLifeIT {
 
   @Test
   @Tag("OPS-2")
-  void the_data_folder_is_its_owners_alone() throws Exception {
+  void createsOwnerOnlyDataFolder() throws Exception {
     stillpoint.serve("--data", "d");
 
     for (String part : List.of("", "data", "etc", "deploy", "run", "log", "cache")) {
@@ -90,7 +89,7 @@ class ServerLifeIT {
 
   @Test
   @Tag("OPS-2")
-  void what_an_operator_removed_from_etc_stays_removed() throws Exception {
+  void doesNotRecreateDeletedConfiguration() throws Exception {
     stillpoint.serve("--data", "d");
     assertEquals(0, stillpoint.start("stop", "--data", "d").awaitExit());
     Path local = folder.resolve("d/etc/io.stillpoint.sqlite-local.cfg");
@@ -103,10 +102,10 @@ class ServerLifeIT {
 
   @Test
   @Tag("OPS-8")
-  void sigterm_stops_entrances_before_what_they_stand_on() throws Exception {
+  void stopsBundlesInReverseOrderOnSigterm() throws Exception {
     stillpoint
         .bundle("2-storage", "below", Map.of(FakeBundle.STOP_LINE, "storage stops"))
-        .bundle("6-above", "above", Map.of(FakeBundle.STOP_LINE, "entrance stops"));
+        .bundle("6-above", "above", Map.of(FakeBundle.STOP_LINE, "endpoint stops"));
     StillpointProcess server = stillpoint.serve("--data", "d");
 
     server.terminate();
@@ -115,14 +114,14 @@ class ServerLifeIT {
     List<String> out = server.out();
     List<String> stops = out.subList(out.size() - 4, out.size());
     assertTrue(stops.get(0).startsWith("Stopping"), server::transcript);
-    assertEquals(List.of("entrance stops", "storage stops", "Stopped."), stops.subList(1, 4));
+    assertEquals(List.of("endpoint stops", "storage stops", "Stopped."), stops.subList(1, 4));
     assertEquals(List.of(), server.err());
     assertFalse(Files.exists(folder.resolve("d/run/shell.sock")));
   }
 
   @Test
   @Tag("OPS-8")
-  void ctrl_c_stops_in_the_same_way() throws Exception {
+  void stopsOnSigint() throws Exception {
     assumeFalse(ignoresInterrupts(), "not run: started in the background, where SIGINT is ignored");
     StillpointProcess server = stillpoint.serve("--data", "d");
 
@@ -133,7 +132,7 @@ class ServerLifeIT {
     server.awaitLine("Stopped.");
   }
 
-  /** Whether this process ignores SIGINT, as a script's background jobs do, and all it starts. */
+  /** Returns whether SIGINT is ignored, as in background jobs. Child processes inherit that. */
   private static boolean ignoresInterrupts() throws IOException {
     Path status = Path.of("/proc/self/status");
     return Files.exists(status)
@@ -144,7 +143,7 @@ class ServerLifeIT {
 
   @Test
   @Tag("OPS-8")
-  void sigterm_while_it_waits_for_its_home_ends_it_too() throws Exception {
+  void stopsOnSigtermDuringStartup() throws Exception {
     stillpoint.bundle(
         "home", Map.of(FakeBundle.HOME, "stillpoint.instance=local;stillpoint.status=CONNECTING"));
     stillpoint.bundle("6-above", "above", Map.of(FakeBundle.START_LINE, "all started"));
@@ -159,7 +158,7 @@ class ServerLifeIT {
 
   @Test
   @Tag("OPS-2")
-  void stop_ends_the_server_and_waits_for_its_end() throws Exception {
+  void stopCommandWaitsForExit() throws Exception {
     StillpointProcess server = stillpoint.serve("--data", "d");
 
     StillpointProcess stop = stillpoint.start("stop", "--data", "d");
@@ -172,7 +171,7 @@ class ServerLifeIT {
 
   @Test
   @Tag("OPS-2")
-  void the_shell_can_stop_its_server() throws Exception {
+  void stopsFromShell() throws Exception {
     StillpointProcess server = stillpoint.serve("--data", "d");
 
     StillpointProcess stop = stillpoint.start("server:stop", "--data", "d");
@@ -184,7 +183,7 @@ class ServerLifeIT {
 
   @Test
   @Tag("OPS-2")
-  void the_shell_can_stop_a_server_that_waits_for_its_home() throws Exception {
+  void stopsFromShellDuringStartup() throws Exception {
     stillpoint.bundle(
         "home", Map.of(FakeBundle.HOME, "stillpoint.instance=local;stillpoint.status=CONNECTING"));
     stillpoint.bundle("6-above", "above", Map.of(FakeBundle.START_LINE, "all started"));
@@ -198,10 +197,10 @@ class ServerLifeIT {
     assertEquals(List.of(), server.err());
   }
 
-  /** Whoever stops it: a signal's way was bounded before. */
+  /** The shutdown timeout applies to server:stop as well as to signals. */
   @Test
   @Tag("OPS-8")
-  void a_bundle_that_blocks_does_not_keep_the_shell_from_stopping_its_server() throws Exception {
+  void exitsWhenBundleBlocksShutdown() throws Exception {
     stillpoint.bundle("blocking", Map.of(FakeBundle.STOP_BLOCKS, "yes"));
     StillpointProcess server = stillpoint.serve("--data", "d");
 
@@ -209,13 +208,13 @@ class ServerLifeIT {
 
     assertEquals(1, server.awaitExit(), server::transcript);
     assertTrue(
-        server.err().get(0).startsWith("stillpoint: not everything stopped within 20 s"),
+        server.err().get(0).startsWith("stillpoint: shutdown did not finish within 20 s"),
         server::transcript);
   }
 
   @Test
   @Tag("OPS-2")
-  void a_server_in_memory_leaves_nothing() throws Exception {
+  void deletesTemporaryFolderOnExit() throws Exception {
     StillpointProcess server = stillpoint.serve("--in-memory");
     String line = server.awaitLine("  data      ");
     Path data = Path.of(line.strip().split("\\s+", 3)[1]);
@@ -228,18 +227,19 @@ class ServerLifeIT {
 
     assertEquals(0, server.awaitExit(), server::transcript);
     assertFalse(Files.exists(data), data.toString());
-    assertFalse(Files.exists(folder.resolve("stillpoint-data")), "made a data folder");
+    assertFalse(
+        Files.exists(folder.resolve("stillpoint-data")), "the default data folder was created");
   }
 
   @Test
   @Tag("OPS-2")
-  void a_killed_server_does_not_keep_the_next_one_out() throws Exception {
+  void restartsAfterKill() throws Exception {
     StillpointProcess killed = stillpoint.serve("--data", "d");
     killed.kill();
     killed.awaitExit();
 
-    StillpointProcess asked = stillpoint.start("table:list", "--data", "d");
-    assertEquals(3, asked.awaitExit(), asked::transcript);
+    StillpointProcess client = stillpoint.start("table:list", "--data", "d");
+    assertEquals(3, client.awaitExit(), client::transcript);
 
     stillpoint.serve("--data", "d");
   }

@@ -15,32 +15,29 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What a system's cleaner of temporary files goes by: the latest of a file's times. That of its
- * modification stays, since a configuration that seems to be changed is read again.
- */
+/** Checks that files look recently used to a cleaner, without triggering a configuration reload. */
 @Tag("OPS-2")
-class FolderKeeperTest {
-  private static final Duration SOON = Duration.ofMillis(50);
+class TempFolderKeepAliveTest {
+  private static final Duration PERIOD = Duration.ofMillis(50);
 
   @Test
-  void aFileLooksUsedAndNotModified(@TempDir Path root) throws Exception {
+  void updatesCtimeButNotMtime(@TempDir Path root) throws Exception {
     Path etc = Files.createDirectory(root.resolve("etc"));
     Path file = Files.writeString(etc.resolve("a.cfg"), "memory=true");
     FileTime old = FileTime.fromMillis(1_000_000);
     Files.setLastModifiedTime(file, old);
-    FileTime before = used(file);
+    FileTime before = ctime(file);
     try (WatchService watch = root.getFileSystem().newWatchService()) {
       etc.register(watch, StandardWatchEventKinds.ENTRY_MODIFY);
-      FolderKeeper keeper = FolderKeeper.start(root, SOON);
-      assertNotNull(watch.poll(30, TimeUnit.SECONDS), "nothing touched it within 30 s");
+      TempFolderKeepAlive keeper = TempFolderKeepAlive.start(root, PERIOD);
+      assertNotNull(watch.poll(30, TimeUnit.SECONDS), "the file was not touched within 30 s");
       keeper.close();
     }
-    assertTrue(used(file).compareTo(before) > 0, before + " is still the latest");
+    assertTrue(ctime(file).compareTo(before) > 0, before + " is still the latest");
     assertEquals(old, Files.getLastModifiedTime(file));
   }
 
-  private static FileTime used(Path file) throws Exception {
+  private static FileTime ctime(Path file) throws Exception {
     return (FileTime) Files.getAttribute(file, "unix:ctime");
   }
 }

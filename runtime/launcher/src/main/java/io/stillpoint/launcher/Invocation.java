@@ -1,0 +1,83 @@
+package io.stillpoint.launcher;
+
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.launcher.shell.GogoSyntax;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+
+/**
+ * The parsed command line (OPS-2).
+ *
+ * @param data the data folder, if one was given
+ * @param inMemory whether to use a temporary folder and keep tables in memory
+ * @param port the endpoint port; 0 selects a free one
+ * @param command the shell command for {@link Verb#EXEC}; otherwise empty
+ */
+record Invocation(
+    Verb verb,
+    Optional<Path> data,
+    boolean inMemory,
+    OptionalInt port,
+    Optional<String> host,
+    String command) {
+  static final String DEFAULT_DATA = "stillpoint-data";
+
+  enum Verb {
+    START,
+    STOP,
+    SHELL,
+    EXEC,
+    HELP,
+    VERSION
+  }
+
+  /**
+   * Parses the program arguments. A shell command is forwarded with all its arguments except {@code
+   * --data}, for the server to parse. That path does not load picocli, which keeps one-shot
+   * commands fast. {@link LauncherOptions} parses everything else.
+   *
+   * @throws LaunchException with {@link ExitStatus#USAGE} if the arguments are invalid
+   */
+  static Invocation parse(String... args) throws LaunchException {
+    Optional<Path> data = Optional.empty();
+    List<String> rest = new ArrayList<>();
+    for (Iterator<String> iterator = List.of(args).iterator(); iterator.hasNext(); ) {
+      String arg = iterator.next();
+      if (arg.equals("--data")) {
+        data = dataPath(iterator.hasNext() ? iterator.next() : "");
+      } else if (arg.startsWith("--data=")) {
+        data = dataPath(arg.substring("--data=".length()));
+      } else {
+        rest.add(arg);
+      }
+    }
+    boolean exec = !rest.isEmpty() && rest.get(0).equals("exec");
+    List<String> words = exec ? rest.subList(1, rest.size()) : rest;
+    if (words.isEmpty() || words.get(0).startsWith("-") || !(exec || words.get(0).contains(":"))) {
+      return LauncherOptions.parse(args);
+    }
+    // A single argument is a complete command line. Several were already split by the user's shell.
+    String command =
+        words.size() == 1
+            ? words.get(0)
+            : words.stream().map(GogoSyntax::quote).collect(Collectors.joining(" "));
+    return new Invocation(Verb.EXEC, data, false, OptionalInt.empty(), Optional.empty(), command);
+  }
+
+  private static Optional<Path> dataPath(String value) throws LaunchException {
+    if (value.isEmpty()) {
+      throw LaunchException.usage("--data needs a value.");
+    }
+    return Optional.of(Path.of(value));
+  }
+
+  Path dataFolder() {
+    return data.orElse(Path.of(DEFAULT_DATA));
+  }
+}

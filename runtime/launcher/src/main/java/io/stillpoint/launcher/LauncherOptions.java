@@ -1,0 +1,147 @@
+package io.stillpoint.launcher;
+
+import static io.stillpoint.launcher.error.LaunchException.usage;
+
+import io.stillpoint.launcher.Invocation.Verb;
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Declares and validates the launcher's options. Before the first build, {@code bin/stillpoint}
+ * prints a copy of the help from {@code src/main/help/usage.txt}; a test keeps that copy in sync.
+ */
+@Command(
+    header = "Stillpoint, a DynamoDB-compatible table server.",
+    synopsisHeading = "%nUsage:%n",
+    customSynopsis = {
+      "  bin/stillpoint [start] [--data DIR | --in-memory] [--port N] [--host ADDRESS]",
+      "  bin/stillpoint stop   [--data DIR]",
+      "  bin/stillpoint shell  [--data DIR]",
+      "  bin/stillpoint exec COMMAND  [--data DIR]",
+      "  bin/stillpoint SCOPE:COMMAND [--data DIR]    (short for exec)"
+    },
+    optionListHeading = "%nOptions:%n",
+    exitCodeListHeading =
+        "%nExit status (exec returns the command's status; 127 means no such command):%n",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  bin/stillpoint --port 8001",
+      "  bin/stillpoint exec help    (lists the commands of a running server)",
+      "  bin/stillpoint table:describe Music --json"
+    },
+    sortOptions = false,
+    usageHelpWidth = 100)
+final class LauncherOptions {
+  static final String DEFAULT_PROGRAM = "bin/stillpoint";
+  private static final int MAX_PORT = 65_535;
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "Data folder, created if missing (default: ./" + Invocation.DEFAULT_DATA + ").")
+  Path data;
+
+  @Option(names = "--in-memory", description = "Keep tables in memory; they are lost on exit.")
+  boolean inMemory;
+
+  @Option(
+      names = "--port",
+      paramLabel = "N",
+      description = "Endpoint port (default: 8000; 0 selects a free port).")
+  Integer port;
+
+  @Option(
+      names = "--host",
+      paramLabel = "ADDRESS",
+      description = "Loopback address to listen on (default: 127.0.0.1).")
+  String host;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Show this help.")
+  boolean help;
+
+  @Option(names = "--version", versionHelp = true, description = "Show the version.")
+  boolean version;
+
+  @Parameters(hidden = true)
+  List<String> operands = new ArrayList<>();
+
+  /** Parses a command line that is not a valid shell command; see {@link Invocation#parse}. */
+  static Invocation parse(String... args) throws LaunchException {
+    LauncherOptions options = new LauncherOptions();
+    try {
+      new CommandLine(options)
+          .setExpandAtFiles(false)
+          .setOverwrittenOptionsAllowed(true)
+          .parseArgs(args);
+    } catch (ParameterException e) {
+      throw usage(e.getMessage() + ".");
+    }
+    return new Invocation(
+        options.validatedVerb(),
+        Optional.ofNullable(options.data),
+        options.inMemory,
+        options.port == null ? OptionalInt.empty() : OptionalInt.of(options.port),
+        Optional.ofNullable(options.host),
+        "");
+  }
+
+  private Verb validatedVerb() throws LaunchException {
+    String name = operands.isEmpty() ? "start" : operands.get(0);
+    if (help || name.equals("help")) {
+      return Verb.HELP;
+    }
+    if (version) {
+      return Verb.VERSION;
+    }
+    if (!name.equals("start") && (inMemory || port != null || host != null)) {
+      throw usage("--in-memory, --port and --host apply only to start.");
+    }
+    Verb verb =
+        switch (name) {
+          case "start" -> Verb.START;
+          case "stop" -> Verb.STOP;
+          case "shell" -> Verb.SHELL;
+          case "exec" -> throw usage("exec needs a command, for example: exec 'table:list'.");
+          default -> throw usage("Unknown command '" + name + "'.");
+        };
+    if (operands.size() > 1) {
+      throw usage("Unexpected argument '" + operands.get(1) + "'.");
+    }
+    if (inMemory && data != null) {
+      throw usage("--in-memory and --data cannot be combined.");
+    }
+    if (port != null && (port < 0 || port > MAX_PORT)) {
+      throw usage("--port takes a number from 0 (any free port) to 65535, not '" + port + "'.");
+    }
+    if ("".equals(host)) {
+      throw usage("--host needs a value.");
+    }
+    return verb;
+  }
+
+  /** Returns the help text, using the name by which the program was invoked. */
+  static String helpText(String program) {
+    Map<String, String> statuses = new TreeMap<>();
+    for (ExitStatus status : ExitStatus.values()) {
+      statuses.put(Integer.toString(status.code()), status.description());
+    }
+    CommandLine parser = new CommandLine(new LauncherOptions());
+    parser.getCommandSpec().usageMessage().exitCodeList(statuses);
+    return parser.getUsageMessage(CommandLine.Help.Ansi.OFF).replace(DEFAULT_PROGRAM, program);
+  }
+}

@@ -1,0 +1,2 @@
+/** Launcher failures and their exit statuses. */
+package io.stillpoint.launcher.error;
