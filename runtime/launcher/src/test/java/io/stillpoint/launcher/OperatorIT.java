@@ -157,7 +157,7 @@ class OperatorIT {
     try (WatchService changes = log.getFileSystem().newWatchService()) {
       log.register(changes, StandardWatchEventKinds.ENTRY_MODIFY);
       Files.writeString(file, "instance=no name\npath=/a/b\n");
-      line = awaitLog(changes, log.resolve("stillpoint.log"), "does not start");
+      line = awaitLog(changes, log.resolve("stillpoint.log"), "failed to start");
     } finally {
       Files.delete(file);
     }

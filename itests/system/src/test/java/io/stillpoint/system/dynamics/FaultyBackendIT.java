@@ -146,7 +146,7 @@ class FaultyBackendIT {
       for (Future<Long> one : calls) {
         ended = Math.min(ended, one.get(60, TimeUnit.SECONDS));
       }
-      assertQuarantined(hanging, "had not returned from read 5 s after its time");
+      assertQuarantined(hanging, "had not returned from read 5 s after its deadline");
       int completed = healthy.within(ended - HUNG_NANOS, ended).size();
       assertTrue(
           completed >= 10,
@@ -155,12 +155,12 @@ class FaultyBackendIT {
       String blocked = stopped.get(60, TimeUnit.SECONDS);
       assertTrue(
           blocked.matches(
-              "com\\.example\\.blocking does not stop: com\\.example\\.blocking blocks in its stop"
-                  + " since \\d+ s; only a restart of the server frees what it holds\\."),
+              "com\\.example\\.blocking failed to stop: com\\.example\\.blocking has been "
+                  + "blocked in its stop for \\d+ s; restart the server to release its resources\\."),
           blocked);
       assertEquals(
-          "com.example.blocking 1.0.0 is not uninstalled: com.example.blocking still blocks in its"
-              + " start or stop.",
+          "com.example.blocking 1.0.0 could not be uninstalled: com.example.blocking is "
+              + "still blocked in its start or stop.",
           rejection(plugins -> plugins.call("uninstall", "blocking", false, false)));
       healthy.awaitAcknowledged();
       healthy.stop();
@@ -219,8 +219,7 @@ class FaultyBackendIT {
     FaultyInstance wrongKey = faulty("lying").installWithTable(files);
     wrongKey.inject("return wrong key");
     assertEquals(500, status(wrongKey));
-    assertEquals(
-        "answered another key than it was asked for", quarantineSummary("lying").call("cause"));
+    assertEquals("returned a key that was not requested", quarantineSummary("lying").call("cause"));
     lift(wrongKey);
   }
 
@@ -245,7 +244,7 @@ class FaultyBackendIT {
     assertEquals("", export("whole"));
     for (Map.Entry<String, String> fault :
         Map.of(
-                "send out of order", "sent items out of order that it calls ordered",
+                "send out of order", "returned items out of order from a key-ordered snapshot",
                 "throw in next",
                     "threw java.lang.IndexOutOfBoundsException: injected fault in next")
             .entrySet()) {
@@ -259,8 +258,7 @@ class FaultyBackendIT {
     export("leaked");
     export("leaked-again");
     assertEquals(
-        "keeps the permits of snapshots that were closed",
-        quarantineSummary("snapping").call("cause"));
+        "leaked the permits of closed snapshots", quarantineSummary("snapping").call("cause"));
     source.inject("unregister");
     DynamoDbException unavailable = assertThrows(DynamoDbException.class, source::get);
     assertEquals(503, unavailable.statusCode());
@@ -276,7 +274,7 @@ class FaultyBackendIT {
             .getMessage();
     assertEquals(
         FaultyJar.NAME
-            + "throwing 1.0.0 does not start: injected fault It was taken out again. Nothing was"
+            + "throwing 1.0.0 failed to start: injected fault It was uninstalled. Nothing was"
             + " changed.",
         thrown);
     assertTrue(
@@ -284,15 +282,16 @@ class FaultyBackendIT {
             .noneMatch(bundle -> (FaultyJar.NAME + "throwing").equals(bundle.getSymbolicName())));
     String old = (String) faulty("old").install(files, "wrong contract").call("note");
     assertTrue(
-        old.contains("was built for storage contract 0.7, this server speaks 1.0"), () -> old);
+        old.contains("was built for storage contract 0.7, but this server implements 1.0"),
+        () -> old);
     faulty("parting").install(files, "throws in deactivation");
     Path better = FaultyJar.write(files.resolve("better.jar"), "parting", "");
     assertEquals(List.of("parting"), plugins("update", better, false).call("serving"));
     faulty("staying").install(files, "leaks a thread");
     assertEquals(
-        "The old bundle has left the thread 'faulty-thread' running: its classes stay in memory"
-            + " until that ends, or the server does. The tables on staying answer 503 until it is"
-            + " installed again.",
+        "The old bundle has left the thread 'faulty-thread' running: its classes stay "
+            + "in memory until the thread exits. The tables on staying return 503 until it is"
+            + " reinstalled.",
         plugins("uninstall", "staying", false, false).call("note"));
   }
 }

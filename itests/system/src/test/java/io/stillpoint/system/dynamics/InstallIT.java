@@ -115,7 +115,7 @@ class InstallIT {
     assertEquals(
         "A bundle "
             + VENDOR
-            + " is installed already; backend:update replaces it. Nothing was changed.",
+            + " is already installed; use backend:update to replace it. Nothing was changed.",
         rejectionOf("install", jar));
     try (DynamoDbClient sdk = SdkClient.connect(server.endpoint(), TIMEOUT, 1)) {
       Workloads.preload(sdk, SdkTable.create(sdk, IDLE_TABLE, TIMEOUT), new History("fill"), ITEMS);
@@ -162,8 +162,7 @@ class InstallIT {
     ServiceHandle change = callPlugins("uninstall", "vendor", false, false);
     long from = System.nanoTime();
     assertEquals(0, change.call("callsAborted"), "calls that the drain did not wait for");
-    assertEquals(
-        "The tables on second answer 503 until it is installed again.", change.call("note"));
+    assertEquals("The tables on second return 503 until it is reinstalled.", change.call("note"));
     assertFalse(Files.exists(data.resolve(DEPLOYED_JAR)), "the jar is still in deploy/");
     vendorTable.awaitCompleted();
     assert503sNameInstance(vendorTable, from, System.nanoTime());
@@ -194,10 +193,11 @@ class InstallIT {
   @Test
   void rejectsUninstallOfHomeOrUnknownBackend() {
     assertEquals(
-        "'local' is the home instance, which holds the names of all tables: without its bundle no"
-            + " table can be created, deleted or listed, and the server does not start again until"
-            + " a jar of the bundle lies in deploy/, or io.stillpoint.sqlite.removed there is"
-            + " deleted, if the distribution has the bundle; --yes does it. Nothing was changed.",
+        "'local' is the home instance, which holds the metadata store. Without its "
+            + "bundle, tables cannot be created, deleted or listed. The server also cannot "
+            + "start until you copy the bundle to deploy/ or, for a shipped bundle, delete "
+            + "deploy/io.stillpoint.sqlite.removed. Use --yes to proceed. Nothing was "
+            + "changed.",
         rejectionOf("uninstall", "sqlite", false, false));
     assertEquals(
         "No backend 'mongodb' is installed. Nothing was changed.",

@@ -202,22 +202,23 @@ class UpdateIT {
         client -> {
           String rollback = rejectionOf(broken);
           assertTrue(
-              rollback.startsWith(SQLITE + " 0.1.3 was not taken. The new bundle does not start"),
+              rollback.startsWith(SQLITE + " 0.1.3 was rejected. The new bundle failed to start"),
               rollback);
           assertTrue(
               rollback.contains("com.example.Missing")
-                  && rollback.endsWith(before + " serves again."),
+                  && rollback.endsWith(before + " is serving again."),
               rollback);
           assertEquals(
               SQLITE
-                  + " 0.1.4 cannot run in this server. It needs the package com.example.util in"
-                  + " version 1.2, which no bundle of this server exports; a bundle that does must"
-                  + " be there first, or the package be put into the jar. Nothing was changed.",
+                  + " 0.1.4 cannot run in this server. It needs the package com.example.util in "
+                  + "version 1.2, which no bundle of this server exports; embed the package in the "
+                  + "jar, or first install a bundle that exports it. Nothing was changed.",
               rejectionOf(unresolvable));
           assertEquals(
               SQLITE
-                  + " 0.1.0 cannot run in this server. It was built for storage contract 0.1, this"
-                  + " server speaks 1.0; install a bundle built for 1.0. Nothing was changed.",
+                  + " 0.1.0 cannot run in this server. It was built for storage contract 0.1, but "
+                  + "this server implements 1.0; install a bundle built for 1.0. Nothing was "
+                  + "changed.",
               rejectionOf(older));
           String notAJar = rejectionOf(Files.writeString(jars.resolve("no.jar"), "no jar"));
           assertTrue(notAJar.contains("no.jar cannot be read as a jar"), notAJar);
