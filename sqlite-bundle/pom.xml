@@ -33,7 +33,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- The framework's API for the component; the framework itself is the launcher's. -->
+    <!-- For the OSGi API; the launcher provides the framework. -->
     <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.framework</artifactId>
@@ -69,7 +69,7 @@
 
   <build>
     <plugins>
-      <!-- The kit's mutants are met with this module's own tests too. -->
+      <!-- The TCK also runs this module's tests against its mutants. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -1,4 +1,4 @@
-/* Preloaded: fails fsync and fdatasync with EIO while the file named by FAIL_SYNC is there. */
+/* LD_PRELOAD library that fails fsync and fdatasync with EIO while the file named by FAIL_SYNC exists. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>

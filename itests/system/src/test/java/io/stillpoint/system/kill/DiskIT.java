@@ -51,7 +51,7 @@ class DiskIT {
       assertServerErrors(puts);
       Workloads.await(
           "the server reports the full disk",
-          () -> server.output().contains("is full: free space there"));
+          () -> server.output().contains("is full: free some space"));
       Files.delete(ballast);
       Workloads.await("a put succeeds again", () -> puts.tryPut());
       puts.assertDurable(sdk);
@@ -126,7 +126,8 @@ class DiskIT {
       assertServerErrors(puts);
       assertFalse(puts.tryPut(), "a write was acknowledged although syncs fail");
       Workloads.await(
-          "the server reports the disk failure", () -> server.output().contains("The disk of "));
+          "the server reports the disk failure",
+          () -> server.output().contains("The disk holding "));
       Files.delete(fail);
       Workloads.await("a put succeeds again", () -> puts.tryPut());
       puts.assertDurable(sdk);

@@ -88,8 +88,8 @@ public final class MatrixMutants {
         ? sqlite(name)
             .edit(
                 "storage/SqliteStorage.java",
-                "if (stale != null) {\n      return Tables.Answer.refused(stale.exception());",
-                "if (row == null) {\n      return Tables.Answer.refused(stale.exception());")
+                "if (stale != null) {\n      return TableOperations.Result.rejected(stale.exception());",
+                "if (row == null) {\n      return TableOperations.Result.rejected(stale.exception());")
             .edit(
                 "storage/TableOperations.java",
                 "row.table().altered(expected,",
@@ -155,7 +155,7 @@ public final class MatrixMutants {
         ? sqlite(name)
             .edit(
                 "coordination/SqliteOwnership.java",
-                "if (!Tokens.holds(connection, token)) {",
+                "if (!FencingTokens.isCurrent(connection, token)) {",
                 "if (value == null) {")
         : postgres(name)
             .edit(
@@ -193,7 +193,7 @@ public final class MatrixMutants {
         ? sqlite(name)
             .edit(
                 "coordination/SqliteJobs.java",
-                "    if (!Tokens.holds(connection, token)) {\n      return isCompletedBy",
+                "    if (!FencingTokens.isCurrent(connection, token)) {\n      return isCompletedBy",
                 "    if (token == null) {\n      return isCompletedBy")
         : postgres(name)
             .edit(

@@ -2,7 +2,7 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 
-/** Broken batches, fences and ranges. */
+/** SQLite mutants that break batches, revision checks and range reads. */
 final class BatchMutants {
   private static final String FILE = "SqliteFileContractTest$";
   private static final String SYNC = "SqliteSyncTest#syncsCommitBeforeAcknowledging";
@@ -16,7 +16,7 @@ final class BatchMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.of(
-                "lost savepoint",
+                "operation runs without a savepoint",
                 COMMITS + "rollsBackBatchThatFailsPartway",
                 "DDB-4/failed-halfway")
             .edit(
@@ -30,22 +30,22 @@ final class BatchMutants {
             .edit(
                 "database/Writer.java",
                 "    try {\n      connection.execute(\"COMMIT\");",
-                "    group.forEach(WriteTask::done);\n"
+                "    group.forEach(WriteTask::markCommitted);\n"
                     + "    try {\n      connection.execute(\"COMMIT\");"),
         Mutant.of("acknowledged before the sync", SYNC, "LITE-6/synced-first")
             .edit(
                 "database/Writer.java",
                 "    try {\n      connection.execute(\"COMMIT\");",
-                "    group.forEach(WriteTask::done);\n"
+                "    group.forEach(WriteTask::markCommitted);\n"
                     + "    try {\n      connection.execute(\"COMMIT\");"),
         Mutant.of("commits that do not sync", SYNC, "LITE-6/synced-first")
             .edit(
                 "database/Connection.java", "PRAGMA synchronous=FULL", "PRAGMA synchronous=NORMAL"),
         Mutant.of(
-                "a log that the writer never copies",
+                "writer never checkpoints",
                 "SqliteLogTest#keepsWalShortUnderLoad",
                 "LITE-6/log-stays-short")
-            .edit("database/Writer.java", "log.left() >= LOG_BYTES && ", "false && "),
+            .edit("database/Writer.java", "log.remaining() >= CHECKPOINT_BYTES && ", "false && "),
         Mutant.of(
                 "stale revision accepted by a batch",
                 FILE + "Catalogs#rejectsBatchWithStaleRevision",
@@ -67,7 +67,7 @@ final class BatchMutants {
                 "if (rows.getLong(1) != table.revision() || ",
                 "if (rows.getLong(1) < 0 || "),
         Mutant.of(
-                "a read's fence before its transaction alone",
+                "read skips the cached revision check",
                 FILE + "Reads#rejectsReadWithStaleRevision",
                 "DDB-5/read-fence")
             .edit(
@@ -75,7 +75,7 @@ final class BatchMutants {
                 "if (row.table().revision() != table.revision()) {",
                 "if (row.table().revision() < 0) {")
             .survivesBecause(
-                "the look at the catalog only spares the statement, which checks the fence itself"),
+                "the catalog check is only a shortcut; the SQL statement also checks the revision"),
         Mutant.of(
                 "stale revision accepted by alter",
                 FILE + "Catalogs#rejectsAlterWithStaleRevision",
@@ -85,7 +85,7 @@ final class BatchMutants {
                 "row.table().altered(expected, ",
                 "row.table().altered(Math.max(expected, row.table().revision()), "),
         Mutant.of(
-                "a deletion whatever the revision",
+                "delete ignores the revision",
                 FILE + "Catalogs#rejectsDeleteWithStaleRevision",
                 "COORD-1/delete")
             .edit(
@@ -127,7 +127,7 @@ final class BatchMutants {
                 "put.setBytes(2, java.nio.ByteBuffer.allocate(16).putLong("
                     + "value.hashCode()).putLong(1).array());"),
         Mutant.of(
-                "a write id of the backend's own",
+                "backend generates its own write ID",
                 COMMITS + "storesWriteIdOfBatch",
                 "DDB-4/write-id")
             .edit(
@@ -145,7 +145,7 @@ final class BatchMutants {
                     + "      }\n      "
                     + CHECK),
         Mutant.of(
-                "written before all is checked",
+                "batch writes before all checks pass",
                 COMMITS + "rejectsWholeBatchOnFailedExpectation",
                 "DDB-4/all-or-nothing")
             .edit(
@@ -155,20 +155,20 @@ final class BatchMutants {
                     + "\n      if (!failed.containsKey(i)) {\n"
                     + "        write(connection, changes.get(i));\n      }"),
         Mutant.of(
-                "only the first failed expectation",
+                "only the first failed expectation is reported",
                 COMMITS + "rejectsWholeBatchOnFailedExpectation",
                 "DDB-4/every-expectation")
             .edit(
                 "storage/CommitBatch.java",
                 "for (int i = 0; i < changes.size(); i++) {",
                 "for (int i = 0; i < changes.size() && failed.isEmpty(); i++) {"),
-        Mutant.of("no limit of a batch", COMMITS + "rejectsBatchOverLimit", "DDB-4/limit")
+        Mutant.of("batch limits not enforced", COMMITS + "rejectsBatchOverLimit", "DDB-4/limit")
             .edit(
                 "storage/SqliteStorage.java",
                 "batch.requireWithin(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES);",
                 ""),
         Mutant.of(
-                "a refusal thrown instead of told by the stage",
+                "commit throws instead of failing its stage",
                 COMMITS + "rejectsBatchOverLimit",
                 "DDB-12/through-the-stage")
             .edit(
@@ -176,12 +176,12 @@ final class BatchMutants {
                 "return CompletableFuture.failedStage(e);",
                 "throw e;"),
         Mutant.of(
-                "an aborted queue that nobody answers",
+                "abort leaves queued writes incomplete",
                 FILE + "Lifecycles#completesCommitsWithinOneSecondOfAbort",
                 "RT-4/commits-end")
-            .edit("database/Writer.java", "task.notApplied(stopped);", ""),
+            .edit("database/Writer.java", "task.markNotApplied(stopReason);", ""),
         Mutant.of(
-                "late commits said to be refused, though they may go on",
+                "expired commit reported as not applied but still runs",
                 FILE + "Lifecycles#completesCommitsSoonAfterDeadline",
                 "DDB-12/deadline-outcome")
             .edit(
@@ -190,7 +190,7 @@ final class BatchMutants {
                 "return true;")
             .edit("database/WriteTask.java", "if (deadline.hasPassed()) {", "if (false) {"),
         Mutant.of(
-                "a read of two instants",
+                "multi-key read spans transactions",
                 FILE + "Concurrent#readsMultipleKeysAtomically",
                 "DDB-11/one-instant")
             .edit(
@@ -199,7 +199,7 @@ final class BatchMutants {
                 "connection.rollback();\n    T read = body.run();\n"
                     + "    connection.execute(\"BEGIN\");"),
         Mutant.of(
-                "a row's revision used again after a delete",
+                "revision reused after a delete",
                 FILE + "RevisionRows#neverReusesRowRevision",
                 "COORD-1/never-again")
             .edit(
@@ -207,7 +207,7 @@ final class BatchMutants {
                 "long next = appendToLedger(connection, collection, key, action);",
                 "long next = expected + 1;"),
         Mutant.of(
-                "two active operations of one scope",
+                "two active intents in one scope",
                 FILE + "IntentRows#allowsOneActiveIntentPerScope",
                 "COORD-3/one-active")
             .edit(
@@ -215,21 +215,21 @@ final class BatchMutants {
                 "if (holder != null) {",
                 "if (holder != null && holder.key().isEmpty()) {")
             .edit("database/Migrations.java", "CREATE UNIQUE INDEX", "CREATE INDEX"),
-        Mutant.of("a range without its first bound", RANGE, "DDB-3/range")
+        Mutant.of("range excludes its lower bound", RANGE, "DDB-3/range")
             .edit("storage/RangeReads.java", "\" WHERE k >= ?\"", "\" WHERE k > ?\""),
-        Mutant.of("a range with its second bound", RANGE, "DDB-3/range")
+        Mutant.of("range includes its upper bound", RANGE, "DDB-3/range")
             .edit(
                 "storage/RangeReads.java",
                 "where.append(\" AND k < ?\");",
                 "where.append(\" AND k <= ?\");"),
-        Mutant.of("backwards read forwards", RANGE, "DDB-3/range")
+        Mutant.of("reverse range read in ascending order", RANGE, "DDB-3/range")
             .edit(
                 "storage/RangeReads.java",
                 "\" ORDER BY k DESC LIMIT ?\"",
                 "\" ORDER BY k LIMIT ?\""),
-        Mutant.of("a page that does not know of more", PAGES, "DDB-3/pages")
+        Mutant.of("page never reports more entries", PAGES, "DDB-3/pages")
             .edit("storage/RangeReads.java", "request.maxEntries() + 1L", "request.maxEntries()"),
-        Mutant.of("a page of one entry more", PAGES, "DDB-3/page-entries")
+        Mutant.of("page exceeds its entry limit by one", PAGES, "DDB-3/page-entries")
             .edit(
                 "storage/RangeReads.java",
                 "if (entries.size() == request.maxEntries() || bytes",
@@ -239,7 +239,7 @@ final class BatchMutants {
                 "request.maxEntries() + 1L",
                 "request.maxEntries() + 2L"),
         Mutant.of(
-                "a page ends before the entry that reaches its bytes",
+                "page omits the entry that reaches its byte limit",
                 FILE + "Ranges#endsPageAtByteLimit",
                 "DDB-3/page-bytes")
             .edit(

@@ -2,7 +2,7 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 
-/** Coordination stores without the mechanism that a guarantee rests on, one each. */
+/** SQLite mutants that break one guarantee of the coordination store each. */
 // Edits are fragments of lines, which text blocks would not make clearer.
 @SuppressWarnings("StringConcatToTextBlock")
 final class CoordinationMutants {
@@ -20,12 +20,12 @@ final class CoordinationMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.of(
-                "sources not compared",
+                "source revisions not checked",
                 TEST + "Published#rejectsPublicationWithStaleSource",
                 "COORD-2/stale")
             .edit(PUBLICATIONS, "if (current != source.revision()) {", "if (current < -1) {"),
         Mutant.of(
-                "a source that is gone is not missed",
+                "deleted source not detected",
                 TEST + "Published#rejectsPublicationWithStaleSource",
                 "COORD-2/gone")
             .edit(
@@ -35,70 +35,70 @@ final class CoordinationMutants {
         Mutant.of("a part is lost", TEST + "Published#publishesAllPartsAtomically", "COORD-2/whole")
             .edit(PUBLICATIONS, "for (int i = 0; i < parts", "for (int i = 1; i < parts"),
         Mutant.of(
-                "other content of a name is taken for the same",
+                "publication digest not compared",
                 TEST + "Published#findsExistingPublicationOnRetry",
                 "COORD-2/conflict")
-            .edit(PUBLICATIONS, "return there.digest().equals(wanted.digest())", "return true"),
+            .edit(PUBLICATIONS, "return existing.digest().equals(request.digest())", "return true"),
         Mutant.of(
                 "sources are compared before the name",
                 TEST + "Published#findsExistingPublicationOnRetry",
                 "COORD-2/existing")
             .edit(
                 PUBLICATIONS,
-                "    if (there != null) {",
-                "    for (PinnedRevision source : wanted.sources()) {\n"
+                "    if (existing != null) {",
+                "    for (PinnedRevision source : request.sources()) {\n"
                     + "      long now =\n"
-                    + "          SqliteRevisions.revision(connection, source.collection(),"
+                    + "          SqliteKeyValueStore.revision(connection, source.collection(),"
                     + " source.key());\n"
                     + "      if (now != source.revision()) {\n"
                     + "        return new PublishResult.Stale(source, now);\n"
                     + "      }\n"
                     + "    }\n"
-                    + "    if (there != null) {"),
+                    + "    if (existing != null) {"),
         Mutant.of(
                 "no limit on a publication",
                 TEST + "Published#rejectsPublicationOverLimits",
                 "COORD-8/parts")
             .edit(PUBLICATIONS, "publication.requireWithinLimits();", ""),
         Mutant.of(
-                "a publication is compared in one change and made in the next",
+                "publication checked and inserted in separate transactions",
                 TEST + "Published#neverPublishesAfterSourceChanged",
                 "COORD-2/superseded")
             .edit(
                 PUBLICATIONS,
-                "return database.get().change(c -> publish(c, publication), deadline);",
-                "PublishResult seen = database.get().change(c -> publish(c, publication), deadline);\n"
+                "return database.get().write(c -> publish(c, publication), deadline);",
+                "PublishResult seen = database.get().write(c -> publish(c, publication), deadline);\n"
                     + "    if (!(seen instanceof PublishResult.Created)) {\n"
                     + "      return seen;\n"
                     + "    }\n"
                     + "    java.util.concurrent.locks.LockSupport.parkNanos(20_000_000L);\n"
-                    + "    return database.get().change(c -> make(c, publication), deadline);")
+                    + "    return database.get().write(c -> make(c, publication), deadline);")
             .edit(
                 PUBLICATIONS,
                 "    insert(connection, publication);\n"
-                    + "    insertSources(connection, publication.id(), wanted.sources());\n"
-                    + "    insertParts(connection, publication.id(), wanted.parts());\n"
+                    + "    insertSources(connection, publication.id(), request.sources());\n"
+                    + "    insertParts(connection, publication.id(), request.parts());\n"
                     + "    return new PublishResult.Created(publication);\n"
                     + "  }\n",
                 "    return new PublishResult.Created(publication);\n"
                     + "  }\n\n"
                     + "  private static PublishResult make(Connection connection, NewPublication"
-                    + " wanted)\n"
+                    + " request)\n"
                     + "      throws SQLException {\n"
                     + "    Publication publication =\n"
                     + "        new Publication(\n"
                     + "            UUID.randomUUID().toString(),\n"
-                    + "            wanted.name(),\n"
-                    + "            wanted.digest(),\n"
+                    + "            request.name(),\n"
+                    + "            request.digest(),\n"
                     + "            SqliteEpoch.current(connection).number(),\n"
-                    + "            wanted.parts().size());\n"
+                    + "            request.parts().size());\n"
                     + "    insert(connection, publication);\n"
-                    + "    insertSources(connection, publication.id(), wanted.sources());\n"
-                    + "    insertParts(connection, publication.id(), wanted.parts());\n"
+                    + "    insertSources(connection, publication.id(), request.sources());\n"
+                    + "    insertParts(connection, publication.id(), request.parts());\n"
                     + "    return new PublishResult.Created(publication);\n"
                     + "  }\n"),
         Mutant.of(
-                "a takeover replaces whoever is there",
+                "takeover ignores the expected owner",
                 TEST + "Owners#letsOneConcurrentTakeoverWin",
                 "COORD-4/one-wins")
             .edit(
@@ -106,7 +106,7 @@ final class CoordinationMutants {
                 "if (!current.equals(Optional.ofNullable(replaced))) {",
                 "if (replaced == null && current.isPresent()) {"),
         Mutant.of(
-                "a begin replaces the owner",
+                "acquire replaces an existing owner",
                 TEST + "Owners#allowsOneOwnerPerResource",
                 "COORD-4/begun-once")
             .edit(
@@ -114,26 +114,32 @@ final class CoordinationMutants {
                 "if (!current.equals(Optional.ofNullable(replaced))) {",
                 "if (replaced != null && !current.equals(Optional.of(replaced))) {"),
         Mutant.of(
-                "an action is recorded without a look at the owner",
+                "action recorded without a token check",
                 TEST + "Owners#rejectsActionsOfFormerOwner",
                 "COORD-4/fenced")
-            .edit(OWNERSHIP, "if (!Tokens.holds(connection, token)) {", "if (value == null) {"),
+            .edit(
+                OWNERSHIP,
+                "if (!FencingTokens.isCurrent(connection, token)) {",
+                "if (value == null) {"),
         Mutant.of(
-                "the owner is looked at before the change that records",
+                "token checked outside the recording transaction",
                 TEST + "Owners#recordsNoStaleActionAfterTakeover",
                 "COORD-4/no-stale-action")
             .edit(
                 OWNERSHIP,
-                "return database.get().change(c -> record(c, token, action, value), deadline);",
-                "boolean held = database.get().read(c -> Tokens.holds(c, token), deadline);\n"
+                "return database.get().write(c -> record(c, token, action, value), deadline);",
+                "boolean held = database.get().read(c -> FencingTokens.isCurrent(c, token), deadline);\n"
                     + "    java.util.concurrent.locks.LockSupport.parkNanos(5_000_000L);\n"
                     + "    return held\n"
-                    + "        ? database.get().change(c -> record(c, token, action, value),"
+                    + "        ? database.get().write(c -> record(c, token, action, value),"
                     + " deadline)\n"
                     + "        : RecordResult.FENCED;")
-            .edit(OWNERSHIP, "if (!Tokens.holds(connection, token)) {", "if (value == null) {"),
+            .edit(
+                OWNERSHIP,
+                "if (!FencingTokens.isCurrent(connection, token)) {",
+                "if (value == null) {"),
         Mutant.of(
-                "an action is recorded as often as it is told",
+                "repeated action recorded twice",
                 TEST + "Owners#recordsEachActionOnce",
                 "COORD-4/recorded-once")
             .edit(OWNERSHIP, "if (isRecorded(connection, token, action)) {", "if (false) {")
@@ -142,66 +148,69 @@ final class CoordinationMutants {
                 "\" UNIQUE (kind, subject, action))\"",
                 "\" CHECK (1))\""),
         Mutant.of(
-                "anybody publishes",
+                "publish ignores the fencing token",
                 TEST + "Owners#rejectsPublicationByFormerOwner",
                 "COORD-4/publish-fenced")
             .edit(
                 PUBLICATIONS,
-                "if (wanted.token().isPresent() && !Tokens.holds(connection, wanted.token().get())) {",
+                "if (request.token().isPresent() && !FencingTokens.isCurrent(connection, request.token().get())) {",
                 "if (false) {"),
         Mutant.of(
-                "a job that was given back is still its owner's",
+                "token of a released job stays valid",
                 TEST + "Owners#fencesJobTokenOnNextClaim",
                 "COORD-4/job-released")
             .edit(
                 "coordination/FencingTokens.java",
                 "SELECT token FROM jobs WHERE id = ? AND state = 'CLAIMED'",
                 "SELECT token FROM jobs WHERE id = ?"),
-        Mutant.of("the naive claim", DRAIN, "COORD-5/claimed-once")
+        Mutant.of(
+                "job selected and claimed in separate transactions", DRAIN, "COORD-5/claimed-once")
             .edit(
                 JOBS,
-                "return database.get().change(c -> Optional.ofNullable(claim(c, queue, owner,"
+                "return database.get().write(c -> Optional.ofNullable(claim(c, queue, owner,"
                     + " lease)), deadline);",
-                "Job seen = database.get().read(c -> first(c, queue), deadline);\n"
+                "Job seen = database.get().read(c -> firstEligible(c, queue), deadline);\n"
                     + "    return seen == null\n"
                     + "        ? Optional.empty()\n"
                     + "        : database\n"
                     + "            .get()\n"
-                    + "            .change(c -> Optional.ofNullable(claim(c, seen, owner, lease)),"
+                    + "            .write(c -> Optional.ofNullable(claim(c, seen, owner, lease)),"
                     + " deadline);")
             .edit(
                 JOBS,
                 "claim(Connection connection, String queue, String owner, Duration lease)",
                 "claim(Connection connection, Job job, String owner, Duration lease)")
-            .edit(JOBS, "    Job job = first(connection, queue);\n", "")
+            .edit(JOBS, "    Job job = firstEligible(connection, queue);\n", "")
             .edit(
                 JOBS,
                 "token = ? WHERE id = ? AND \"\n                + ELIGIBLE);",
                 "token = ? WHERE id = ?\");"),
-        Mutant.of("a lease of no length", LEASE, "COORD-5/lease")
+        Mutant.of("lease expires immediately", LEASE, "COORD-5/lease")
             .edit(JOBS, "update.setLong(1, lease.toMillis());", "update.setLong(1, 0);"),
-        Mutant.of("a claim of the same generation", LEASE, "COORD-5/generation")
+        Mutant.of("claim does not increment the generation", LEASE, "COORD-5/generation")
             .edit(JOBS, "job.generation() + 1", "Math.max(1, job.generation())"),
-        Mutant.of("a completion without the fence", LEASE, "COORD-5/late-completion")
+        Mutant.of("complete ignores the fencing token", LEASE, "COORD-5/late-completion")
             .edit(
                 JOBS,
-                "    if (!Tokens.holds(connection, token)) {\n      return isCompletedBy",
+                "    if (!FencingTokens.isCurrent(connection, token)) {\n      return isCompletedBy",
                 "    if (token == null) {\n      return isCompletedBy"),
-        Mutant.of("progress without the fence", LEASE, "COORD-5/late-progress")
+        Mutant.of("checkpoint ignores the fencing token", LEASE, "COORD-5/late-progress")
             .edit(
                 JOBS,
-                "    if (!Tokens.holds(connection, token)) {\n      return ClaimStatus.FENCED;",
+                "    if (!FencingTokens.isCurrent(connection, token)) {\n      return ClaimStatus.FENCED;",
                 "    if (token == null) {\n      return ClaimStatus.FENCED;"),
-        Mutant.of("a release without the fence", LEASE, "COORD-5/late-release")
+        Mutant.of("release ignores the fencing token", LEASE, "COORD-5/late-release")
             .edit(
-                JOBS, "-> { if (!Tokens.holds(connection, token)) {", "-> { if (token == null) {"),
+                JOBS,
+                "-> { if (!FencingTokens.isCurrent(connection, token)) {",
+                "-> { if (token == null) {"),
         Mutant.of(
-                "progress that leaves the lease as it is",
+                "checkpoint does not renew the lease",
                 TEST + "Jobs#renewsLeaseOnCheckpoint",
                 "COORD-5/lease-anew")
             .edit(JOBS, "update.setLong(2, lease.toMillis());", "update.setLong(2, 0);"),
         Mutant.of(
-                "a done job's id is free again",
+                "ID of a completed job can be reused",
                 TEST + "Jobs#rejectsDuplicateJobId",
                 "COORD-5/one-job-for-ever")
             .edit(
@@ -209,29 +218,29 @@ final class CoordinationMutants {
                 "ON CONFLICT (id) DO NOTHING",
                 "ON CONFLICT (id) DO UPDATE SET state = 'READY' WHERE state = 'DONE'"),
         Mutant.of(
-                "a forgotten job leaves its actions",
+                "purged job leaves its actions",
                 TEST + "Jobs#purgesOldJobsWithTheirActions",
                 "COORD-5/actions-forgotten")
             .edit(JOBS, "                actions.executeUpdate();\n", ""),
-        Mutant.of("the mark outside is not looked at", RESTORED, "COORD-7/above-all")
+        Mutant.of("epoch marker ignored", RESTORED, "COORD-7/above-all")
             .edit("database/RecoveryEpoch.java", "mark == null ? 0 : mark.read()", "0"),
         Mutant.of(
-                "a former owner forgets actions",
+                "former owner can purge actions",
                 TEST + "Owners#purgesActionsForCurrentOwnerOnly",
                 "COORD-4/forget-fenced")
             .edit(OWNERSHIP, "if (!held) {", "if (token == null) {"),
         Mutant.of(
-                "a forgotten publication's parts stay",
+                "deleted publication leaves its parts",
                 TEST + "Published#deletesPublicationWithPartsAndSources",
                 "COORD-2/forgotten-whole")
             .edit(
                 PUBLICATIONS,
                 "DELETE FROM publication_parts WHERE publication = ?",
                 "DELETE FROM publication_parts WHERE publication < ?"),
-        Mutant.of("the epoch inside is not raised", REOPENED, "COORD-7/rises")
+        Mutant.of("stored epoch not incremented", REOPENED, "COORD-7/rises")
             .edit(
                 "database/RecoveryEpoch.java",
-                "next = 1 + Math.max(inside, mark == null ? 0 : mark.read());",
+                "next = 1 + Math.max(stored, mark == null ? 0 : mark.read());",
                 "next = 1;"),
         Mutant.of("the epoch is not compared", REOPENED, "COORD-7/owner-fenced")
             .edit(
@@ -244,7 +253,7 @@ final class CoordinationMutants {
                 "COORD-7/claimed-at-once")
             .edit(JOBS, "epoch < (SELECT number", "epoch > (SELECT number"),
         Mutant.of(
-                "a token's number instead of its id",
+                "tokens compared by generation instead of ID",
                 TEST + "Recoveries#fencesLostTokensWhenEpochRepeats",
                 "COORD-7/same-epoch-fenced")
             .edit(

@@ -2,19 +2,19 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 
-/** Snapshots that end wrongly, or leave something behind: permits, errors, limits. */
+/** SQLite mutants that break snapshot cleanup, error reporting and permit limits. */
 final class EndMutants {
   private static final String FILE = "SqliteFileSnapshotTest$";
   private static final String FAILED = FILE + "Releases#throwsOnceAndReleasesOnFailedFetch";
   private static final String LIMIT = FILE + "Refusals#failsFastWithoutFreePermit";
   private static final String SNAPSHOT = "support/snapshot/PagedSnapshot.java";
 
-  /** Ends a snapshot whose backend has not done so itself. */
+  /** The fallback that ends a snapshot after a failed fetch, if the backend has not. */
   static final String FAILURE_ENDS =
       "          end(End.CLOSED, \"a page of \" + table + \" could not be read\");\n";
 
   private static final String ERROR_ENDS =
-      "      requireOpen(e);\n      end(\"it failed: \" + e.getMessage());\n";
+      "      requireOpen(e);\n      end(\"a read failed: \" + e.getMessage());\n";
 
   private EndMutants() {}
 
@@ -26,16 +26,16 @@ final class EndMutants {
                 "SNAP-2/drained")
             .edit(
                 "snapshot/SqliteSnapshot.java",
-                "instant.reader().end(why);",
-                "if (how != End.DRAINED) {\n      instant.reader().end(why);\n    }"),
+                "view.reader().end(reason);",
+                "if (how != End.DRAINED) {\n      view.reader().end(reason);\n    }"),
         Mutant.of(
                 "permit kept by a drained copy in memory",
                 "SqliteMemorySnapshotTest$Releases#releasesPermitWithLastItem",
                 "SNAP-2/drained")
             .edit(
                 "snapshot/SqliteSnapshot.java",
-                "instant.reader().end(why);",
-                "if (how != End.DRAINED) {\n      instant.reader().end(why);\n    }"),
+                "view.reader().end(reason);",
+                "if (how != End.DRAINED) {\n      view.reader().end(reason);\n    }"),
         Mutant.of("permit kept by a failed stream", FAILED, "SNAP-2/failed")
             .edit("database/LongReader.java", ERROR_ENDS, "      requireOpen(e);\n")
             .edit(SNAPSHOT, FAILURE_ENDS, ""),
@@ -45,28 +45,31 @@ final class EndMutants {
                 "SNAP-2/never-read")
             .edit(
                 "snapshot/SqliteSnapshot.java",
-                "instant.reader().end(why);",
-                "if (how != End.CLOSED) {\n      instant.reader().end(why);\n    }"),
+                "view.reader().end(reason);",
+                "if (how != End.CLOSED) {\n      view.reader().end(reason);\n    }"),
         Mutant.of(
                 "permit kept by a stream that was abandoned and closed",
                 FILE + "Releases#releasesPartlyReadSnapshotOnClose",
                 "SNAP-2/abandoned")
             .edit(SNAPSHOT, "        PagedSnapshot.this.close();\n", ""),
         Mutant.of(
-                "permit kept by an open that was refused",
+                "permit kept by a rejected open",
                 FILE + "Refusals#rejectsSnapshotOfMissingTable",
                 "SNAP-8/refused-open-keeps-nothing")
-            .edit("snapshot/StandardReadViewFactory.java", "reader.end(\"it was not opened\");", "")
+            .edit(
+                "snapshot/StandardReadViewFactory.java",
+                "reader.end(\"the snapshot failed to open\");",
+                "")
             .edit("snapshot/SqliteSnapshots.java", "slot.run();", ""),
         Mutant.of(
-                "permit given back by the instant alone when an open is refused",
+                "only the read view releases the permit of a rejected open",
                 FILE + "Refusals#rejectsSnapshotOfMissingTable",
                 "SNAP-8/refused-open-keeps-nothing")
             .edit("snapshot/SqliteSnapshots.java", "slot.run();", "")
             .survivesBecause(
-                "the instant's reader gives the slot back too: either alone is enough"),
+                "the view's reader also releases the slot, and either release is enough"),
         Mutant.of(
-                "the copy in memory gives its slot back at once",
+                "in-memory snapshot releases its slot on open",
                 "SqliteMemorySnapshotTest$Refusals#failsFastWithoutFreePermit",
                 "SNAP-8/free")
             .edit(
@@ -74,23 +77,23 @@ final class EndMutants {
                 "opened = true;",
                 "opened = !database.inMemory();"),
         Mutant.of(
-                "the end of another space's cursor ends the snapshot",
+                "draining a non-item cursor ends the snapshot",
                 FILE + "Releases#keepsSnapshotOpenAfterIndexCursor",
                 "SNAP-2/entries-hold")
             .edit(
                 SNAPSHOT,
-                "        if (ofItems) {\n          end(",
+                "        if (isItemCursor) {\n          end(",
                 "        if (drained) {\n          end("),
         Mutant.of("one snapshot more than there are permits", LIMIT, "SNAP-6/limit")
-            .edit("database/Slots.java", "if (free() == 0) {", "if (free() < 0) {"),
+            .edit("support/concurrent/Permits.java", "if (free() == 0) {", "if (free() < 0) {"),
         Mutant.of("an open over the limit waits", LIMIT, "SNAP-6/limit-at-once")
             .edit(
-                "database/Slots.java",
+                "support/concurrent/Permits.java",
                 "if (free() == 0) {",
                 "if (free() == 0) {\n"
                     + "      java.util.concurrent.locks.LockSupport.parkNanos(1_500_000_000L);"),
         Mutant.of("an open that takes no permit", LIMIT, "SNAP-8/free")
-            .edit("database/Slots.java", "held.merge(kind, 1, Integer::sum);", ""),
+            .edit("support/concurrent/Permits.java", "held.merge(kind, 1, Integer::sum);", ""),
         Mutant.of(
                 "a table that is CREATING can be read",
                 FILE + "Refusals#rejectsSnapshotOfCreatingTable",
@@ -100,19 +103,22 @@ final class EndMutants {
                 "super(row.table(),",
                 SnapshotMutants.withAlteredDocument("CREATING", "ACTIVE")),
         Mutant.of(
-                "another error for a missing table",
+                "wrong exception for a missing table",
                 FILE + "Refusals#rejectsSnapshotOfMissingTable",
                 "SNAP-6/missing")
             .edit("snapshot/SqliteSnapshots.java", "if (row == null) {", "if (row.number() < 0) {"),
         Mutant.of("the error is thrown twice", FAILED, "SNAP-3/thrown-once")
-            .edit(SNAPSHOT, "told = true;", ""),
-        Mutant.of("the stream goes on after its error", FAILED, "SNAP-3/nothing-after-error")
+            .edit(SNAPSHOT, "errorThrown = true;", ""),
+        Mutant.of("stream continues after an error", FAILED, "SNAP-3/nothing-after-error")
             .edit("database/LongReader.java", ERROR_ENDS, "      requireOpen(e);\n")
             .edit(SNAPSHOT, FAILURE_ENDS, "")
-            .edit(SNAPSHOT, "told = true;\n        page = new ArrayDeque<>();\n", ""),
-        Mutant.of("an error looks like the end", FAILED, "SNAP-3/error-shown")
+            .edit(SNAPSHOT, "errorThrown = true;\n        page = new ArrayDeque<>();\n", ""),
+        Mutant.of("fetch error reported as end of stream", FAILED, "SNAP-3/error-shown")
             .edit(SNAPSHOT, "        throw e;\n", "        return null;\n"),
-        Mutant.of("a stop looks like the end", FILE + "Endings#endsAsDeclaredOnStop", "CONF-6/stop")
+        Mutant.of(
+                "instance stop reported as end of stream",
+                FILE + "Endings#endsAsDeclaredOnStop",
+                "CONF-6/stop")
             .edit(SNAPSHOT, "        throw e;\n", "        return null;\n"),
         Mutant.of(
                 "an abort leaves snapshots open",
@@ -120,7 +126,7 @@ final class EndMutants {
                 "CONF-6/abort")
             .edit(
                 "database/LongReaders.java",
-                "readers.forEach(reader -> reader.abort(about.apply(reason)));",
+                "readers.forEach(reader -> reader.abort(withInstanceName.apply(reason)));",
                 ""));
   }
 }

@@ -2,7 +2,7 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 
-/** A file with two owners, or one that never leaves it; a table that is deleted twice. */
+/** SQLite mutants that break file ownership and deferred table deletion. */
 final class OwnerMutants {
   private static final String DELETIONS = "SqliteFileContractTest$Deletions#";
   private static final String OWNERS = "SqliteFileContractTest$Owners#";
@@ -21,23 +21,23 @@ final class OwnerMutants {
                 "TableRow row = catalog.current(planned.table());\n"
                     + "    if (row == null || row.table().state() == TableState.DELETING) {"),
         Mutant.of(
-                "a second delete answers that the table is gone",
+                "second delete reports a DELETING table as gone",
                 DELETIONS + "treatsRepeatedDeleteAsNoOp",
                 "DROP-6/again")
             .edit(
                 "storage/TableOperations.java",
-                "return Answer.of(Optional.of(table));",
-                "return Answer.of(Optional.empty());"),
+                "return Result.of(Optional.of(table));",
+                "return Result.of(Optional.empty());"),
         Mutant.of(
-                "a delayed delete happens at once",
+                "delete ignores the control plane delay",
                 DELETIONS + "describesAndListsDeletingTable",
                 "DROP-10/deferred")
             .edit(
                 "storage/SqliteStorage.java",
-                "tables.delete(c, table, atOnce)",
+                "tables.delete(c, table, allowSynchronous)",
                 "tables.delete(c, table, true)"),
         Mutant.of(
-                "a second owner by another class loader",
+                "a second owner in another class loader",
                 OWNERS + "rejectsSecondClassLoader",
                 "DDB-12/one-loader")
             .edit(
@@ -49,7 +49,7 @@ final class OwnerMutants {
                 "FileLock lock = channel.tryLock();",
                 "FileLock lock = channel.tryLock(System.nanoTime() & Long.MAX_VALUE, 1, false);"),
         Mutant.of(
-                "a refused class loader drops the owner's lock",
+                "rejected class loader releases the owner's lock",
                 OWNERS + "keepsLockAfterRejectingClassLoader",
                 "DDB-12/stays-owned")
             .edit(
@@ -65,7 +65,7 @@ final class OwnerMutants {
                 "FileLock lock = channel.tryLock();",
                 "FileLock lock = channel.tryLock(System.nanoTime() & Long.MAX_VALUE, 1, false);"),
         Mutant.of(
-                "an owner that keeps the file",
+                "close does not release the file",
                 OWNERS + "releasesDatabaseOnClose",
                 "DDB-12/successor")
             .edit("database/DatabaseFile.java", "ownership.close();", ""));

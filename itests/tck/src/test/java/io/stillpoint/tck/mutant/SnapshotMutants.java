@@ -2,10 +2,7 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 
-/**
- * Broken snapshots: the source's own mutants that apply to SQLite (reference: the testing part of
- * the snapshot engine's description), and ours.
- */
+/** SQLite mutants that break snapshot isolation, pagination and ordering. */
 final class SnapshotMutants {
   private static final String FILE = "SqliteFileSnapshotTest$";
   private static final String INSTANT = FILE + "OneInstant#isolatesItemsFromLaterWrites";
@@ -13,22 +10,22 @@ final class SnapshotMutants {
       FILE + "PausedOpens#staysConsistentWhenPausedAfterDefinition";
   private static final String PAGES = "snapshot/SqlitePageReader.java";
   private static final String LAST = "last = page.last();";
-  private static final String READ = "return reader.run(what, query);";
+  private static final String READ = "return reader.run(subject, query);";
   private static final String OWN_TRANSACTION =
-      "return reader.run(what, c -> { c.rollback(); c.execute(\"BEGIN\"); return query.run(c); });";
+      "return reader.run(subject, c -> { c.rollback(); c.execute(\"BEGIN\"); return query.run(c); });";
 
   private SnapshotMutants() {}
 
   static List<Mutant> all() {
     return List.of(
-        Mutant.of("a transaction of its own for each page", INSTANT, "CONF-1/version")
+        Mutant.of("each page uses a new transaction", INSTANT, "CONF-1/version")
             .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION),
         Mutant.of(
-                "the same, met by a deletion",
+                "each page uses a new transaction, during a table delete",
                 FILE + "Endings#endsAsDeclaredOnTableDelete",
                 "CONF-6/delete")
             .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION),
-        Mutant.of("OFFSET pages, each of its own instant", INSTANT, "CONF-1/version")
+        Mutant.of("OFFSET pagination across transactions", INSTANT, "CONF-1/version")
             .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION)
             .edit(
                 "snapshot/PageQuery.java",
@@ -40,30 +37,30 @@ final class SnapshotMutants {
                 "connection.prepare(sql(false) + \" OFFSET \" + offset(after));")
             .edit(
                 "snapshot/PageQuery.java",
-                "  private String sql(boolean begun) {",
+                "  private String sql(boolean resuming) {",
                 """
                   private static int pages;
-                  private static int offset(Order.Place after) {
+                  private static int offset(PageOrder.Position after) {
                     pages = after == null ? 0 : pages + 1;
                     return pages * 50;
                   }
-                  private String sql(boolean begun) {
+                  private String sql(boolean resuming) {
                 """),
-        Mutant.of("one page that is the whole table", INSTANT, "CONF-1/paged")
+        Mutant.of("whole table read as one page", INSTANT, "CONF-1/paged")
             .edit(
                 PAGES,
-                "pages.read(connection, last, bounds)",
-                "pages.read(connection, last, new PageBounds(1 << 30, Long.MAX_VALUE))"),
+                "query.read(connection, last, bounds)",
+                "query.read(connection, last, new PageBounds(1 << 30, Long.MAX_VALUE))"),
         Mutant.of("every page is read by the first fetch", INSTANT, "CONF-1/read-after-writes")
             .edit(
                 PAGES,
                 LAST,
                 "while (page.more()) {\n"
-                    + "      Pages.Page some = page;\n"
-                    + "      page = instant.fetch(table, c -> pages.read(c, some.last(),"
+                    + "      PageQuery.Page some = page;\n"
+                    + "      page = view.fetch(table, c -> query.read(c, some.last(),"
                     + " bounds));\n"
                     + "      some.entries().addAll(page.entries());\n"
-                    + "      page = new Pages.Page(some.entries(), page.last(), page.more());\n"
+                    + "      page = new PageQuery.Page(some.entries(), page.last(), page.more());\n"
                     + "    }\n"
                     + "    "
                     + LAST),
@@ -72,7 +69,7 @@ final class SnapshotMutants {
                 PAGES,
                 LAST,
                 "if (last == null) {\n"
-                    + "      page.entries().addAll(instant.fetch(table, c -> pages.read(c, null,"
+                    + "      page.entries().addAll(view.fetch(table, c -> query.read(c, null,"
                     + " bounds)).entries());\n"
                     + "    }\n"
                     + "    "
@@ -81,15 +78,15 @@ final class SnapshotMutants {
                 "k >= in the keyset", FILE + "KeyShapes#streamsStringHashKeys", "CONF-3/each-once")
             .edit(
                 "snapshot/PageOrder.java",
-                "return begun ? \"k > ?\" : \"k >= ?\";",
+                "return resuming ? \"k > ?\" : \"k >= ?\";",
                 "return \"k >= ?\";"),
         Mutant.of(
-                "the same, met by binary ranges",
+                "k >= in the keyset, with binary sort keys",
                 FILE + "KeyShapes#streamsBinaryRangeKeys",
                 "CONF-3/each-once")
             .edit(
                 "snapshot/PageOrder.java",
-                "return begun ? \"k > ?\" : \"k >= ?\";",
+                "return resuming ? \"k > ?\" : \"k >= ?\";",
                 "return \"k >= ?\";"),
         Mutant.of(
                 "rowid >= in the keyset",
@@ -97,40 +94,40 @@ final class SnapshotMutants {
                 "CONF-3/any-order")
             .edit("snapshot/PageOrder.java", "return \"rowid > ?\";", "return \"rowid >= ?\";"),
         Mutant.of(
-                "a page ends one entry early",
+                "entry skipped between pages",
                 FILE + "KeyShapes#streamsBinaryHashKeys",
                 "CONF-3/all-items")
             .edit(
                 "snapshot/PageQuery.java",
                 "return new Page(entries, last, true);",
-                "return new Page(entries, new Order.Place(Bytes.wrap(Rows.bytes(rows, 2)),"
+                "return new Page(entries, new PageOrder.Position(Bytes.wrap(Rows.bytes(rows, 2)),"
                     + " rows.getLong(1)), true);"),
-        Mutant.of("a stream without an end", INSTANT, "CONF-4/drain-deadline")
+        Mutant.of("stream never ends", INSTANT, "CONF-4/drain-deadline")
             .edit(
                 PAGES,
                 LAST,
-                "if (!page.more()) {\n      page = new Pages.Page(page.entries(), null, true);\n"
+                "if (!page.more()) {\n      page = new PageQuery.Page(page.entries(), null, true);\n"
                     + "    }\n    "
                     + LAST),
         Mutant.of(
-                "rows as they lie, called ordered",
+                "rowid order reported as key order",
                 FILE + "KeyShapes#streamsNumberRangeKeys",
                 "SNAP-5/order")
             .edit(
                 "snapshot/SqliteSnapshot.java",
                 "!anyOrder && isKeyOrdered(space, relation)",
                 "space != Spaces.ITEMS"),
-        Mutant.of("the same, in the midst of writes", INSTANT, "SNAP-5/strict")
+        Mutant.of("rowid order reported as key order, during writes", INSTANT, "SNAP-5/strict")
             .edit(
                 "snapshot/SqliteSnapshot.java",
                 "!anyOrder && isKeyOrdered(space, relation)",
                 "space != Spaces.ITEMS"),
         Mutant.of(
-                "ordered rows, called unordered",
+                "key order reported as unordered",
                 FILE + "KeyShapes#streamsStringRangeKeys",
                 "SNAP-5/declared")
             .edit("snapshot/SqliteSnapshots.java", "row, keyOrdered,", "row, false,"),
-        Mutant.of("definition in a transaction of its own", ALTERED, "CONF-2/second-write")
+        Mutant.of("definition read in a separate transaction", ALTERED, "CONF-2/second-write")
             .edit(
                 "snapshot/FileReadView.java",
                 "return TableRow.find(connection, account, name);",
@@ -146,11 +143,11 @@ final class SnapshotMutants {
                 "CONF-2/second-write")
             .edit(
                 "snapshot/FileReadView.java",
-                "settle(TableRow row) {",
-                "settle(TableRow row) {"
+                "capture(TableRow row) {",
+                "capture(TableRow row) {"
                     + "reader.run(\"x\", c -> { c.rollback(); c.execute(\"BEGIN\"); return null; });"),
         Mutant.of(
-                "definition read anew after the items' instant",
+                "definition reread after the snapshot is taken",
                 ALTERED,
                 "CONF-2/index-without-write")
             .edit(
@@ -158,20 +155,20 @@ final class SnapshotMutants {
                 "row, keyOrdered,",
                 "current.get().read(c -> TableRow.find(c, account, name),"
                     + " io.stillpoint.api.storage.Deadline.after(java.time.Duration.ofSeconds(9))), keyOrdered,"),
-        Mutant.of("a pause before the instant", ALTERED, "CONF-2/second-write")
+        Mutant.of("hook pauses before the snapshot is taken", ALTERED, "CONF-2/second-write")
             .edit(
                 "hooks/SqliteHooks.java",
-                "TableRow row = instant.find(account, name);",
+                "TableRow row = view.find(account, name);",
                 "hooks.reached(PausePoint.AFTER_DEFINITION);\n"
-                    + "      TableRow row = instant.find(account, name);"),
-        Mutant.of("an open that holds writers up", ALTERED, "CONF-2/resumed-by")
+                    + "      TableRow row = view.find(account, name);"),
+        Mutant.of("open blocks writers", ALTERED, "CONF-2/resumed-by")
             .edit(
                 "snapshot/StandardReadViewFactory.java",
-                "return run(new FileInstant(reader), reader, open);",
-                "return database.change(c -> run(new FileInstant(reader), reader, open),"
-                    + " Deadline.after(COPY_BOUND));"),
+                "return run(new FileReadView(reader), reader, callback);",
+                "return database.write(c -> run(new FileReadView(reader), reader, callback),"
+                    + " Deadline.after(COPY_TIMEOUT));"),
         Mutant.of(
-                "a description with settings left blank",
+                "definition has the wrong billing mode",
                 FILE + "Descriptions#reportsDefinitionFromCatalog",
                 "CONF-3/description")
             .edit(
@@ -201,7 +198,7 @@ final class SnapshotMutants {
             .edit(
                 "snapshot/StandardReadViewFactory.java",
                 "LongReader reader = database.longReaders().open();",
-                "Object turn = database.change(c -> 0, Deadline.after(COPY_BOUND));\n"
+                "Object turn = database.write(c -> 0, Deadline.after(COPY_TIMEOUT));\n"
                     + "    LongReader reader = database.longReaders().open();"));
   }
 
