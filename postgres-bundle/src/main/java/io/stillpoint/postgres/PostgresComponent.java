@@ -25,15 +25,11 @@ public final class PostgresComponent {
   static final String PID = "io.stillpoint.postgres";
 
   private static final Map<String, ?> PROPERTIES =
-      Map.of(
-          BackendProperties.BACKEND,
-          "postgres",
-          BackendProperties.UPDATE_MODE,
-          UpdateMode.OVERLAPPING.name(),
-          BackendProperties.DURABLE,
-          true,
-          BackendProperties.SCAN_ORDER,
-          ScanOrder.KEY.name());
+      Map.ofEntries(
+          Map.entry(BackendProperties.BACKEND, "postgres"),
+          Map.entry(BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING.name()),
+          Map.entry(BackendProperties.DURABLE, true),
+          Map.entry(BackendProperties.SCAN_ORDER, ScanOrder.KEY.name()));
 
   private final InstanceRegistration registration;
 

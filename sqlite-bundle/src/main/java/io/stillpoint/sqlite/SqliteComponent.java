@@ -25,13 +25,10 @@ public final class SqliteComponent {
   static final String PID = "io.stillpoint.sqlite";
 
   private static final Map<String, ?> PROPERTIES =
-      Map.of(
-          BackendProperties.BACKEND,
-          "sqlite",
-          BackendProperties.UPDATE_MODE,
-          UpdateMode.EXCLUSIVE.name(),
-          BackendProperties.SCAN_ORDER,
-          ScanOrder.KEY.name());
+      Map.ofEntries(
+          Map.entry(BackendProperties.BACKEND, "sqlite"),
+          Map.entry(BackendProperties.UPDATE_MODE, UpdateMode.EXCLUSIVE.name()),
+          Map.entry(BackendProperties.SCAN_ORDER, ScanOrder.KEY.name()));
 
   private final InstanceRegistration registration;
 

@@ -6,7 +6,7 @@ import java.util.List;
 final class EndMutants {
   private static final String FILE = "SqliteFileSnapshotTest$";
   private static final String FAILED = FILE + "Releases#throwsOnceAndReleasesOnFailedFetch";
-  private static final String LIMIT = FILE + "Refusals#failsFastWithoutFreePermit";
+  private static final String LIMIT = FILE + "OpenErrors#failsFastWithoutFreePermit";
   private static final String SNAPSHOT = "support/snapshot/PagedSnapshot.java";
 
   /** The fallback that ends a snapshot after a failed fetch, if the backend has not. */
@@ -54,7 +54,7 @@ final class EndMutants {
             .edit(SNAPSHOT, "        PagedSnapshot.this.close();\n", ""),
         Mutant.of(
                 "permit kept by a rejected open",
-                FILE + "Refusals#rejectsSnapshotOfMissingTable",
+                FILE + "OpenErrors#rejectsSnapshotOfMissingTable",
                 "SNAP-8/refused-open-keeps-nothing")
             .edit(
                 "snapshot/StandardReadViewFactory.java",
@@ -63,14 +63,14 @@ final class EndMutants {
             .edit("snapshot/SqliteSnapshots.java", "slot.run();", ""),
         Mutant.of(
                 "only the read view releases the permit of a rejected open",
-                FILE + "Refusals#rejectsSnapshotOfMissingTable",
+                FILE + "OpenErrors#rejectsSnapshotOfMissingTable",
                 "SNAP-8/refused-open-keeps-nothing")
             .edit("snapshot/SqliteSnapshots.java", "slot.run();", "")
             .survivesBecause(
                 "the view's reader also releases the slot, and either release is enough"),
         Mutant.of(
                 "in-memory snapshot releases its slot on open",
-                "SqliteMemorySnapshotTest$Refusals#failsFastWithoutFreePermit",
+                "SqliteMemorySnapshotTest$OpenErrors#failsFastWithoutFreePermit",
                 "SNAP-8/free")
             .edit(
                 "snapshot/SqliteSnapshots.java",
@@ -96,7 +96,7 @@ final class EndMutants {
             .edit("support/concurrent/Permits.java", "held.merge(kind, 1, Integer::sum);", ""),
         Mutant.of(
                 "a table that is CREATING can be read",
-                FILE + "Refusals#rejectsSnapshotOfCreatingTable",
+                FILE + "OpenErrors#rejectsSnapshotOfCreatingTable",
                 "SNAP-6/in-use")
             .edit(
                 "snapshot/SqliteSnapshot.java",
@@ -104,7 +104,7 @@ final class EndMutants {
                 SnapshotMutants.withAlteredDocument("CREATING", "ACTIVE")),
         Mutant.of(
                 "wrong exception for a missing table",
-                FILE + "Refusals#rejectsSnapshotOfMissingTable",
+                FILE + "OpenErrors#rejectsSnapshotOfMissingTable",
                 "SNAP-6/missing")
             .edit("snapshot/SqliteSnapshots.java", "if (row == null) {", "if (row.number() < 0) {"),
         Mutant.of("the error is thrown twice", FAILED, "SNAP-3/thrown-once")
@@ -117,12 +117,12 @@ final class EndMutants {
             .edit(SNAPSHOT, "        throw e;\n", "        return null;\n"),
         Mutant.of(
                 "instance stop reported as end of stream",
-                FILE + "Endings#endsAsDeclaredOnStop",
+                FILE + "Interruptions#endsAsDeclaredOnStop",
                 "CONF-6/stop")
             .edit(SNAPSHOT, "        throw e;\n", "        return null;\n"),
         Mutant.of(
                 "an abort leaves snapshots open",
-                FILE + "Endings#endsAsDeclaredOnAbort",
+                FILE + "Interruptions#endsAsDeclaredOnAbort",
                 "CONF-6/abort")
             .edit(
                 "database/LongReaders.java",

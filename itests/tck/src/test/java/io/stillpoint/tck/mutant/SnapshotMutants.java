@@ -5,7 +5,7 @@ import java.util.List;
 /** SQLite mutants that break snapshot isolation, pagination and ordering. */
 final class SnapshotMutants {
   private static final String FILE = "SqliteFileSnapshotTest$";
-  private static final String INSTANT = FILE + "OneInstant#isolatesItemsFromLaterWrites";
+  private static final String ISOLATION = FILE + "Isolation#isolatesItemsFromLaterWrites";
   private static final String ALTERED =
       FILE + "PausedOpens#staysConsistentWhenPausedAfterDefinition";
   private static final String PAGES = "snapshot/SqlitePageReader.java";
@@ -18,14 +18,14 @@ final class SnapshotMutants {
 
   static List<Mutant> all() {
     return List.of(
-        Mutant.of("each page uses a new transaction", INSTANT, "CONF-1/version")
+        Mutant.of("each page uses a new transaction", ISOLATION, "CONF-1/version")
             .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION),
         Mutant.of(
                 "each page uses a new transaction, during a table delete",
-                FILE + "Endings#endsAsDeclaredOnTableDelete",
+                FILE + "Interruptions#endsAsDeclaredOnTableDelete",
                 "CONF-6/delete")
             .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION),
-        Mutant.of("OFFSET pagination across transactions", INSTANT, "CONF-1/version")
+        Mutant.of("OFFSET pagination across transactions", ISOLATION, "CONF-1/version")
             .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION)
             .edit(
                 "snapshot/PageQuery.java",
@@ -46,12 +46,12 @@ final class SnapshotMutants {
                   }
                   private String sql(boolean resuming) {
                 """),
-        Mutant.of("whole table read as one page", INSTANT, "CONF-1/paged")
+        Mutant.of("whole table read as one page", ISOLATION, "CONF-1/paged")
             .edit(
                 PAGES,
                 "query.read(connection, last, bounds)",
                 "query.read(connection, last, new PageBounds(1 << 30, Long.MAX_VALUE))"),
-        Mutant.of("every page is read by the first fetch", INSTANT, "CONF-1/read-after-writes")
+        Mutant.of("every page is read by the first fetch", ISOLATION, "CONF-1/read-after-writes")
             .edit(
                 PAGES,
                 LAST,
@@ -64,7 +64,7 @@ final class SnapshotMutants {
                     + "    }\n"
                     + "    "
                     + LAST),
-        Mutant.of("the first page is fetched twice", INSTANT, "CONF-1/no-duplicate")
+        Mutant.of("the first page is fetched twice", ISOLATION, "CONF-1/no-duplicate")
             .edit(
                 PAGES,
                 LAST,
@@ -74,15 +74,14 @@ final class SnapshotMutants {
                     + "    }\n"
                     + "    "
                     + LAST),
-        Mutant.of(
-                "k >= in the keyset", FILE + "KeyShapes#streamsStringHashKeys", "CONF-3/each-once")
+        Mutant.of("k >= in the keyset", FILE + "KeyOrder#streamsStringHashKeys", "CONF-3/each-once")
             .edit(
                 "snapshot/PageOrder.java",
                 "return resuming ? \"k > ?\" : \"k >= ?\";",
                 "return \"k >= ?\";"),
         Mutant.of(
                 "k >= in the keyset, with binary sort keys",
-                FILE + "KeyShapes#streamsBinaryRangeKeys",
+                FILE + "KeyOrder#streamsBinaryRangeKeys",
                 "CONF-3/each-once")
             .edit(
                 "snapshot/PageOrder.java",
@@ -90,19 +89,19 @@ final class SnapshotMutants {
                 "return \"k >= ?\";"),
         Mutant.of(
                 "rowid >= in the keyset",
-                FILE + "KeyShapes#streamsBinaryRangeKeys",
+                FILE + "KeyOrder#streamsBinaryRangeKeys",
                 "CONF-3/any-order")
             .edit("snapshot/PageOrder.java", "return \"rowid > ?\";", "return \"rowid >= ?\";"),
         Mutant.of(
                 "entry skipped between pages",
-                FILE + "KeyShapes#streamsBinaryHashKeys",
+                FILE + "KeyOrder#streamsBinaryHashKeys",
                 "CONF-3/all-items")
             .edit(
                 "snapshot/PageQuery.java",
                 "return new Page(entries, last, true);",
                 "return new Page(entries, new PageOrder.Position(Bytes.wrap(Rows.bytes(rows, 2)),"
                     + " rows.getLong(1)), true);"),
-        Mutant.of("stream never ends", INSTANT, "CONF-4/drain-deadline")
+        Mutant.of("stream never ends", ISOLATION, "CONF-4/drain-deadline")
             .edit(
                 PAGES,
                 LAST,
@@ -111,20 +110,20 @@ final class SnapshotMutants {
                     + LAST),
         Mutant.of(
                 "rowid order reported as key order",
-                FILE + "KeyShapes#streamsNumberRangeKeys",
+                FILE + "KeyOrder#streamsNumberRangeKeys",
                 "SNAP-5/order")
             .edit(
                 "snapshot/SqliteSnapshot.java",
                 "!anyOrder && isKeyOrdered(space, relation)",
                 "space != Spaces.ITEMS"),
-        Mutant.of("rowid order reported as key order, during writes", INSTANT, "SNAP-5/strict")
+        Mutant.of("rowid order reported as key order, during writes", ISOLATION, "SNAP-5/strict")
             .edit(
                 "snapshot/SqliteSnapshot.java",
                 "!anyOrder && isKeyOrdered(space, relation)",
                 "space != Spaces.ITEMS"),
         Mutant.of(
                 "key order reported as unordered",
-                FILE + "KeyShapes#streamsStringRangeKeys",
+                FILE + "KeyOrder#streamsStringRangeKeys",
                 "SNAP-5/declared")
             .edit("snapshot/SqliteSnapshots.java", "row, keyOrdered,", "row, false,"),
         Mutant.of("definition read in a separate transaction", ALTERED, "CONF-2/second-write")

@@ -123,14 +123,14 @@ final class SqliteUnderTest implements BackendUnderTest {
 
   @Override
   public Optional<Backups> backups() {
-    return folder == null ? Optional.empty() : Optional.of(new FileRestores(folder));
+    return folder == null ? Optional.empty() : Optional.of(new FileBackups(folder));
   }
 
   @Override
   public Optional<Contenders> contenders() {
     return folder == null
         ? Optional.empty()
-        : Optional.of(new SqliteRivals(folder.resolve("tck.db")));
+        : Optional.of(new SqliteContenders(folder.resolve("tck.db")));
   }
 
   @Override
@@ -146,7 +146,7 @@ final class SqliteUnderTest implements BackendUnderTest {
   }
 
   /** Backs up and restores by copying files while the database is closed. */
-  private record FileRestores(Path folder) implements Backups {
+  private record FileBackups(Path folder) implements Backups {
     @Override
     public void backUp() throws IOException {
       copy("tck.db", "kept.db");

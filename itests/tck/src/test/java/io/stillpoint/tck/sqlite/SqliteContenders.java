@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Tries to open an owned database file from another class loader or process. */
-record SqliteRivals(Path file) implements BackendUnderTest.Contenders {
+record SqliteContenders(Path file) implements BackendUnderTest.Contenders {
   @Override
   public String openInAnotherLoader() throws Exception {
     List<URL> path = new ArrayList<>();
