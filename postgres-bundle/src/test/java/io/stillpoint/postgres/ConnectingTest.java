@@ -36,7 +36,7 @@ class ConnectingTest {
       TransientException failure =
           assertThrows(
               TransientException.class, () -> running.instance.storage().tables(defaultDeadline()));
-      assertTrue(failure.getMessage().contains("does not serve"), failure.getMessage());
+      assertTrue(failure.getMessage().contains("is unavailable"), failure.getMessage());
       TestServer.execute("postgres", "CREATE DATABASE " + name);
       running.await(InstanceStatus.SERVING);
       assertEquals(List.of(), running.instance.storage().tables(defaultDeadline()));

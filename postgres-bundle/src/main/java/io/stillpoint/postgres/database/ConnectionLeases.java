@@ -187,7 +187,7 @@ final class ConnectionLeases implements AutoCloseable {
   }
 
   String abortMessage() {
-    return "Instance '" + instance + "' is not serving: " + abortReason;
+    return "Instance '" + instance + "' is unavailable: " + abortReason;
   }
 
   /** Kills all borrowed connections and rejects waiting and future callers. Does not block. */

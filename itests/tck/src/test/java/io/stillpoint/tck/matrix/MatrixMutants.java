@@ -74,7 +74,7 @@ public final class MatrixMutants {
                 "if (revision < 0 ||")
         : postgres(name)
             .edit(
-                "coordination/PostgresRevisions.java",
+                "coordination/PostgresKeyValueStore.java",
                 "\" WHERE collection = ? AND key = ? AND revision = ?\";\n\n"
                     + "  private static final String DELETE",
                 "\" WHERE collection = ? AND key = ? AND revision > ? - 1000000\";\n\n"
@@ -96,11 +96,11 @@ public final class MatrixMutants {
                 "row.table().altered(row.table().revision(),")
         : postgres(name)
             .edit(
-                "storage/Fence.java",
-                "&& revision == planned.revision()",
-                "&& revision >= planned.revision()")
+                "catalog/Fence.java",
+                "&& revision == expected.revision()",
+                "&& revision >= expected.revision()")
             .edit(
-                "storage/TableOperations.java",
+                "catalog/TableDdl.java",
                 "table.altered(expected,",
                 "table.altered(table.revision(),");
   }
@@ -115,14 +115,14 @@ public final class MatrixMutants {
                 "if (current < -1) {")
         : postgres(name)
             .edit(
-                "coordination/HeldSources.java",
+                "coordination/SourceLocks.java",
                 "if (revision != source.revision()) {",
                 "if (revision < 0) {");
   }
 
   static Mutant noSourceLock() {
     return postgres("FOR SHARE of the sources")
-        .edit("coordination/HeldSources.java", " FOR SHARE OF r", "");
+        .edit("coordination/SourceLocks.java", " FOR SHARE OF r", "");
   }
 
   static Mutant noActiveIntentCheck(Store store) {
@@ -198,7 +198,7 @@ public final class MatrixMutants {
         : postgres(name)
             .edit(
                 "coordination/PostgresJobs.java",
-                "\", result = ?\" + HELD,",
+                "\", result = ?\" + WHERE_TOKEN_IS_CURRENT,",
                 "\", result = ? WHERE id = ? AND ? <> ''\",");
   }
 
@@ -243,7 +243,7 @@ public final class MatrixMutants {
   static Mutant defaultIsolation(Mutant removed) {
     return (removed == null ? postgres("READ COMMITTED in every session") : removed)
         .edit(
-            "database/Sessions.java",
+            "database/ConnectionFactory.java",
             "'read committed'",
             "current_setting('default_transaction_isolation')");
   }

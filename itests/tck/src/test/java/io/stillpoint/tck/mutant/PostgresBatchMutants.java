@@ -130,7 +130,7 @@ final class PostgresBatchMutants {
             .edit(
                 "storage/Committer.java",
                 "toRetry.add(put);",
-                "later(put.outcome, commits -> commits.commit(put.batch, put.deadline));"),
+                "completeAsync(put.outcome, writer -> writer.commit(put.batch, put.deadline));"),
         Mutant.ofPostgres(
                 "batch accepts a stale revision",
                 CONTRACT + "Catalogs#rejectsBatchWithStaleRevision",
@@ -202,7 +202,7 @@ final class PostgresBatchMutants {
             .edit(
                 "catalog/StoredKey.java",
                 "Arrays.copyOf(MessageDigest.getInstance(\"SHA-256\").digest(bytes), DIGEST_BYTES)",
-                "Arrays.copyOf(MessageDigest.getInstance(\"SHA-256\").digest(NONE), DIGEST_BYTES)"),
+                "Arrays.copyOf(MessageDigest.getInstance(\"SHA-256\").digest(EMPTY), DIGEST_BYTES)"),
         Mutant.ofPostgres(
                 "scope allows two active intents",
                 CONTRACT + "IntentRows#allowsOneActiveIntentPerScope",

@@ -41,7 +41,7 @@ final class PostgresDropMutants {
             .edit(
                 "catalog/TableDdl.java",
                 "if (RelationDrops.tryDrop(session, relations) == DropAttempt.Result.DROPPED) {",
-                "if (DropAttempt.tryDrop(session, relations) != DropAttempt.Result.FAILED) {"),
+                "if (RelationDrops.tryDrop(session, relations) != DropAttempt.Result.FAILED) {"),
         Mutant.ofPostgres(
                 "blocked drop does not roll back earlier drops",
                 DELETE + "defersForReaderThatArrivesAfterCheck",
@@ -108,7 +108,7 @@ final class PostgresDropMutants {
                 "DROP-8/woken")
             .edit(
                 "snapshot/PostgresSnapshots.java",
-                "open.end(Wake.SNAPSHOT_NOT_OPENED, \"it was not opened\");",
+                "transaction.end(WakeReason.SNAPSHOT_NOT_OPENED, \"the snapshot failed to open\");",
                 ""),
         Mutant.ofPostgres(
                 "snapshot end reports the wrong wake reason",
@@ -117,13 +117,13 @@ final class PostgresDropMutants {
             .edit(
                 "snapshot/SnapshotTransaction.java",
                 "onEnd.accept(wakeReason)",
-                "onEnd.accept(Wake.TABLE_DELETED)"),
+                "onEnd.accept(WakeReason.TABLE_DELETED)"),
         Mutant.ofPostgres(
                 "poller ignores wake-ups", POLLER + "wakesWhenSnapshotIsFullyRead", "DROP-7/active")
             .edit(
                 "support/drop/DropPoller.java",
-                "log.woken(why); wakes.release();",
-                "log.woken(why);"),
+                "countWake(reason); wakeSignal.release();",
+                "countWake(reason);"),
         Mutant.ofPostgres(
                 "poller retries blocked drops only at the idle interval",
                 POLLER + "pollsEverySecondWhileExternalReaderBlocks",
@@ -143,8 +143,8 @@ final class PostgresDropMutants {
                 "DROP-7/restart")
             .edit(
                 "support/drop/DropPoller.java",
-                "    try {\n      while (!stopped) {",
-                "    try {\n      wakes.acquire();\n      while (!stopped) {"),
+                "    try {\n      while (isRunning()) {",
+                "    try {\n      wakeSignal.acquire();\n      while (isRunning()) {"),
         Mutant.ofPostgres(
                 "poller waits for lock holders",
                 POLLER + "dropsReleasedTableWhileOthersAreBlocked",
@@ -173,7 +173,7 @@ final class PostgresDropMutants {
             .edit(
                 "catalog/TableDdl.java",
                 "\"SET LOCAL lock_timeout = \" + BlockingSession.yieldMillis(session)",
-                "SHORT_WAIT"),
+                "SHORT_LOCK_TIMEOUT"),
         Mutant.ofPostgres(
                 "alter blocks writers while waiting for autovacuum",
                 VACUUM + "altersTableDuringAutovacuumWithoutBlockingWriters",
@@ -189,7 +189,7 @@ final class PostgresDropMutants {
             .edit(
                 "support/drop/DropPoller.java",
                 "delay = min(delay, retryInterval);",
-                "delay = min(delay, retryInterval); deferred.add(new PollerState.Deferred(due.table(), left.holders())); break;"),
+                "delay = min(delay, retryInterval); break;"),
         Mutant.ofPostgres(
                 "only readers are reported as holders",
                 POLLER + "reportsEveryHolderOfEveryRelation",
@@ -261,7 +261,7 @@ final class PostgresDropMutants {
                 "every drop failure is treated as blocked",
                 WAITS + "retriesFailedDropAtIdleInterval",
                 "DROP-2/normal-cadence")
-            .edit("catalog/RelationDrops.java", "return Result.FAILED;", "return Result.HELD;"),
+            .edit("catalog/RelationDrops.java", "return Result.FAILED;", "return Result.BLOCKED;"),
         Mutant.ofPostgres(
                 "failed drop fails the delete",
                 WAITS + "retriesFailedDropAtIdleInterval",

@@ -31,7 +31,7 @@ final class PostgresSeparateMutants {
             .edit(
                 "snapshot/PostgresSnapshots.java",
                 "listener.beforeRelationLocks();",
-                "barrier.close(); listener.beforeRelationLocks();"),
+                "definitionLock.close(); listener.beforeRelationLocks();"),
         Mutant.ofPostgres(
                 "definition lock is taken before the data connection",
                 DELETE + "holdsNoLockWhileWaitingForConnection",
@@ -59,7 +59,7 @@ final class PostgresSeparateMutants {
             .edit(
                 "catalog/SeparateLayout.java",
                 "try { if (data.write(",
-                "try { catalog.write(session -> CatalogRows.endDeletion(session, deleting), deadline); if (data.write("),
+                "try { catalog.write(session -> CatalogSteps.endDeletion(session, deleting), deadline); if (data.write("),
         Mutant.ofPostgres(
                 "failed data step of a delete is not retried",
                 LAYOUT + "completesDeleteAfterDataOutage",

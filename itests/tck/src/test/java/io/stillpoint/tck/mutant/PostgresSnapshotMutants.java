@@ -16,12 +16,12 @@ final class PostgresSnapshotMutants {
   private static final String PINNED =
       """
             PinnedTable pinned = PinnedTable.find(session, account, name);
-            definitionRead.run();
+            afterDefinitionRead.run();
       """;
 
   private static final String PAUSED_BEFORE =
       """
-            definitionRead.run();
+            afterDefinitionRead.run();
             PinnedTable pinned = PinnedTable.find(session, account, name);
       """;
 
@@ -37,11 +37,11 @@ final class PostgresSnapshotMutants {
         .edit(
             "snapshot/PageCursor.java",
             "session.prepare(space.rowsSql())",
-            "session.prepare(space.rowsSql() + \" OFFSET \" + from + \" LIMIT \" + (most + 1))")
+            "session.prepare(space.rowsSql() + \" OFFSET \" + from + \" LIMIT \" + (maxEntries + 1))")
         .edit(
             "snapshot/PageCursor.java",
             "    return new ArrayDeque<>(page);",
-            "    from += page.size();\n    read(space);\n    return new ArrayDeque<>(page);");
+            "    from += page.size();\n    execute(space);\n    return new ArrayDeque<>(page);");
   }
 
   static List<Mutant> all() {
@@ -138,8 +138,8 @@ final class PostgresSnapshotMutants {
                 "SNAP-8/refused-open-keeps-nothing")
             .edit(
                 "snapshot/PostgresSnapshots.java",
-                "open.end(Wake.SNAPSHOT_NOT_OPENED, \"it was not opened\");",
-                "held.close();"),
+                "transaction.end(WakeReason.SNAPSHOT_NOT_OPENED, \"the snapshot failed to open\");",
+                "connection.close();"),
         Mutant.ofPostgres(
                 "transaction stays open after the last page",
                 RELEASES + "releasesPermitWithLastItem",
@@ -154,7 +154,7 @@ final class PostgresSnapshotMutants {
                 "SNAP-3/thrown-once")
             .edit(
                 "support/snapshot/PagedSnapshot.java",
-                "        told = true;\n        page = new ArrayDeque<>();",
+                "        errorThrown = true;\n        page = new ArrayDeque<>();",
                 ""),
         Mutant.ofPostgres(
                 "failed snapshot keeps its resources",
@@ -169,10 +169,7 @@ final class PostgresSnapshotMutants {
                 "permit limit is not enforced",
                 CONTRACT + "Refusals#failsFastWithoutFreePermit",
                 "SNAP-6/limit")
-            .edit(
-                "support/concurrent/Permits.java",
-                "free.getAndUpdate(left -> Math.max(0, left - 1)) == 0",
-                "free.getAndUpdate(left -> Math.max(0, left - 1)) < 0"),
+            .edit("support/concurrent/Permits.java", "free() == 0", "free() < 0"),
         Mutant.ofPostgres(
                 "page ignores its entry limit",
                 CONTRACT + "OneInstant#isolatesItemsFromLaterWrites",
