@@ -13,12 +13,12 @@
   <description>The assembled server in a real framework, driven by the AWS SDK over HTTP; kills and faults</description>
 
   <properties>
-    <!-- What the launcher's build assembled. -->
+    <!-- The distribution assembled by the launcher module. -->
     <distribution>${maven.multiModuleProjectDirectory}/runtime/launcher/target/stillpoint</distribution>
   </properties>
 
   <dependencies>
-    <!-- For the order of the reactor: the distribution is there when these tests run. -->
+    <!-- Makes Maven build the distribution before these tests. -->
     <dependency>
       <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-launcher</artifactId>
@@ -40,27 +40,27 @@
       <artifactId>stillpoint-example-cities</artifactId>
       <scope>test</scope>
       <exclusions>
-        <!-- Its way to keep quiet; these tests have a logger. -->
+        <!-- These tests log through Logback. -->
         <exclusion>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-nop</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The storage of the plugin that these tests install, and have misbehave. -->
+    <!-- The storage that the faulty test backend wraps. -->
     <dependency>
       <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-example-vendor</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Reads copies of a server's database, and never the file that a server has open. -->
+    <!-- Inspects a server's SQLite database independently of the server. -->
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A real PostgreSQL server for the tests' JVM, and the driver to start and look into it. -->
+    <!-- Starts and inspects a PostgreSQL server for each test JVM. -->
     <dependency>
       <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-postgres</artifactId>
@@ -112,7 +112,6 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Looks into the file of a server that was killed. -->
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>

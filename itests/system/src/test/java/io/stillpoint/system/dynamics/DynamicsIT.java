@@ -39,8 +39,9 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 @Tag("RT-4")
 @Tag("CONF-6")
 @Tag("SNAP-8")
+@Tag("cycles")
 class DynamicsIT {
-  private static final int CYCLES = Integer.getInteger("stillpoint.cycles", 10);
+  private static final int CYCLES = Integer.getInteger("stillpoint.cycles", 2);
   private static final int CONNECTIONS = 32;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

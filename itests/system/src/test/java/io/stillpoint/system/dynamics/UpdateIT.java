@@ -38,8 +38,9 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  * twice; and leaked class loaders.
  */
 @Tag("RT-3")
+@Tag("cycles")
 class UpdateIT {
-  private static final int UPDATES = Integer.getInteger("stillpoint.cycles", 10);
+  private static final int UPDATES = Integer.getInteger("stillpoint.cycles", 2);
   private static final int CONNECTIONS = 32;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

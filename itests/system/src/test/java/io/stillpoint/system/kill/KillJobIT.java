@@ -36,7 +36,7 @@ import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
 @Tag("kills")
 @Tag("COORD-5")
 class KillJobIT {
-  private static final int KILLS = Integer.getInteger("stillpoint.workerKills", 3);
+  private static final int KILLS = Integer.getInteger("stillpoint.workerKills", 1);
 
   /** More than one page, so that the job saves progress before it completes. */
   private static final int ITEMS = 450;

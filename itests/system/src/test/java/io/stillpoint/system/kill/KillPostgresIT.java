@@ -65,6 +65,7 @@ class KillPostgresIT {
 
   @Test
   @Tag("kills")
+  @Tag("slow")
   void writesSurviveServerKill(@TempDir Path data) throws Exception {
     assertNothingLost(
         data,
@@ -76,6 +77,7 @@ class KillPostgresIT {
 
   @Test
   @Tag("kills")
+  @Tag("slow")
   void writesSurviveSessionTermination(@TempDir Path data) throws Exception {
     assertNothingLost(
         data,

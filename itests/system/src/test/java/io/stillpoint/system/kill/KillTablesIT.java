@@ -54,6 +54,7 @@ class KillTablesIT {
   @Test
   @Tag("DDB-5")
   @Tag("DDB-12")
+  @Tag("slow")
   void resumesBackfillAfterKill(@TempDir Path data) throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         DynamoDbClient sdk = Workloads.connect(server)) {
@@ -96,7 +97,8 @@ class KillTablesIT {
   void resumesDeletionAfterKill(@TempDir Path data) throws Exception {
     int interrupted = 0;
     try (ServerProcess server = ServerProcess.start(data)) {
-      for (int i = 0; i < Workloads.KILLS; i++) {
+      // Continue past the requested count until a kill has interrupted a deletion.
+      for (int i = 0; i < Workloads.KILLS || (interrupted == 0 && i < 10); i++) {
         boolean acknowledged;
         try (DynamoDbClient sdk = Workloads.connect(server)) {
           TableModel table = SdkTable.create(sdk, "gone", CREATE_TIMEOUT);
@@ -106,7 +108,7 @@ class KillTablesIT {
           if (i % 3 < 2) {
             assertTrue(deletion.get(Workloads.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
           }
-          delayByRequests(sdk, i == 0 ? 0 : random.nextInt(8));
+          delayByRequests(sdk, interrupted == 0 ? 0 : random.nextInt(8));
           server.kill();
           acknowledged = deletion.get(Workloads.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
@@ -127,7 +129,7 @@ class KillTablesIT {
         }
       }
     }
-    System.out.println(interrupted + " of " + Workloads.KILLS + " kills interrupted a deletion");
+    System.out.println(interrupted + " kills interrupted a deletion");
     assertTrue(interrupted > 0, "no kill interrupted a deletion");
   }
 

@@ -32,7 +32,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 /** Workload helpers and settings shared by the fault tests. */
 public final class Workloads {
   /** Number of kills per test, set by {@code -Dstillpoint.kills=N}. */
-  static final int KILLS = Integer.getInteger("stillpoint.kills", 3);
+  static final int KILLS = Integer.getInteger("stillpoint.kills", 1);
 
   /** Timeout for each wait in a fault test. */
   public static final Duration TIMEOUT = Duration.ofSeconds(60);

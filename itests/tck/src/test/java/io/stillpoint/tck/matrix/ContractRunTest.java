@@ -59,6 +59,7 @@ class ContractRunTest {
   }
 
   @Test
+  @Tag("slow")
   void runsOnScratchDatabasesAndRemovesThem() throws Exception {
     createRole("operator", "CREATEDB");
     Result execution = run("operator", "COORD-2/(race-locked|server-kill/)|COORD-7/restored/P");

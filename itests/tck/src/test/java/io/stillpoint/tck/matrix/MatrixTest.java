@@ -85,6 +85,7 @@ class MatrixTest {
   /** Covers machines that have neither psql nor sqlite3. */
   @Test
   @Tag("COORD-10")
+  @Tag("slow")
   void detectsInjectedCorruptionThroughJdbc() throws Exception {
     assertDetectsCorruption("COORD-2/normal/SQLite", true);
     assertDetectsCorruption("COORD-2/normal/PostgreSQL", true);

@@ -4,6 +4,8 @@ import io.stillpoint.tck.matrix.MatrixMutants;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,25 +33,40 @@ class MutantsTest {
           PostgresDropMutants.all(),
           PostgresSeparateMutants.all());
 
+  /**
+   * Settings for target tests, in both the default build and a soak. Many mutants are detected by a
+   * timeout, so timeouts are short. Six kills cover every step at which a worker can be killed.
+   */
+  private static final Map<String, String> SETTINGS =
+      Map.of(
+          "stillpoint.tck.drainSeconds",
+          "10",
+          "stillpoint.tck.writerSeconds",
+          "10",
+          "stillpoint.tck.patienceSeconds",
+          "5",
+          "stillpoint.rounds",
+          "1",
+          "stillpoint.workerKills",
+          "6");
+
+  private static Properties originalProperties;
+
   @TempDir private static Path folder;
 
   private static MutantTable table;
 
-  /** Many mutants are detected by a timeout, so shorter timeouts speed up the run. */
   @BeforeAll
-  static void shortenTimeouts() {
+  static void applySettings() {
     table = new MutantTable(folder);
-    System.setProperty("stillpoint.tck.drainSeconds", "10");
-    System.setProperty("stillpoint.tck.writerSeconds", "10");
-    System.setProperty("stillpoint.tck.patienceSeconds", "5");
+    originalProperties = (Properties) System.getProperties().clone();
+    SETTINGS.forEach(System::setProperty);
   }
 
   @AfterAll
   static void printTable() throws InterruptedException {
-    System.clearProperty("stillpoint.tck.drainSeconds");
-    System.clearProperty("stillpoint.tck.writerSeconds");
-    System.clearProperty("stillpoint.tck.patienceSeconds");
     table.print();
+    System.setProperties(originalProperties);
   }
 
   @TestFactory

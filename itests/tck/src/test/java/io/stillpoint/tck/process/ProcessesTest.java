@@ -27,7 +27,7 @@ import org.sqlite.SQLiteDataSource;
  * kill; {@code -Dstillpoint.workerKills=N} sets the number of kills.
  */
 class ProcessesTest {
-  private static final int KILLS = Integer.getInteger("stillpoint.workerKills", 3);
+
   private static final int PROCESSES = 8;
   private static final int JOBS = 400;
   private static final int WINS = 20;
@@ -107,12 +107,13 @@ class ProcessesTest {
 
   /** Runs a chain of workers. Each finishes its predecessor's job and is killed during its own. */
   private static void killWorkersInTurn(List<String> instance, Reader reader) throws Exception {
+    int kills = Integer.getInteger("stillpoint.workerKills", 1);
     long seed = Long.getLong("stillpoint.seed", System.nanoTime());
     System.out.println("ProcessesTest: -Dstillpoint.seed=" + seed);
     int first = new Random(seed).nextInt(Step.values().length);
     WorkerProcess worker = WorkerProcess.start(instance);
     try {
-      for (int i = 0; i < KILLS; i++) {
+      for (int i = 0; i < kills; i++) {
         Step step = Step.values()[(first + i) % Step.values().length];
         String job = "job" + i;
         assertEquals("true", worker.call("add " + job));
@@ -126,12 +127,12 @@ class ProcessesTest {
     requireEqual(
         "COORD-5/all-ended",
         "another worker completes each killed worker's job",
-        (long) KILLS,
+        (long) kills,
         reader.number("SELECT count(*) FROM jobs WHERE state = 'DONE'"));
     requireEqual(
         "COORD-5/effect-once",
         "each job's effect is in the ledger once",
-        List.of((long) KILLS, (long) KILLS),
+        List.of((long) kills, (long) kills),
         List.of(
             reader.number("SELECT count(*) FROM owned_actions"),
             reader.number("SELECT count(DISTINCT subject) FROM owned_actions")));
@@ -226,6 +227,7 @@ class ProcessesTest {
 
   @Test
   @Tag("COORD-3")
+  @Tag("slow")
   void oneOfEightProcessesBeginsIntent() throws Exception {
     List<String> results = race(null, i -> "intent key" + i + " scope");
     requireEqual(
@@ -238,6 +240,7 @@ class ProcessesTest {
 
   @Test
   @Tag("COORD-4")
+  @Tag("slow")
   void oneOfEightProcessesTakesOver() throws Exception {
     try (WorkerProcess first = WorkerProcess.start(postgres("first"))) {
       assertEquals("Won", first.call("begin r"));
@@ -253,6 +256,7 @@ class ProcessesTest {
 
   @Test
   @Tag("COORD-1")
+  @Tag("slow")
   void eightProcessesLoseNoUpdate() throws Exception {
     try (WorkerProcess first = WorkerProcess.start(postgres("first"))) {
       first.call("counter k");

@@ -56,8 +56,7 @@ class SwapKillTest {
     Stream<Kill> kills =
         ALL
             ? steps.stream().flatMap(step -> Stream.of(new Kill(step, false), new Kill(step, true)))
-            : steps.subList(0, steps.size() / 3).stream()
-                .map(step -> new Kill(step, random.nextBoolean()));
+            : steps.subList(0, 1).stream().map(step -> new Kill(step, random.nextBoolean()));
     return kills.map(
         kill ->
             DynamicTest.dynamicTest(

@@ -64,6 +64,7 @@ class SimulatedHistoriesTest {
   }
 
   @Test
+  @Tag("slow")
   void aHundredThousandOperationsTakeSeconds() throws Exception {
     // On a busy machine threads stand still for long, and more operations overlap than are
     // searched.
