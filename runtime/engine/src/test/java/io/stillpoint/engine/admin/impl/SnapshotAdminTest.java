@@ -349,7 +349,8 @@ class SnapshotAdminTest {
             () ->
                 snapshots.export(
                     ExportRequest.of(ACCOUNT, "Numberz", folder.resolve("a")), progress -> true));
-    assertTrue(missing.getMessage().startsWith("There is no table Numberz"), missing.getMessage());
+    assertTrue(
+        missing.getMessage().startsWith("Table 'Numberz' does not exist"), missing.getMessage());
     assertEquals(List.of("there"), files());
   }
 
