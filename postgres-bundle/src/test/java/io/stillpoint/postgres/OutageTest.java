@@ -69,6 +69,7 @@ class OutageTest {
   /** The primary stops. A standby takes over its port and is promoted later. */
   @Test
   @Tag("PG-7")
+  @Tag("slow")
   void resumesOnPromotedStandby() throws Exception {
     try (RestartableServer primary = RestartableServer.start(TestServer.folder())) {
       primary.stop();

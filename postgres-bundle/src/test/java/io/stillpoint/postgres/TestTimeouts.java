@@ -10,6 +10,6 @@ public final class TestTimeouts {
 
   /** Returns 20 seconds unless the system property overrides it. */
   public static Duration standard() {
-    return Duration.ofSeconds(Integer.getInteger("stillpoint.tck.patienceSeconds", 20));
+    return Duration.ofSeconds(Integer.getInteger("stillpoint.tck.timeoutSeconds", 20));
   }
 }

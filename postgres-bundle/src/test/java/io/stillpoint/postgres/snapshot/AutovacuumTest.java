@@ -101,6 +101,11 @@ class AutovacuumTest {
             + " FROM generate_series(1, %d) AS i".formatted(20_000_000 / valueBytes));
     Deadline deadline = Deadline.after(WORKER_START_TIMEOUT);
     while (workers(table, relation) == 0) {
+      // Concurrent mutant runs share the server, and one that finishes resets the setting.
+      if (drops.count("SELECT setting::int FROM pg_settings WHERE name = 'autovacuum_naptime'")
+          > 1) {
+        shortenNaptime();
+      }
       assertFalse(
           deadline.hasPassed(),
           () -> "no autovacuum worker started within " + WORKER_START_TIMEOUT);

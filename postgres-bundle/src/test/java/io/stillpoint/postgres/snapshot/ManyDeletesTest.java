@@ -45,9 +45,17 @@ class ManyDeletesTest {
       tables.add(fixture.create("t" + i));
     }
     ExecutorService threads = Executors.newCachedThreadPool();
-    try {
+    try (Connection holder = TestServer.connect(fixture.catalog);
+        Statement statement = holder.createStatement()) {
+      // Block the deletes until they occupy every connection, so that the pool is exhausted in
+      // every run.
+      holder.setAutoCommit(false);
+      statement.execute("SELECT * FROM stillpoint.tables FOR UPDATE");
       List<Future<Optional<StoredTable>>> all = new ArrayList<>();
       tables.forEach(table -> all.add(threads.submit(() -> drops.delete(table))));
+      LockWaits.await(
+          fixture.catalog, "transactionid", 10, all.get(0), "ten deletes wait for their rows");
+      holder.rollback();
       for (Future<Optional<StoredTable>> delete : all) {
         try {
           delete.get(60, TimeUnit.SECONDS);

@@ -200,6 +200,7 @@ class ServerLifecycleIT {
   /** The shutdown timeout applies to server:stop as well as to signals. */
   @Test
   @Tag("OPS-8")
+  @Tag("slow")
   void exitsWhenBundleBlocksShutdown() throws Exception {
     stillpoint.bundle("blocking", Map.of(FakeBundle.STOP_BLOCKS, "yes"));
     StillpointProcess server = stillpoint.serve("--data", "d");

@@ -189,7 +189,7 @@ class SmallHeapIT {
             client.send(64, "BatchGetItem", getAll());
             Workloads.await(
                 "the server disconnects a client",
-                () -> server.output().contains("does not read its"));
+                () -> server.output().contains("is not reading its"));
             return client.statuses();
           });
     }

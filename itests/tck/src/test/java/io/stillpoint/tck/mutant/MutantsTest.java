@@ -43,7 +43,7 @@ class MutantsTest {
           "10",
           "stillpoint.tck.writerSeconds",
           "10",
-          "stillpoint.tck.patienceSeconds",
+          "stillpoint.tck.timeoutSeconds",
           "5",
           "stillpoint.rounds",
           "1",

@@ -32,8 +32,8 @@ final class PostgresDropMutants {
                 "PG-5/all-finish")
             .edit(
                 "catalog/SharedLayout.java",
-                "session -> TableDdl.delete(",
-                "session -> database.read(probe -> null, deadline) != null ? null : TableDdl.delete("),
+                "delayMillis, beforeDrop)",
+                "delayMillis, () -> database.read(probe -> null, deadline))"),
         Mutant.ofPostgres(
                 "catalog row is removed although the drop is blocked",
                 DELETE + "defersForReaderThatArrivesAfterCheck",
