@@ -35,24 +35,24 @@ public final class Check {
   private Check() {}
 
   public static void main(String[] arguments) throws Exception {
-    for (Class<?> one :
+    for (Class<?> type :
         new Class<?>[] {Check.class, Bytes.class, EngineService.class, SqliteInstance.class}) {
-      require(one.getModule().isNamed(), one + " is in no named module");
-      System.out.println("module " + one.getModule().getName());
+      require(type.getModule().isNamed(), type + " is not in a named module");
+      System.out.println("module " + type.getModule().getName());
     }
     require(
         ModuleLayer.boot().modules().stream().noneMatch(m -> m.getName().contains("osgi")),
-        "an OSGi module is there");
-    CompletableFuture<String> began = new CompletableFuture<>();
+        "an OSGi module was loaded");
+    CompletableFuture<String> started = new CompletableFuture<>();
     try (SqliteInstance instance =
         SqliteInstance.start(
             Settings.file("local", Path.of(arguments[0])),
             (status, reason) -> {
               if (status != InstanceStatus.CONNECTING) {
-                began.complete(status + (reason == null ? "" : " " + reason));
+                started.complete(status + (reason == null ? "" : " " + reason));
               }
             })) {
-      require(began.get(20, TimeUnit.SECONDS).equals("SERVING"), began.get());
+      require(started.get(20, TimeUnit.SECONDS).equals("SERVING"), started.get());
       use(instance);
     }
     System.exit(0);
@@ -60,8 +60,8 @@ public final class Check {
 
   private static void use(SqliteInstance instance) throws Exception {
     BackendDirectory backends = new BackendDirectory(true);
-    backends.addStorage(instance.storage(), PROPERTIES);
-    backends.addCoordination(instance.coordination(), PROPERTIES);
+    backends.services().addStorage(instance.storage(), PROPERTIES);
+    backends.services().addCoordination(instance.coordination(), PROPERTIES);
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
     NameRegistry registry = new NameRegistry(backends, settings);
     TableDirectory tables = new TableDirectory(backends, registry);
@@ -75,23 +75,23 @@ public final class Check {
             operations,
             new AccountOperations(operations, settings),
             settings);
-    ask(
+    call(
         engine,
         "CreateTable",
         "{'TableName':'Music','BillingMode':'PAY_PER_REQUEST',"
             + "'AttributeDefinitions':[{'AttributeName':'Artist','AttributeType':'S'}],"
             + "'KeySchema':[{'AttributeName':'Artist','KeyType':'HASH'}]}");
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (!ask(engine, "DescribeTable", "{'TableName':'Music'}").contains("\"ACTIVE\"")) {
+    while (!call(engine, "DescribeTable", "{'TableName':'Music'}").contains("\"ACTIVE\"")) {
       require(System.nanoTime() < end, "after 20 s the table is not ACTIVE");
       Thread.onSpinWait();
     }
-    ask(
+    call(
         engine,
         "PutItem",
         "{'TableName':'Music','Item':{'Artist':{'S':'Nina'},'Year':{'N':'1965'}}}");
     System.out.println(
-        ask(engine, "GetItem", "{'TableName':'Music','Key':{'Artist':{'S':'Nina'}}}"));
+        call(engine, "GetItem", "{'TableName':'Music','Key':{'Artist':{'S':'Nina'}}}"));
     try (TableSnapshot snapshot =
         instance.snapshots().openTableSnapshot(Caller.DEFAULT_ACCOUNT, "Music")) {
       require(snapshot.items().next() != null, "the snapshot has no item");
@@ -101,24 +101,25 @@ public final class Check {
     control.close();
   }
 
-  private static String ask(RequestHandler engine, String operation, String body) throws Exception {
-    CompletableFuture<Response> answer = new CompletableFuture<>();
+  private static String call(RequestHandler engine, String operation, String body)
+      throws Exception {
+    CompletableFuture<Response> reply = new CompletableFuture<>();
     engine.handle(
         new Request(
             new Caller(Caller.DEFAULT_ACCOUNT, "localhost"),
             operation,
             Bytes.utf8(body.replace('\'', '"')),
             "check"),
-        answer::complete);
-    Response response = answer.get(20, TimeUnit.SECONDS);
+        reply::complete);
+    Response response = reply.get(20, TimeUnit.SECONDS);
     String text = response.body().utf8();
     require(response.status() == 200, operation + ": " + text);
     return text;
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new IllegalStateException(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalStateException(message);
     }
   }
 }

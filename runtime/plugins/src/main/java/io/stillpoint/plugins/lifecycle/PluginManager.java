@@ -126,7 +126,7 @@ public final class PluginManager implements Plugins {
 
     private String apply(String description, Action action, String consequence) {
       try {
-        PluginChange change = runExclusively(description, action);
+        PluginChange change = runExclusively(action);
         if (change != null) {
           AUDIT.info(
               "{} | done: {} '{}' to '{}' {} | by the folder's owner",
@@ -165,7 +165,7 @@ public final class PluginManager implements Plugins {
         throws RejectedJarException, BundleException, InterruptedException, IOException;
   }
 
-  private void acquireLock(String description) {
+  private void acquireLock() {
     try {
       if (changeLock.tryLock(LOCK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         return;
@@ -174,9 +174,7 @@ public final class PluginManager implements Plugins {
       throw interrupted();
     }
     throw new AdminException(
-        "Another bundle change is in progress. Nothing was changed; retry '"
-            + description
-            + "' when it has finished.");
+        "Another bundle change is in progress. Nothing was changed; retry when it has finished.");
   }
 
   private static AdminException interrupted() {
@@ -188,16 +186,16 @@ public final class PluginManager implements Plugins {
    * Runs an action under the lock, on a thread that a closing shell cannot interrupt. A
    * half-finished change would leave instances stopped.
    */
-  private PluginChange runExclusively(String description, Action action) {
-    acquireLock(description);
+  private PluginChange runExclusively(Action action) {
+    acquireLock();
     try {
-      return DetachedTask.run("stillpoint-bundles", () -> apply(action));
+      return DetachedTask.run("stillpoint-bundles", () -> runTranslatingErrors(action));
     } finally {
       changeLock.unlock();
     }
   }
 
-  private static PluginChange apply(Action action) {
+  private static PluginChange runTranslatingErrors(Action action) {
     try {
       return action.run();
     } catch (RejectedJarException e) {
@@ -213,21 +211,18 @@ public final class PluginManager implements Plugins {
 
   @Override
   public PluginChange install(Path jar) {
-    return runExclusively("install " + jar, () -> installer.install(jars.copyTrusted(jar)));
+    return runExclusively(() -> installer.install(jars.copyTrusted(jar)));
   }
 
   @Override
   public PluginChange uninstall(String backend, boolean discard, boolean allowHome) {
-    return runExclusively(
-        "uninstall " + backend,
-        () -> installer.uninstall(find(backend).bundle(), discard, allowHome));
+    return runExclusively(() -> installer.uninstall(find(backend).bundle(), discard, allowHome));
   }
 
   @Override
   public void stop(String backend) {
     PluginChange unused =
         runExclusively(
-            "stop " + backend,
             () -> {
               installer.stop(find(backend).bundle());
               return null;
@@ -238,7 +233,6 @@ public final class PluginManager implements Plugins {
   public List<String> start(String backend) {
     PluginChange unused =
         runExclusively(
-            "start " + backend,
             () -> {
               installer.start(find(backend).bundle());
               return null;
@@ -256,14 +250,12 @@ public final class PluginManager implements Plugins {
 
   @Override
   public PluginChange update(Path jar, boolean discard) {
-    return runExclusively(
-        "update " + jar, () -> installer.update(jars.copyTrusted(jar), discard, null));
+    return runExclusively(() -> installer.update(jars.copyTrusted(jar), discard, null));
   }
 
   @Override
   public PluginChange updateInPlace(String backend, boolean discard) {
-    return runExclusively(
-        "update " + backend, () -> installer.updateInPlace(find(backend).bundle(), discard));
+    return runExclusively(() -> installer.updateInPlace(find(backend).bundle(), discard));
   }
 
   private BackendBundle find(String backend) {
