@@ -9,7 +9,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.OrphanSummary;
 import io.stillpoint.engine.admin.Tables;
-import io.stillpoint.engine.admin.impl.TableAdminService;
+import io.stillpoint.engine.admin.impl.TableAdmin;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableLocator;
@@ -112,7 +112,7 @@ class RestoredDatabaseTest {
       assertEquals(swap, locator.alter(copy, swap, TestEngine.deadline()).swap());
       engine.registry.remove(TestEngine.ACCOUNT, "FarAway", table, TestEngine.deadline());
       Tables tables =
-          new TableAdminService(
+          new TableAdmin(
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
       List<String> orphans = List.of("FarAway/" + table);
       assertEquals(orphans, List.of(awaitOrphan(engine, tables).name()));
@@ -143,7 +143,7 @@ class RestoredDatabaseTest {
                 })) {
       engine.addAndAwait("far", far);
       tables.set(
-          new TableAdminService(
+          new TableAdmin(
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends));
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
@@ -192,7 +192,7 @@ class RestoredDatabaseTest {
       TableId table = engine.open("FarAway").id();
       engine.registry.remove(TestEngine.ACCOUNT, "FarAway", table, TestEngine.deadline());
       Tables tables =
-          new TableAdminService(
+          new TableAdmin(
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
       OrphanSummary orphan = awaitOrphan(engine, tables);
       assertEquals("", orphan.name(), "no command is offered that would delete it");

@@ -112,7 +112,7 @@ class GroupSwapTest {
     assertEquals(BOTH, server.swaps.group(SwapServer.ACCOUNT, "shop"));
     String between = transactBetweenCutovers();
     assertTrue(between.startsWith("ServiceUnavailable"), between);
-    assertTrue(between.contains("one after the other"), between);
+    assertTrue(between.contains("temporarily on different instances during a swap"), between);
     server.client.ok("TransactWriteItems", write(1, "2"));
     awaitTogether("right");
     assertThrows(AdminException.class, () -> server.swaps.back(SwapServer.ACCOUNT, List.of(LAST)));

@@ -16,8 +16,8 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Tables;
-import io.stillpoint.engine.admin.impl.SwapAdminService;
-import io.stillpoint.engine.admin.impl.TableAdminService;
+import io.stillpoint.engine.admin.impl.SwapAdmin;
+import io.stillpoint.engine.admin.impl.TableAdmin;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -54,7 +54,7 @@ final class SwapServer implements AutoCloseable {
   private static final int BATCH = 25;
 
   final BackendDirectory backends = new BackendDirectory();
-  final SwapAdminService swaps;
+  final SwapAdmin swaps;
   final Client client;
   final TableLocator locator = new TableLocator(backends);
   final Tables tables;
@@ -86,7 +86,7 @@ final class SwapServer implements AutoCloseable {
             EngineSettings.of(Map.of("default", "left", "group.shop", "Order*,Customers")));
     TableOperations operations =
         new TableOperations(backends, registry, directory, control, settings);
-    tables = new TableAdminService(registry, directory, operations, control, backends);
+    tables = new TableAdmin(registry, directory, operations, control, backends);
     engine =
         new EngineService(
             backends,
@@ -107,7 +107,7 @@ final class SwapServer implements AutoCloseable {
           snapshots.addSnapshots(backend.snapshots(), properties(name));
         });
     context = SwapContext.of(backends, registry, directory, snapshots, onStep);
-    swaps = SwapAdminService.of(context, settings, lease);
+    swaps = SwapAdmin.of(context, settings, lease);
     await(
         "every instance serves",
         () -> backends.instances().stream().allMatch(state -> state.isServing()));

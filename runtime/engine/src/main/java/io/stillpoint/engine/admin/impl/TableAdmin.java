@@ -38,7 +38,7 @@ import org.osgi.service.component.annotations.Reference;
 
 /** Lists and describes tables for operators, and finds and reclaims orphans. */
 @Component(service = Tables.class)
-public final class TableAdminService implements Tables {
+public final class TableAdmin implements Tables {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** Total time that one listing waits for table sizes. */
@@ -54,7 +54,7 @@ public final class TableAdminService implements Tables {
   private final OrphanedTables orphanedTables;
 
   @Activate
-  public TableAdminService(
+  public TableAdmin(
       @Reference NameRegistry registry,
       @Reference TableDirectory tables,
       @Reference TableOperations operations,

@@ -21,14 +21,14 @@ import org.osgi.service.component.annotations.Reference;
  * Reports the activity of the {@link ControlPlane} and the backends' deferred drops to operators.
  */
 @Component(service = Poller.class)
-public final class PollerAdminService implements Poller {
+public final class PollerAdmin implements Poller {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final ControlPlane control;
   private final DeferredDropReport drops;
 
   @Activate
-  public PollerAdminService(@Reference ControlPlane control, @Reference BackendDirectory backends) {
+  public PollerAdmin(@Reference ControlPlane control, @Reference BackendDirectory backends) {
     this.control = control;
     drops = new DeferredDropReport(backends);
   }
@@ -40,7 +40,7 @@ public final class PollerAdminService implements Poller {
     try {
       operations =
           control.lifecycle().activeIntents(Deadline.after(TIMEOUT)).stream()
-              .map(PollerAdminService::operation)
+              .map(PollerAdmin::operation)
               .toList();
     } catch (StorageException | ServiceException e) {
       problem = "Cannot list table creations and deletions in progress: " + e.getMessage();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the control plane status shown to operators. */
 @Tag("OPS-4")
-class PollerAdminServiceTest {
+class PollerAdminTest {
   private static final String CREATE =
       "{\"TableName\":\"Music\",\"BillingMode\":\"PAY_PER_REQUEST\",\"AttributeDefinitions\":"
           + "[{\"AttributeName\":\"a\",\"AttributeType\":\"S\"}],"
@@ -23,7 +23,7 @@ class PollerAdminServiceTest {
   void reportsPendingDeletionWithDueTime() {
     try (TestBackend backend = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(backend)) {
-      PollerAdminService poller = new PollerAdminService(engine.control, engine.backends);
+      PollerAdmin poller = new PollerAdmin(engine.control, engine.backends);
       engine.create(CREATE);
       engine.awaitStatus("Music", "ACTIVE");
       assertEquals(List.of(), poller.status().operations());
@@ -60,7 +60,7 @@ class PollerAdminServiceTest {
   @Test
   void reportsUnavailableHomeInstance() {
     try (TestEngine engine = new TestEngine(step -> {})) {
-      PollerStatus status = new PollerAdminService(engine.control, engine.backends).status();
+      PollerStatus status = new PollerAdmin(engine.control, engine.backends).status();
       assertTrue(status.problem().contains("'local'"), status.problem());
       assertEquals(List.of(), status.operations());
     }

@@ -47,7 +47,7 @@ import org.osgi.service.component.annotations.Reference;
  * the swap record and submits a job, which does the work in the background.
  */
 @Component(service = Swaps.class, immediate = true)
-public final class SwapAdminService implements Swaps {
+public final class SwapAdmin implements Swaps {
   /** How long an ended swap remains in listings. */
   private static final Duration ENDED_VISIBILITY = Duration.ofDays(1);
 
@@ -61,7 +61,7 @@ public final class SwapAdminService implements Swaps {
   private final SwapPlanner planner;
 
   @Activate
-  public SwapAdminService(
+  public SwapAdmin(
       @Reference BackendDirectory backends,
       @Reference NameRegistry registry,
       @Reference TableDirectory tables,
@@ -73,7 +73,7 @@ public final class SwapAdminService implements Swaps {
         SwapJobs.LEASE);
   }
 
-  private SwapAdminService(SwapContext context, SettingsSource settings, Duration lease) {
+  private SwapAdmin(SwapContext context, SettingsSource settings, Duration lease) {
     this.context = context;
     this.settings = settings;
     colocation = new ColocationPolicy(context);
@@ -82,8 +82,8 @@ public final class SwapAdminService implements Swaps {
   }
 
   /** Creates the service outside the OSGi framework, with the given job lease. */
-  public static SwapAdminService of(SwapContext context, SettingsSource settings, Duration lease) {
-    return new SwapAdminService(context, settings, lease);
+  public static SwapAdmin of(SwapContext context, SettingsSource settings, Duration lease) {
+    return new SwapAdmin(context, settings, lease);
   }
 
   /** Releases running swaps. Another server, or this one after a restart, resumes them. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests table listings and name reuse as instances are added and removed. */
 @Tag("OPS-1")
-class TableAdminServiceTest {
+class TableAdminTest {
   private static final String CREATE =
       "{\"TableName\":\"FarAway\",\"BillingMode\":\"PAY_PER_REQUEST\",\"AttributeDefinitions\":"
           + "[{\"AttributeName\":\"a\",\"AttributeType\":\"S\"}],"
@@ -51,7 +51,7 @@ class TableAdminServiceTest {
           "the far instance serves",
           () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
       Tables tables =
-          new TableAdminService(
+          new TableAdmin(
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
@@ -120,7 +120,7 @@ class TableAdminServiceTest {
       }
       frozen.set(true);
       List<TableSummary> listed =
-          new TableAdminService(
+          new TableAdmin(
                   engine.registry,
                   engine.tables,
                   engine.operations,
@@ -161,7 +161,7 @@ class TableAdminServiceTest {
 
       restartInMemory(engine, first, second);
       Tables tables =
-          new TableAdminService(
+          new TableAdmin(
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
       assertEquals(
           "The table was lost when in-memory instance 'far' restarted. Create it again or"
