@@ -83,11 +83,13 @@ public record Fence(TableId table, long revision, TableState state) {
     }
   }
 
+  /** Returns the exception for a read or load that this fence does not admit. */
   public StaleRevisionException stale(TableRevision expected) {
     return new StaleRevisionException(
         "table " + table + " is not at revision " + expected.revision(), revision);
   }
 
+  /** Returns the outcome of a batch that this fence does not admit. */
   public CommitOutcome.Stale staleOutcome() {
     return new CommitOutcome.Stale(table, revision, state);
   }

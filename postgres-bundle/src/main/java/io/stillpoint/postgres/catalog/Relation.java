@@ -89,6 +89,7 @@ public record Relation(String name, int prefix) implements Comparable<Relation> 
             + " ALTER COLUMN w SET STORAGE PLAIN, ALTER COLUMN v SET STORAGE EXTERNAL");
   }
 
+  /** Converts an entry key to its stored form. */
   public StoredKey key(EntryKey key) {
     return StoredKey.of(prefixed(key.joined()));
   }
@@ -104,6 +105,7 @@ public record Relation(String name, int prefix) implements Comparable<Relation> 
     return key;
   }
 
+  /** Decodes an entry key from a row's prefix and tail columns. */
   public EntryKey entryKey(byte[] p, byte[] t) {
     Bytes joined = StoredKey.joined(p, t);
     return EntryKey.split(

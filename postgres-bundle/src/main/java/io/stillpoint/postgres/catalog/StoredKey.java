@@ -28,6 +28,7 @@ public final class StoredKey implements Comparable<StoredKey> {
     this.digest = digest;
   }
 
+  /** Splits a joined key. The result may share the array. */
   public static StoredKey of(byte[] joined) {
     if (joined.length <= PREFIX_BYTES) {
       return new StoredKey(joined, EMPTY, EMPTY);

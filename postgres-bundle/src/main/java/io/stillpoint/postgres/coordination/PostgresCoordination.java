@@ -95,6 +95,6 @@ public final class PostgresCoordination implements CoordinationStore {
 
   @Override
   public boolean hasOtherServers(Deadline deadline) {
-    return databases.get().catalog().read(MembershipLock::hasOthers, deadline);
+    return databases.get().catalog().read(MembershipLock::hasOtherServers, deadline);
   }
 }

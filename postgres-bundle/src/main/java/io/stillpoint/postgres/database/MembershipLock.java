@@ -87,7 +87,7 @@ public final class MembershipLock implements AutoCloseable {
   }
 
   /** Returns whether more than one server holds the lock for the session's schema. */
-  public static boolean hasOthers(Session session) throws SQLException {
+  public static boolean hasOtherServers(Session session) throws SQLException {
     try (PreparedStatement select = session.prepare(COUNT_SERVERS);
         ResultSet row = select.executeQuery()) {
       row.next();

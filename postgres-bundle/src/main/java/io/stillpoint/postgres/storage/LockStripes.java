@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
  *
  * <p>Each key hashes to one of its table's stripes. A change that depends on the current entry (an
  * expectation, a request for the old entry, a delete) locks its stripe exclusively. An
- * unconditional put takes a shared lock. A hash collision only causes extra waiting.
+ * unconditional put takes a shared lock. So does a {@link SingleWrite}, whose statement evaluates
+ * its own condition. A hash collision only causes extra waiting.
  */
 final class LockStripes {
   /** The number of stripes per table. Stripe 0 is the table-wide lock, which every writer takes. */

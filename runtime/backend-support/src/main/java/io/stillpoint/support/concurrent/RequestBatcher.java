@@ -57,7 +57,7 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
   private static final long EXPIRY_INTERVAL_MILLIS = 100;
 
   /** The state of one group key. Requests are queued only while the in-flight limit is reached. */
-  private static final class Lane<R> {
+  private static final class RequestQueue<R> {
     private final Deque<R> waiting = new ArrayDeque<>();
     private int inFlight;
   }
@@ -65,7 +65,7 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
   private final int maxInFlight;
   private final Executor executor;
   private final Consumer<List<R>> handler;
-  private final Map<Object, Lane<R>> lanes = new HashMap<>();
+  private final Map<Object, RequestQueue<R>> queues = new HashMap<>();
   private boolean expiryScheduled;
 
   /**
@@ -140,12 +140,12 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
 
   /** Returns true if the request may run now; otherwise queues it. */
   private synchronized boolean admitOrEnqueue(R request) {
-    Lane<R> lane = lanes.computeIfAbsent(request.groupKey(), key -> new Lane<>());
-    if (lane.inFlight < maxInFlight) {
-      lane.inFlight++;
+    RequestQueue<R> queue = queues.computeIfAbsent(request.groupKey(), key -> new RequestQueue<>());
+    if (queue.inFlight < maxInFlight) {
+      queue.inFlight++;
       return true;
     }
-    lane.waiting.add(request);
+    queue.waiting.add(request);
     if (!expiryScheduled) {
       expiryScheduled = true;
       scheduleExpiry();
@@ -165,12 +165,12 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
   }
 
   private synchronized List<R> dequeueGroup(Object key, List<R> expired) {
-    Lane<R> lane = lanes.get(key);
-    removeExpired(lane, expired);
+    RequestQueue<R> queue = queues.get(key);
+    removeExpired(queue, expired);
     List<R> group = new ArrayList<>();
     Set<Object> conflictKeys = new HashSet<>();
     long bytes = 0;
-    Iterator<R> waiting = lane.waiting.iterator();
+    Iterator<R> waiting = queue.waiting.iterator();
     while (waiting.hasNext() && group.size() < MAX_GROUP_SIZE && bytes < MAX_GROUP_BYTES) {
       R request = waiting.next();
       if (conflictKeys.add(request.conflictKey())) {
@@ -180,16 +180,16 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
       }
     }
     if (group.isEmpty()) {
-      lane.inFlight--;
-      if (lane.inFlight == 0) {
-        lanes.remove(key);
+      queue.inFlight--;
+      if (queue.inFlight == 0) {
+        queues.remove(key);
       }
     }
     return group;
   }
 
-  private static <R extends Request> void removeExpired(Lane<R> lane, List<R> expired) {
-    lane.waiting.removeIf(request -> request.deadline().hasPassed() && expired.add(request));
+  private static <R extends Request> void removeExpired(RequestQueue<R> queue, List<R> expired) {
+    queue.waiting.removeIf(request -> request.deadline().hasPassed() && expired.add(request));
   }
 
   private void scheduleExpiry() {
@@ -215,9 +215,9 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
     List<R> expired = new ArrayList<>();
     synchronized (this) {
       expiryScheduled = false;
-      for (Lane<R> lane : lanes.values()) {
-        removeExpired(lane, expired);
-        expiryScheduled |= !lane.waiting.isEmpty();
+      for (RequestQueue<R> queue : queues.values()) {
+        removeExpired(queue, expired);
+        expiryScheduled |= !queue.waiting.isEmpty();
       }
       if (expiryScheduled) {
         scheduleExpiry();
