@@ -32,7 +32,7 @@ public final class ContractRun {
     try {
       problem = run(Path.of(arguments[0]), Pattern.compile(arguments[1]), System.getenv());
     } catch (SQLException e) {
-      problem = "The database server refuses scratch databases: " + e.getMessage();
+      problem = "Cannot create scratch databases: " + e.getMessage();
     }
     if (!problem.isEmpty()) {
       System.out.println(problem.replaceAll("\\s+", " "));
@@ -44,12 +44,12 @@ public final class ContractRun {
   private static String run(Path folder, Pattern wanted, Map<String, String> settings)
       throws Exception {
     if (ToolProvider.getSystemJavaCompiler() == null) {
-      return "The controls are compiled, and this Java has no compiler: run the server with a JDK.";
+      return "The control scenarios need a Java compiler. Run the server with a JDK.";
     }
     List<Row> rows =
         Matrix.rows().stream().filter(row -> wanted.matcher(row.title()).find()).toList();
     if (rows.isEmpty()) {
-      return "No row has a title in which '" + wanted + "' is found.";
+      return "No scenario title matches '" + wanted + "'. Check --rows.";
     }
     Path work = Files.createDirectories(folder.resolve("work"));
     Address address = address(settings);
@@ -116,7 +116,7 @@ public final class ContractRun {
         }
       }
     } catch (IOException | SQLException e) {
-      System.out.println("Not everything is removed: " + e.getMessage());
+      System.out.println("Cannot remove all scratch data: " + e.getMessage());
     }
   }
 }
