@@ -64,9 +64,7 @@ class ContractRunTest {
     createRole("operator", "CREATEDB");
     Result execution = run("operator", "COORD-2/(race-locked|server-kill/)|COORD-7/restored/P");
     assertEquals(0, execution.status(), execution::toString);
-    assertTrue(
-        execution.last().startsWith("2 of 3 rows are what they were expected to be, 1 need"),
-        execution::last);
+    assertTrue(execution.last().startsWith("2 of 3 scenarios passed, 1 skipped"), execution::last);
     Path result = folder.resolve("operator");
     List<String> table = Files.readAllLines(result.resolve("matrix.tsv"));
     assertEquals(4, table.size());
@@ -94,12 +92,10 @@ class ContractRunTest {
     createRole("guest", "NOCREATEDB");
     Result refused = run("guest", "COORD-3/race/PostgreSQL");
     assertEquals(1, refused.status());
-    assertTrue(
-        refused.last().startsWith("The database server refuses scratch databases: "),
-        refused::last);
+    assertTrue(refused.last().startsWith("Cannot create scratch databases: "), refused::last);
     Result none = run("guest", "no such row");
     assertEquals(1, none.status());
-    assertTrue(none.last().startsWith("No row has a title"), none::last);
+    assertTrue(none.last().startsWith("No scenario title matches"), none::last);
   }
 
   @Test
