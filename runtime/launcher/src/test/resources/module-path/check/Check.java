@@ -82,7 +82,8 @@ public final class Check {
             + "'AttributeDefinitions':[{'AttributeName':'Artist','AttributeType':'S'}],"
             + "'KeySchema':[{'AttributeName':'Artist','KeyType':'HASH'}]}");
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (!call(engine, "DescribeTable", "{'TableName':'Music'}").contains("\"ACTIVE\"")) {
+    while (!call(engine, "DescribeTable", "{'TableName':'Music'}")
+        .contains("\"TableStatus\":\"ACTIVE\"")) {
       require(System.nanoTime() < end, "after 20 s the table is not ACTIVE");
       Thread.onSpinWait();
     }
