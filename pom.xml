@@ -7,7 +7,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Stillpoint</name>
-  <description>A DynamoDB-compatible table server whose storage can be unplugged</description>
+  <description>A DynamoDB-compatible server with pluggable storage</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>

@@ -10,7 +10,7 @@
 
   <artifactId>stillpoint-system-tests</artifactId>
   <name>Stillpoint system tests</name>
-  <description>The assembled server in a real framework, driven by the AWS SDK over HTTP; kills and faults</description>
+  <description>Tests the assembled server through the AWS SDK, including crashes and injected faults</description>
 
   <properties>
     <!-- The distribution assembled by the launcher module. -->

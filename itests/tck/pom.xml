@@ -10,7 +10,7 @@
 
   <artifactId>stillpoint-tck</artifactId>
   <name>Stillpoint TCK</name>
-  <description>The contract tests and the history checker, for us and for vendors of backends</description>
+  <description>Contract tests for storage backends, and the history checker</description>
 
   <dependencies>
     <dependency>
