@@ -1,5 +1,5 @@
--- One DynamoDB operation with random keys: wrk -s dynamodb.lua URL -- OPERATION PARTITIONS
--- The last line it prints is for the program that started wrk; see Wrk.java.
+-- Sends one DynamoDB operation with random keys: wrk -s dynamodb.lua URL -- OPERATION PARTITIONS
+-- Wrk.java parses the RESULT line printed at the end.
 
 local operations = {
   put = {
@@ -35,7 +35,7 @@ function init(arguments)
   wrk.method = "POST"
   wrk.headers["Content-Type"] = "application/x-amz-json-1.0"
   wrk.headers["X-Amz-Target"] = "DynamoDB_20120810." .. operation.target
-  -- Nobody checks the signature, but dynalite wants the headers to have the form of one.
+  -- No server verifies the signature, but dynalite requires well-formed signature headers.
   wrk.headers["X-Amz-Date"] = "20261201T000000Z"
   wrk.headers["Authorization"] = "AWS4-HMAC-SHA256 Credential=local/20261201/us-east-1/dynamodb/aws4_request, "
       .. "SignedHeaders=host;x-amz-date;x-amz-target, Signature=" .. string.rep("0", 64)

@@ -1,108 +1,80 @@
 package io.stillpoint.bench;
 
-import io.stillpoint.bench.postgres.PostgresServer;
-import java.io.IOException;
+import io.stillpoint.bench.server.Scratch;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.LinkedHashMap;
 import java.util.List;
-import org.openjdk.jmh.runner.RunnerException;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /**
- * Runs benchmarks by name. Exit status: 0 every goal met, 1 one missed or a run failed, 2 wrong
- * usage or a program is missing.
+ * Runs benchmarks by name. Exits with 0 if all goals are met, 1 if a goal is missed or a run fails,
+ * and 2 on a usage error.
  */
-public final class Main {
-  private static final List<String> ALL =
-      List.of(
-          "lease",
-          "start",
-          "shell",
-          "get",
-          "query",
-          "put",
-          "snapshot",
-          "export",
-          "paced",
-          "postgres-snapshot",
-          "postgres-requests",
-          "postgres-drop",
-          "postgres-export",
-          "swap",
-          "update");
-
-  /** Part of put. */
-  private static final String FLOOR = "floor";
-
-  private Main() {}
-
-  public static void main(String[] names) throws IOException {
-    PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-    if (names.length != 1
-        || !(ALL.contains(names[0]) || names[0].equals(FLOOR) || names[0].equals("all"))) {
-      System.err.println("Name one benchmark: " + String.join(", ", ALL) + ", floor, or all.");
-      System.exit(2);
-    }
-    out.println(machine());
-    Report report = new Report(out);
-    int status;
-    try {
-      for (String name : names[0].equals("all") ? ALL : List.of(names)) {
-        run(name, report);
-      }
-      status = report.finish() ? 0 : 1;
-    } catch (NotRunException e) {
-      System.err.println(e.getMessage());
-      status = 2;
-    } catch (IOException | SQLException | RunnerException e) {
-      System.err.println("failed: " + e.getMessage());
-      status = 1;
-    } catch (InterruptedException e) {
-      status = 1;
-    }
-    System.exit(status);
+@Command(name = "itests/bench/run")
+public final class Main implements Callable<Integer> {
+  private interface Benchmark {
+    void run(Report report) throws Exception;
   }
 
-  private static void run(String name, Report report)
-      throws IOException, InterruptedException, NotRunException, SQLException, RunnerException {
-    switch (name) {
-      case "start" -> ColdStart.run(report);
-      case "lease" -> LeaseTime.run(report);
-      case "shell" -> OneShot.run(report);
-      case "snapshot" -> SnapshotStream.run(report);
-      case "export" -> ExportMemory.run(report);
-      case "paced" -> PacedExport.run(report);
-      case FLOOR -> new Requests("put", report).runFloor();
-      case "postgres-snapshot" -> PostgresStream.run(report);
-      case "postgres-requests" -> PostgresRequests.run(report);
-      case "postgres-drop" -> PostgresDrops.run(report);
-      case "postgres-export" -> exportFromPostgres(report);
-      case "swap" -> SwapTime.run(report);
-      case "update" -> UpdateTime.run(report);
-      default -> new Requests(name, report).run();
-    }
+  private final Map<String, Benchmark> benchmarks = new LinkedHashMap<>();
+
+  @Parameters(paramLabel = "BENCHMARK", description = "A benchmark name, or 'all'.")
+  private String name;
+
+  private Main() {
+    benchmarks.put("lease", LeaseBenchmark::run);
+    benchmarks.put("start", StartupBenchmark::runServer);
+    benchmarks.put("shell", StartupBenchmark::runShell);
+    benchmarks.put("get", report -> new RequestBenchmark("get", report).run());
+    benchmarks.put("query", report -> new RequestBenchmark("query", report).run());
+    benchmarks.put("put", report -> new RequestBenchmark("put", report).run());
+    benchmarks.put("floor", report -> new RequestBenchmark("put", report).runFloor());
+    benchmarks.put("snapshot", SnapshotBenchmark::runOnSqlite);
+    benchmarks.put("export", ExportMemoryBenchmark::runOnSqlite);
+    benchmarks.put("paced", PacedExportBenchmark::run);
+    benchmarks.put("postgres-snapshot", SnapshotBenchmark::runOnPostgres);
+    benchmarks.put("postgres-requests", PostgresRequestBenchmark::run);
+    benchmarks.put("postgres-drop", DeferredDropBenchmark::run);
+    benchmarks.put("postgres-export", ExportMemoryBenchmark::runOnPostgres);
+    benchmarks.put("swap", SwapBenchmark::run);
+    benchmarks.put("update", BundleUpdateBenchmark::run);
   }
 
-  private static void exportFromPostgres(Report report) throws IOException, InterruptedException {
-    try (PostgresServer postgres = new PostgresServer(Scratch.folder())) {
-      ExportMemory.run(report, new PostgresStore(postgres));
-    }
+  public static void main(String[] args) {
+    System.exit(new CommandLine(new Main()).execute(args));
   }
 
-  /** What the figures depend on. */
-  private static String machine() throws IOException {
-    Path scratch = Scratch.folder();
-    return String.format(
+  @Override
+  public Integer call() throws Exception {
+    if (name.equals("all")) {
+      benchmarks.remove("floor"); // Included in "put".
+    } else if (benchmarks.containsKey(name)) {
+      benchmarks.keySet().retainAll(List.of(name));
+    } else {
+      System.err.println("Unknown benchmark. Use 'all' or one of " + benchmarks.keySet());
+      return 2;
+    }
+    Report report = new Report(new PrintStream(System.out, true, StandardCharsets.UTF_8));
+    report.heading(
         "%s; %d processors; Java %s; data on %s (%s); load average %s",
         LocalDate.now(ZoneOffset.UTC),
         Runtime.getRuntime().availableProcessors(),
         Runtime.version(),
-        scratch,
-        Files.getFileStore(scratch).type(),
+        Scratch.root(),
+        Files.getFileStore(Scratch.root()).type(),
         Files.readString(Path.of("/proc/loadavg")).split(" ", 2)[0]);
+    for (Benchmark benchmark : benchmarks.values()) {
+      benchmark.run(report);
+    }
+    return report.finish() ? 0 : 1;
   }
 }

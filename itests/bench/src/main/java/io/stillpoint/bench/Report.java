@@ -1,12 +1,15 @@
 package io.stillpoint.bench;
 
+import io.stillpoint.bench.measure.Comparison;
+import io.stillpoint.bench.measure.Contender;
 import io.stillpoint.bench.measure.Goal;
-import io.stillpoint.bench.measure.Ratios;
+import io.stillpoint.bench.measure.Samples;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
-/** What a run prints as it goes, and its verdicts together at the end. */
+/** Prints progress while benchmarks run and collects their results for a final summary. */
 final class Report {
   private final PrintStream out;
   private final List<String> verdicts = new ArrayList<>();
@@ -16,34 +19,43 @@ final class Report {
     this.out = out;
   }
 
-  PrintStream out() {
-    return out;
+  /** Compares contenders and prints each round. */
+  Comparison compare(Contender... contenders) throws Exception {
+    return Comparison.run(List.of(contenders), out);
   }
 
-  void heading(String text) {
-    out.println();
-    out.println(text);
+  void heading(String format, Object... arguments) {
+    out.printf(Locale.ROOT, "%n" + format + "%n", arguments);
   }
 
-  void line(String text) {
-    out.println("  " + text);
+  void line(String format, Object... arguments) {
+    out.printf(Locale.ROOT, "  " + format + "%n", arguments);
   }
 
-  void judge(Goal goal, Ratios measured) {
+  /** Evaluates a goal against the ratio of a contender to its baseline. */
+  void evaluate(Goal goal, Contender contender, Contender baseline) throws Exception {
+    evaluate(goal, compare(contender, baseline).ratios(0, 1));
+  }
+
+  void evaluate(Goal goal, double measured) {
+    evaluate(goal, new Samples(List.of(measured)));
+  }
+
+  void evaluate(Goal goal, Samples measured) {
     String verdict = goal.verdict(measured);
     out.println("  " + verdict);
     verdicts.add(verdict);
     allMet &= goal.isMetBy(measured);
   }
 
-  /** A figure that nobody has promised anything of. */
-  void show(String what, String baseline, Ratios measured) {
-    String figure = Goal.figure(what, "x " + baseline, measured);
-    out.println("  " + figure);
-    verdicts.add(figure);
+  /** Records a ratio that has no goal. */
+  void show(String metric, String baseline, Samples measured) {
+    String summary = Goal.summarize(metric, "x " + baseline, measured);
+    out.println("  " + summary);
+    verdicts.add(summary);
   }
 
-  /** Prints every verdict; says whether all goals were met. */
+  /** Prints the summary and returns whether all goals were met. */
   boolean finish() {
     heading("Verdicts:");
     verdicts.forEach(out::println);

@@ -62,7 +62,7 @@ class BaselineIT {
     String name = places.get(0).name();
     assertEquals(
         places.stream().filter(place -> place.name().equals(name)).count(),
-        cities.named(name, 100).size(),
+        cities.findByName(name, 100).size(),
         name);
   }
 }

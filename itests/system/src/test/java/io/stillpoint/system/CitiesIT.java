@@ -53,12 +53,12 @@ class CitiesIT {
     List<String> region = largest(regions);
     assertEquals(
         regions.get(region).stream().sorted().toList(),
-        table.inRegion(region.get(0), region.get(1)).stream().sorted().toList(),
+        table.namesInRegion(region.get(0), region.get(1)).stream().sorted().toList(),
         "places in " + region);
 
     Map<String, List<Place>> names = places.stream().collect(Collectors.groupingBy(Place::name));
     String name = largest(names);
-    List<String> found = table.named(name, 7);
+    List<String> found = table.findByName(name, 7);
     assertEquals(
         names.get(name).stream()
             .map(

@@ -28,11 +28,11 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.Select;
 import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 
-/** The table of places: how it is made, filled and asked. */
+/** Creates, loads and queries the table of places. */
 public final class CitiesTable {
-  private static final int BATCH = 25;
-  private static final int LOADERS = 8;
-  private static final int TRIES = 100;
+  private static final int BATCH_SIZE = 25;
+  private static final int LOADER_THREADS = 8;
+  private static final int MAX_ATTEMPTS = 100;
 
   private final DynamoDbClient client;
   private final String name;
@@ -43,8 +43,8 @@ public final class CitiesTable {
   }
 
   /**
-   * Creates the table and its index by name, and waits until it is ACTIVE. One that an earlier run
-   * has left will do: the places are put again under the same keys.
+   * Creates the table and its ByName index, and waits until the table is ACTIVE. Reuses a table
+   * left by an earlier run.
    */
   public void create() {
     GlobalSecondaryIndex byName =
@@ -58,13 +58,14 @@ public final class CitiesTable {
           t ->
               t.tableName(name)
                   .billingMode(BillingMode.PAY_PER_REQUEST)
-                  .attributeDefinitions(text("country"), text("place"), text("name"))
+                  .attributeDefinitions(
+                      stringAttribute("country"), stringAttribute("place"), stringAttribute("name"))
                   .keySchema(key("country", KeyType.HASH), key("place", KeyType.RANGE))
                   .globalSecondaryIndexes(byName));
     } catch (ResourceInUseException e) {
-      System.out.println("The table " + name + " is there already; its places are put again.");
+      System.out.println("Table " + name + " already exists; overwriting its places.");
     }
-    // Left to itself the SDK looks again only after 20 s.
+    // By default, the SDK polls only every 20 seconds.
     client
         .waiter()
         .waitUntilTableExists(
@@ -76,7 +77,7 @@ public final class CitiesTable {
                         BackoffStrategy.fixedDelayWithoutJitter(Duration.ofMillis(100))));
   }
 
-  private static AttributeDefinition text(String attribute) {
+  private static AttributeDefinition stringAttribute(String attribute) {
     return AttributeDefinition.builder()
         .attributeName(attribute)
         .attributeType(ScalarAttributeType.S)
@@ -88,17 +89,17 @@ public final class CitiesTable {
   }
 
   /**
-   * Loads places in batches of 25, several at a time.
+   * Loads places in concurrent batches of 25.
    *
-   * @param progress is told how many are loaded so far, from several threads
+   * @param progress receives the number loaded so far; called from several threads
    */
   public void load(List<Place> places, IntConsumer progress) throws InterruptedException {
-    ExecutorService loaders = Executors.newFixedThreadPool(LOADERS);
+    ExecutorService loaders = Executors.newFixedThreadPool(LOADER_THREADS);
     try {
       AtomicInteger loaded = new AtomicInteger();
       List<Future<?>> batches = new ArrayList<>();
-      for (int from = 0; from < places.size(); from += BATCH) {
-        List<Place> batch = places.subList(from, Math.min(from + BATCH, places.size()));
+      for (int from = 0; from < places.size(); from += BATCH_SIZE) {
+        List<Place> batch = places.subList(from, Math.min(from + BATCH_SIZE, places.size()));
         batches.add(
             loaders.submit(
                 () -> {
@@ -110,32 +111,33 @@ public final class CitiesTable {
         batch.get();
       }
     } catch (ExecutionException e) {
-      throw new IllegalStateException("a batch was not loaded", e.getCause());
+      throw new IllegalStateException("Cannot load a batch into table " + name, e.getCause());
     } finally {
       loaders.shutdownNow();
     }
   }
 
-  /** Writes one batch; what the server hands back as unprocessed is sent again. */
+  /** Writes one batch and retries any unprocessed items. */
   private void write(List<Place> batch) {
-    Map<String, List<WriteRequest>> left =
+    Map<String, List<WriteRequest>> unprocessed =
         Map.of(
             name,
             batch.stream()
                 .map(place -> PutRequest.builder().item(place.item()).build())
                 .map(put -> WriteRequest.builder().putRequest(put).build())
                 .toList());
-    for (int i = 0; i < TRIES && !left.isEmpty(); i++) {
-      Map<String, List<WriteRequest>> request = left;
+    for (int i = 0; i < MAX_ATTEMPTS && !unprocessed.isEmpty(); i++) {
+      Map<String, List<WriteRequest>> request = unprocessed;
       BatchWriteItemResponse response = client.batchWriteItem(b -> b.requestItems(request));
-      left = response.unprocessedItems();
+      unprocessed = response.unprocessedItems();
     }
-    if (!left.isEmpty()) {
-      throw new IllegalStateException("still unprocessed after " + TRIES + " tries");
+    if (!unprocessed.isEmpty()) {
+      throw new IllegalStateException(
+          "Items remain unprocessed after " + MAX_ATTEMPTS + " attempts");
     }
   }
 
-  /** How many places a country has, counted by the server. */
+  /** Counts a country's places on the server. */
   public int count(String country) {
     return client
         .queryPaginator(
@@ -149,8 +151,8 @@ public final class CitiesTable {
         .sum();
   }
 
-  /** The names of a region's places, in the order of their keys. */
-  public List<String> inRegion(String country, String admin1) {
+  /** Returns the names of a region's places in key order. */
+  public List<String> namesInRegion(String country, String admin1) {
     return client
         .queryPaginator(
             q ->
@@ -168,12 +170,8 @@ public final class CitiesTable {
         .toList();
   }
 
-  /**
-   * The keys of all places of a name, by the index, in pages.
-   *
-   * @param pageSize places a page
-   */
-  public List<String> named(String placeName, int pageSize) {
+  /** Pages through the ByName index and returns the keys of all places with the given name. */
+  public List<String> findByName(String placeName, int pageSize) {
     List<String> places = new ArrayList<>();
     Map<String, AttributeValue> start = Map.of();
     do {

@@ -6,8 +6,12 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -15,63 +19,57 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 
-/** Loads the places, asks for some of them, and compares every answer with the file. */
-public final class Main {
+/** Loads places into a table, queries them and compares each result with the input file. */
+@Command(name = "examples/cities/run")
+public final class Main implements Callable<Integer> {
   private static final String TABLE = "Cities";
+
+  @Option(names = "--endpoint", paramLabel = "URL", defaultValue = "http://127.0.0.1:8000")
+  private String endpoint;
+
+  @Option(names = "--file", paramLabel = "cities.json.gz", description = "Default: the sample.")
+  private Path file;
 
   private Main() {}
 
   /**
-   * Exits with 0 if every answer agrees with the file, with 1 if not, with 2 for wrong arguments.
+   * Exits with 0 if all results match, 1 on a mismatch or request failure, and 2 on a usage error.
    */
-  public static void main(String[] args) throws Exception {
-    URI endpoint = URI.create("http://127.0.0.1:8000");
-    Path file = null;
-    for (int i = 0; i < args.length; i += 2) {
-      if (i + 1 == args.length || !List.of("--endpoint", "--file").contains(args[i])) {
-        System.err.println("usage: examples/cities/run [--endpoint URL] [--file cities.json.gz]");
-        System.exit(2);
-      }
-      if (args[i].equals("--file")) {
-        file = Path.of(args[i + 1]);
-      } else {
-        endpoint = uri(args[i + 1]);
-      }
+  public static void main(String[] args) {
+    System.exit(new CommandLine(new Main()).execute(args));
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (!endpoint.matches("https?://[^/\\s]+/?")) {
+      System.err.println("Invalid endpoint " + endpoint + ". Example: http://127.0.0.1:8000");
+      return 2;
     }
     List<Place> places;
     try {
       places = file == null ? Places.sample() : Places.of(file);
     } catch (IOException | RuntimeException e) {
-      System.err.println(file + " cannot be read as gzipped JSON of places: " + e);
-      System.exit(2);
-      return;
+      System.err.println(file + " is not a readable gzipped JSON array of places: " + e);
+      return 2;
     }
-    try (DynamoDbClient client = client(endpoint)) {
-      System.exit(run(new CitiesTable(client, TABLE), places) ? 0 : 1);
+    try (DynamoDbClient client = client(URI.create(endpoint))) {
+      return run(new CitiesTable(client, TABLE), places) ? 0 : 1;
     } catch (DynamoDbException e) {
       System.err.println(
           e.awsErrorDetails().errorCode() + ": " + e.awsErrorDetails().errorMessage());
       System.err.println(
-          "If the table is another one, or of another file: aws dynamodb delete-table --table-name "
+          "If the table holds other data, delete it: aws dynamodb delete-table --table-name "
               + TABLE
               + " --endpoint-url "
               + endpoint);
-      System.exit(1);
+      return 1;
     } catch (SdkClientException e) {
       System.err.println(
-          "No answer from "
+          "Cannot reach "
               + endpoint
-              + ": start a server with bin/stillpoint, or name yours with --endpoint URL");
-      System.exit(1);
+              + ". Start a server with bin/stillpoint, or pass --endpoint URL.");
+      return 1;
     }
-  }
-
-  private static URI uri(String text) {
-    if (!text.matches("https?://[^/\\s]+/?")) {
-      System.err.println(text + " is no endpoint; one is http://127.0.0.1:8000");
-      System.exit(2);
-    }
-    return URI.create(text);
   }
 
   private static DynamoDbClient client(URI endpoint) {
@@ -95,18 +93,18 @@ public final class Main {
         });
     double seconds = (System.nanoTime() - start) / (double) TimeUnit.SECONDS.toNanos(1);
     System.out.printf(
-        "loaded %,d places in %.1f s (%,.0f a second)%n",
+        "loaded %,d places in %.1f s (%,.0f per second)%n",
         places.size(), seconds, places.size() / seconds);
-    return agrees(table, places);
+    return verify(table, places);
   }
 
-  /** Asks for every country's count, the largest region's places and the most frequent name. */
-  private static boolean agrees(CitiesTable table, List<Place> places) {
-    boolean agrees = true;
+  /** Verifies each country's count, the places of the largest region and the most frequent name. */
+  private static boolean verify(CitiesTable table, List<Place> places) {
+    boolean matches = true;
     Map<String, Long> countries =
         places.stream().collect(Collectors.groupingBy(Place::country, Collectors.counting()));
     for (Map.Entry<String, Long> country : countries.entrySet()) {
-      agrees &=
+      matches &=
           check(
               "count of " + country.getKey(),
               country.getValue(),
@@ -120,11 +118,11 @@ public final class Main {
                     place -> List.of(place.country(), place.admin1()),
                     Collectors.mapping(Place::name, Collectors.toList())));
     List<String> region = largest(regions);
-    agrees &=
+    matches &=
         check(
             "places in " + region,
             regions.get(region).stream().sorted().toList(),
-            table.inRegion(region.get(0), region.get(1)).stream().sorted().toList());
+            table.namesInRegion(region.get(0), region.get(1)).stream().sorted().toList());
 
     Map<String, List<String>> names =
         places.stream()
@@ -134,10 +132,10 @@ public final class Main {
                     Collectors.mapping(
                         place -> place.country() + "#" + place.key(), Collectors.toList())));
     String name = largest(names);
-    List<String> found = table.named(name, 7);
-    agrees &= check("distinct places named " + name, found.size(), new HashSet<>(found).size());
-    agrees &= check("places named " + name, new HashSet<>(names.get(name)), new HashSet<>(found));
-    return agrees;
+    List<String> found = table.findByName(name, 7);
+    matches &= check("distinct places named " + name, found.size(), new HashSet<>(found).size());
+    matches &= check("places named " + name, new HashSet<>(names.get(name)), new HashSet<>(found));
+    return matches;
   }
 
   private static <K, V> K largest(Map<K, List<V>> groups) {
@@ -147,11 +145,11 @@ public final class Main {
         .getKey();
   }
 
-  private static boolean check(String what, Object expected, Object answered) {
-    boolean same = expected.equals(answered);
-    String shown =
+  private static boolean check(String label, Object expected, Object actual) {
+    boolean same = expected.equals(actual);
+    String summary =
         expected instanceof java.util.Collection<?> c ? c.size() + " places" : "" + expected;
-    System.out.println((same ? "ok      " : "DIFFERS ") + what + ": " + (same ? shown : answered));
+    System.out.println((same ? "ok      " : "DIFFERS ") + label + ": " + (same ? summary : actual));
     return same;
   }
 }

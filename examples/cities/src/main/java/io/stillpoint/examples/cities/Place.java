@@ -4,14 +4,16 @@ import java.util.Map;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
- * One place of the gazetteer.
+ * A place in the GeoNames gazetteer.
  *
- * @param latitude degrees, as the decimal text of the file
- * @param longitude degrees, likewise
+ * @param latitude decimal degrees, as written in the file
+ * @param longitude decimal degrees, as written in the file
+ * @param admin1 the code of the first-level administrative division, such as a state
+ * @param admin2 the code of the second-level division, such as a county
  */
 public record Place(
     String name, String latitude, String longitude, String country, String admin1, String admin2) {
-  /** The range key: names repeat within a country, so the coordinates are part of it. */
+  /** Returns the range key. It includes the coordinates because names repeat within a country. */
   String key() {
     return String.join("#", admin1, admin2, name, latitude, longitude);
   }

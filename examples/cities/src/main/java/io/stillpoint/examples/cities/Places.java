@@ -17,7 +17,7 @@ import java.util.zip.GZIPInputStream;
 public final class Places {
   private Places() {}
 
-  /** The sample that the example brings. */
+  /** Reads the bundled sample. */
   public static List<Place> sample() throws IOException {
     try (InputStream in = Places.class.getResourceAsStream("places-sample.json.gz")) {
       return read(in);

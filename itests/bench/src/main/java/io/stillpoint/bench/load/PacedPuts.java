@@ -1,5 +1,6 @@
 package io.stillpoint.bench.load;
 
+import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -9,72 +10,65 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/** Puts items at a steady rate, and remembers the longest that one took. Ends when closed. */
+/** Sends PutItem requests at a fixed rate until closed, and tracks the maximum latency. */
 public final class PacedPuts implements AutoCloseable {
   private static final int THREADS = 8;
 
   private final URI server;
   private final int partitions;
   private final long intervalNanos;
-  private final long began = System.nanoTime();
-  private final AtomicLong next = new AtomicLong();
-  private final AtomicLong longest = new AtomicLong();
+  private final long startNanos = System.nanoTime();
+  private final AtomicLong nextPut = new AtomicLong();
+  private final AtomicLong maxLatencyNanos = new AtomicLong();
   private final AtomicReference<Exception> failure = new AtomicReference<>();
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean closed;
 
-  /**
-   * @param partitions of {@link Items} that there are
-   */
+  /** Starts the client threads, which spread their puts over the given number of partitions. */
   public PacedPuts(URI server, int partitions, int perSecond) {
     this.server = server;
     this.partitions = partitions;
     intervalNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
     for (int i = 0; i < THREADS; i++) {
-      Thread thread = new Thread(this::run, "puts-" + i);
-      thread.setDaemon(true);
-      thread.start();
-      threads.add(thread);
+      threads.add(Threads.start("puts-" + i, this::run));
     }
   }
 
   private void run() {
     try (PutConnection connection = new PutConnection(server)) {
       while (!closed) {
-        long number = next.getAndIncrement();
-        long due = began + number * intervalNanos;
-        for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-          LockSupport.parkNanos(left);
+        long number = nextPut.getAndIncrement();
+        long due = startNanos + number * intervalNanos;
+        for (long remaining = due - System.nanoTime();
+            remaining > 0;
+            remaining = due - System.nanoTime()) {
+          LockSupport.parkNanos(remaining);
         }
         long sent = System.nanoTime();
         connection.put(
-            Items.putItem(
-                (int) (number * 7919 % partitions), (int) (number % Items.PER_PARTITION)));
-        longest.accumulateAndGet(System.nanoTime() - sent, Math::max);
+            BenchTable.putRequest(
+                (int) (number * 7919 % partitions), (int) (number % BenchTable.PER_PARTITION)));
+        maxLatencyNanos.accumulateAndGet(System.nanoTime() - sent, Math::max);
       }
     } catch (IOException e) {
       failure.compareAndSet(null, e);
     }
   }
 
-  /** Milliseconds that the longest put took since the last call. */
-  public long longestMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(longest.getAndSet(0));
+  /** Returns the maximum latency since the previous call, and resets it. */
+  public long takeMaxLatencyMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(maxLatencyNanos.getAndSet(0));
   }
 
-  /** Puts a second since it began. */
+  /** Returns the average number of puts per second since the start. */
   public double rate() {
-    return next.get() * 1e9 / (System.nanoTime() - began);
+    return nextPut.get() * 1e9 / (System.nanoTime() - startNanos);
   }
 
-  /**
-   * Says whether all went well so far.
-   *
-   * @throws IOException if a put failed
-   */
-  public void requireNoError() throws IOException {
+  /** Rethrows the first failure of a put, if there was one. */
+  public void throwIfFailed() throws IOException {
     if (failure.get() != null) {
-      throw new IOException("a put failed: " + failure.get().getMessage(), failure.get());
+      throw new IOException("PutItem failed: " + failure.get().getMessage(), failure.get());
     }
   }
 
@@ -86,7 +80,7 @@ public final class PacedPuts implements AutoCloseable {
         thread.join();
       }
     } catch (InterruptedException e) {
-      // They end with the put that each is at.
+      // Each thread still exits after its current request.
       Thread.currentThread().interrupt();
     }
   }

@@ -10,23 +10,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A connection that puts one item after the other and does as little as it can: what a client needs
- * of the processors, the server it measures does not have. One thread at a time.
+ * Sends PutItem requests over a raw socket. A full HTTP client would take CPU time from the server
+ * under test, which runs on the same machine. Not thread-safe.
  */
 final class PutConnection implements AutoCloseable {
-  private static final Pattern ANSWER =
+  private static final Pattern OK_HEADERS =
       Pattern.compile("(?is)HTTP/1.1 200 .*?\r\ncontent-length: *(\\d+)\r\n(.*?\r\n)?\r\n");
 
   private final Socket socket;
-  private final String head;
+  private final String requestHeaders;
 
-  /** More than the answer to a put. */
-  private final byte[] answer = new byte[1 << 12];
+  /** Large enough for any PutItem response. */
+  private final byte[] response = new byte[1 << 12];
 
   PutConnection(URI server) throws IOException {
     socket = new Socket(server.getHost(), server.getPort());
     socket.setTcpNoDelay(true);
-    head =
+    requestHeaders =
         "POST / HTTP/1.1\r\nHost: "
             + server.getAuthority()
             + "\r\nContent-Type: application/x-amz-json-1.0"
@@ -34,32 +34,32 @@ final class PutConnection implements AutoCloseable {
   }
 
   /**
-   * Sends a put and waits for its answer.
+   * Sends a request and waits for the response.
    *
-   * @throws IOException if that is not of status 200
+   * @throws IOException if the connection ends without a complete 200 response
    */
   void put(String body) throws IOException {
-    // ASCII alone, so a character is a byte.
-    String request = head + body.length() + "\r\n\r\n" + body;
+    // The body is ASCII, so its length in characters equals its length in bytes.
+    String request = requestHeaders + body.length() + "\r\n\r\n" + body;
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     InputStream in = socket.getInputStream();
     int length = 0;
-    while (!isWhole(length)) {
-      int read = in.read(answer, length, answer.length - length);
+    while (!isComplete(length)) {
+      int read = in.read(response, length, response.length - length);
       if (read <= 0) {
-        throw new EOFException("PutItem was answered with " + text(length));
+        throw new EOFException("Unexpected PutItem response: " + text(length));
       }
       length += read;
     }
   }
 
-  private boolean isWhole(int length) {
-    Matcher matcher = ANSWER.matcher(text(length));
+  private boolean isComplete(int length) {
+    Matcher matcher = OK_HEADERS.matcher(text(length));
     return matcher.lookingAt() && length == matcher.end() + Integer.parseInt(matcher.group(1));
   }
 
   private String text(int length) {
-    return new String(answer, 0, length, StandardCharsets.US_ASCII);
+    return new String(response, 0, length, StandardCharsets.US_ASCII);
   }
 
   @Override

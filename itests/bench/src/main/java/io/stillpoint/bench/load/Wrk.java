@@ -1,6 +1,7 @@
 package io.stillpoint.bench.load;
 
-import io.stillpoint.bench.NotRunException;
+import io.stillpoint.bench.measure.Contender;
+import io.stillpoint.bench.measure.Contender.Measurement;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -11,8 +12,13 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The load generator: one thread, 32 connections, the script wrk/dynamodb.lua. */
-public final class Wrk {
+/**
+ * Generates HTTP load with the wrk program: one thread, 32 connections, and wrk/dynamodb.lua.
+ *
+ * @param operation put, get, query, or mixed (alternating puts and gets)
+ * @param partitions the number of partitions from which keys are drawn at random
+ */
+public record Wrk(URI endpoint, String operation, int partitions) {
   private static final Pattern RESULT =
       Pattern.compile(
           "RESULT requests=(\\d+) micros=(\\d+) bytes=(\\d+) failed=(\\d+) p50=(\\d+) p99=(\\d+)"
@@ -22,39 +28,54 @@ public final class Wrk {
       Path.of(System.getProperty("stillpoint.root", "")).resolve("itests/bench/wrk/dynamodb.lua");
 
   /**
-   * What one run did. Every answer had a status of 200.
+   * The statistics of a run in which every request succeeded.
    *
-   * @param perSecond answers a second
-   * @param bytesEach bytes of an answer with its header, on average
-   * @param longest what one answer took at most
+   * @param meanBytes the mean response size, including headers
    */
   public record Result(
-      double perSecond,
-      double bytesEach,
-      Duration median,
-      Duration percentile99,
-      Duration longest) {
+      double perSecond, double meanBytes, double medianMillis, double p99Millis, double maxMillis) {
+    public Measurement throughput() {
+      return new Measurement(perSecond, toString());
+    }
+
+    public Measurement tailLatency() {
+      return new Measurement(p99Millis, toString());
+    }
+
     @Override
     public String toString() {
       return String.format(
-          Locale.ROOT,
-          "%,.0f/s, median %.1f ms, p99 %.1f ms",
-          perSecond,
-          median.toNanos() / 1e6,
-          percentile99.toNanos() / 1e6);
+          Locale.ROOT, "%,.0f/s, median %.1f ms, p99 %.1f ms", perSecond, medianMillis, p99Millis);
     }
   }
 
   /**
-   * Sends one operation over and over.
+   * Returns a contender that measures throughput.
    *
-   * @param operation put, get, query, or mixed: put and get by turns
-   * @param partitions keys are taken at random from the first so many partitions
-   * @throws IOException if wrk fails, or one request did
-   * @throws NotRunException if there is no wrk
+   * @param minBytes the size of a complete response; a smaller mean size fails the run
    */
-  public Result run(URI endpoint, String operation, int partitions, Duration time)
-      throws IOException, InterruptedException, NotRunException {
+  public Contender contender(String name, int minBytes, Duration warmUp, Duration runTime) {
+    return Contender.timed(
+        name,
+        warmUp,
+        runTime,
+        time -> {
+          Result result = run(time);
+          if (result.meanBytes() < minBytes) {
+            throw new IOException(
+                "%s returned incomplete %s responses: %.0f bytes on average, expected %d"
+                    .formatted(name, operation, result.meanBytes(), minBytes));
+          }
+          return result.throughput();
+        });
+  }
+
+  /**
+   * Sends requests for the given time.
+   *
+   * @throws IOException if wrk or any request fails
+   */
+  public Result run(Duration time) throws IOException, InterruptedException {
     List<String> command =
         List.of(
             "wrk",
@@ -69,17 +90,12 @@ public final class Wrk {
             "--",
             operation,
             Integer.toString(partitions));
-    Process process;
-    try {
-      process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    } catch (IOException e) {
-      throw new NotRunException("not run: no program wrk; install the Debian package wrk");
-    }
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int status = process.waitFor();
     Matcher result = RESULT.matcher(output);
     if (status != 0 || !result.find()) {
-      throw new IOException("wrk ended with " + status + ": " + output);
+      throw new IOException("wrk exited with status " + status + ": " + output);
     }
     long requests = Long.parseLong(result.group(1));
     long failed = Long.parseLong(result.group(4));
@@ -89,12 +105,8 @@ public final class Wrk {
     return new Result(
         requests * 1e6 / Long.parseLong(result.group(2)),
         Double.parseDouble(result.group(3)) / requests,
-        micros(result.group(5)),
-        micros(result.group(6)),
-        micros(result.group(7)));
-  }
-
-  private static Duration micros(String text) {
-    return Duration.ofNanos(1000 * Long.parseLong(text));
+        Long.parseLong(result.group(5)) / 1e3,
+        Long.parseLong(result.group(6)) / 1e3,
+        Long.parseLong(result.group(7)) / 1e3);
   }
 }

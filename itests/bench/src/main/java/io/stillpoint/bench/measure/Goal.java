@@ -3,57 +3,57 @@ package io.stillpoint.bench.measure;
 import java.util.Locale;
 
 /**
- * A figure that the project promises, and the sentence that says whether a run met it.
+ * A performance target for the median of a set of samples.
  *
- * @param what what is measured
- * @param unit what follows the number, with its own space if it wants one: {@code "x dynalite"}
- * @param bound the promise; the median may be equal to it
- * @param atLeast whether the median must reach the bound, rather than stay within it
+ * @param metric the name of the measured quantity
+ * @param unit the text that follows a number, such as {@code " ms"} or {@code "x dynalite"}
+ * @param bound the target value, inclusive
+ * @param atLeast true for a lower bound, false for an upper bound
  */
-public record Goal(String what, String unit, double bound, boolean atLeast) {
-  /** So many times the baseline or more. */
-  public static Goal atLeast(String what, String baseline, double bound) {
-    return new Goal(what, "x " + baseline, bound, true);
+public record Goal(String metric, String unit, double bound, boolean atLeast) {
+  /** Creates a lower bound on the ratio to a baseline. */
+  public static Goal atLeast(String metric, String baseline, double bound) {
+    return new Goal(metric, "x " + baseline, bound, true);
   }
 
-  /** Not more than a bound with a unit. */
-  public static Goal atMost(String what, String unit, double bound) {
-    return new Goal(what, " " + unit, bound, false);
+  /** Creates an upper bound in the given unit. */
+  public static Goal atMost(String metric, String unit, double bound) {
+    return new Goal(metric, " " + unit, bound, false);
   }
 
-  public boolean isMetBy(Ratios measured) {
+  public boolean isMetBy(Samples measured) {
     return atLeast ? measured.median() >= bound : measured.median() <= bound;
   }
 
-  /** One line: the median, what it is of, the extremes, the goal, and the word for it. */
-  public String verdict(Ratios measured) {
+  /** Formats the median, range, target and result as one line. */
+  public String verdict(Samples measured) {
     return String.format(
         Locale.ROOT,
         "%s; goal %s%s) %s",
-        figureWithoutEnd(what, unit, measured),
+        summaryPrefix(metric, unit, measured),
         atLeast ? "" : "at most ",
-        number(bound),
+        formatNumber(bound),
         isMetBy(measured) ? "ok" : "MISSED");
   }
 
-  /** The same line for a figure without a goal. */
-  public static String figure(String what, String unit, Ratios measured) {
-    return figureWithoutEnd(what, unit, measured) + ")";
+  /** Formats the median and range of a metric that has no goal. */
+  public static String summarize(String metric, String unit, Samples measured) {
+    return summaryPrefix(metric, unit, measured) + ")";
   }
 
-  private static String figureWithoutEnd(String what, String unit, Ratios measured) {
+  private static String summaryPrefix(String metric, String unit, Samples measured) {
     return String.format(
         Locale.ROOT,
         "%s %s%s (min %s, max %s",
-        what,
-        number(measured.median()),
+        metric,
+        formatNumber(measured.median()),
         unit,
-        number(measured.min()),
-        number(measured.max()));
+        formatNumber(measured.min()),
+        formatNumber(measured.max()));
   }
 
-  /** Three digits, since none of these measurements is worth more. */
-  static String number(double value) {
+  /** Rounds to about three digits; the measurements are no more precise than that. */
+  static String formatNumber(double value) {
     int decimals = value >= 100 ? 0 : value >= 10 ? 1 : 2;
     return String.format(Locale.ROOT, "%." + decimals + "f", value);
   }

@@ -10,13 +10,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 
-/** Single DynamoDB requests, for what happens outside the measured time. */
+/** Sends individual DynamoDB requests for setup and verification, outside the measured time. */
 public final class Client {
-  private static final Duration BOUND = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final URI endpoint;
   private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(BOUND).build();
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT).build();
 
   Client(URI endpoint) {
     this.endpoint = endpoint;
@@ -26,9 +26,9 @@ public final class Client {
     return endpoint;
   }
 
-  /** Whether a request is served now. */
-  boolean answers() throws IOException, InterruptedException {
-    // A bare connection first: it costs nothing, and the starting server needs the processors.
+  /** Returns whether a ListTables request succeeds. */
+  boolean isServing() throws IOException, InterruptedException {
+    // Probe with a plain socket first, to leave the CPU to the starting server.
     try (Socket probe = new Socket()) {
       probe.connect(new InetSocketAddress(endpoint.getHost(), endpoint.getPort()));
     } catch (ConnectException e) {
@@ -38,25 +38,25 @@ public final class Client {
   }
 
   /**
-   * Sends one request and returns the body of the answer.
+   * Sends a request and returns the response body.
    *
-   * @throws IOException if the answer is not of status 200
+   * @throws IOException if the status is not 200
    */
   public String call(String operation, String body) throws IOException, InterruptedException {
-    HttpResponse<String> answer = send(operation, body);
-    if (answer.statusCode() != 200) {
+    HttpResponse<String> response = send(operation, body);
+    if (response.statusCode() != 200) {
       throw new IOException(
-          operation + " was answered with " + answer.statusCode() + ": " + answer.body());
+          operation + " failed with HTTP status " + response.statusCode() + ": " + response.body());
     }
-    return answer.body();
+    return response.body();
   }
 
   private HttpResponse<String> send(String operation, String body)
       throws IOException, InterruptedException {
-    // No one checks the signature, but dynalite wants the headers to have the form of one.
+    // No server verifies the signature, but dynalite requires well-formed signature headers.
     HttpRequest request =
         HttpRequest.newBuilder(endpoint)
-            .timeout(BOUND)
+            .timeout(TIMEOUT)
             .header("Content-Type", "application/x-amz-json-1.0")
             .header("X-Amz-Target", "DynamoDB_20120810." + operation)
             .header("X-Amz-Date", "20261201T000000Z")

@@ -3,13 +3,17 @@ package io.stillpoint.bench.server;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The servers that are compared, each as its makers ship it, with a store on disk. */
+/** The servers under comparison, each unmodified and with on-disk storage. */
 public enum ServerKind {
   STILLPOINT("stillpoint") {
     @Override
     List<String> command(Path folder, int port) {
       return List.of(
-          program(), "--data", data(folder).toString(), "--port", Integer.toString(port));
+          launcherScript(),
+          "--data",
+          dataFolder(folder).toString(),
+          "--port",
+          Integer.toString(port));
     }
   },
   DYNALITE("dynalite") {
@@ -41,24 +45,23 @@ public enum ServerKind {
     }
   };
 
-  /** System property: the folder of this project. */
+  /** The project's root directory. */
   private static final Path ROOT =
       Path.of(System.getProperty("stillpoint.root", "")).toAbsolutePath();
 
   private static final Path PEERS = ROOT.resolve("itests/bench/peers/node_modules");
 
-  /** Where ours keeps its data. */
-  public static Path data(Path folder) {
+  /** Returns Stillpoint's data folder within a server's working folder. */
+  public static Path dataFolder(Path folder) {
     return folder.resolve("data");
   }
 
-  /** A jar of our distribution's bundles. */
+  /** Resolves a path against the bundle directory of the built distribution. */
   public static Path bundle(String path) {
     return ROOT.resolve("runtime/launcher/target/stillpoint/bundles").resolve(path);
   }
 
-  /** Our program. */
-  static String program() {
+  static String launcherScript() {
     return ROOT.resolve("bin/stillpoint").toString();
   }
 
@@ -72,6 +75,8 @@ public enum ServerKind {
     return title;
   }
 
-  /** Starts the server as the process itself, not as a child of it. */
+  /**
+   * Returns the command line. It must not fork, because profiling tools attach to its process ID.
+   */
   abstract List<String> command(Path folder, int port);
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.bench.server;
 
+import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -10,63 +11,61 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A running server of one kind; ended when closed, and its folder with it if it is its own. */
+/** Runs a server under test as a child process until closed. */
 public final class ServerProcess implements AutoCloseable {
-  private static final Duration START_BOUND = Duration.ofSeconds(60);
-  private static final Duration STOP_BOUND = Duration.ofSeconds(20);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   private final ServerKind kind;
-  private final Path folder;
+  private final Scratch folder;
   private final boolean ownsFolder;
   private final Process process;
-  private final long begunNanos;
-  private final Thread lastResort;
+  private final long startNanos;
+  private final Thread shutdownHook;
   private final Client client;
-  private long firstAnswerNanos;
+  private long firstResponseNanos;
 
   private ServerProcess(
-      ServerKind kind, Path folder, boolean ownsFolder, String javaOptions, int port)
+      ServerKind kind, Scratch folder, boolean ownsFolder, String javaOptions, int port)
       throws IOException {
     this.kind = kind;
     this.folder = folder;
     this.ownsFolder = ownsFolder;
-    List<String> command = kind.command(folder, port);
+    List<String> command = kind.command(folder.path(), port);
     client = new Client(URI.create("http://127.0.0.1:" + port + "/"));
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("output.log").toFile());
     builder.environment().put("STILLPOINT_JAVA_OPTS", javaOptions);
-    begunNanos = System.nanoTime();
+    startNanos = System.nanoTime();
     process = builder.start();
-    // Ctrl-C ends the benchmark; the server must not outlive it.
-    lastResort = new Thread(process::destroyForcibly);
-    Runtime.getRuntime().addShutdownHook(lastResort);
+    // Kill the server if the user interrupts the benchmark with Ctrl-C.
+    shutdownHook = Threads.create("kill-server", process::destroyForcibly);
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
   }
 
   /**
-   * Starts a server and waits for its first answer.
+   * Starts a server in a temporary folder, which is deleted on close, and waits until it serves.
    *
-   * @param parent where the data folder is made
-   * @throws IOException if it ends, or does not answer within a minute; the message has its output
+   * @throws IOException if the server exits or does not respond within a minute
    */
-  public static ServerProcess start(ServerKind kind, Path parent)
-      throws IOException, InterruptedException {
-    return start(kind, Files.createTempDirectory(parent, kind.title() + "-"), true, "");
+  public static ServerProcess start(ServerKind kind) throws IOException, InterruptedException {
+    return start(kind, Scratch.create(kind.title()), true, "");
   }
 
   /**
-   * Starts ours on a folder that stays, as {@link #start(ServerKind, Path)}.
+   * Starts Stillpoint in a folder that the caller owns, and waits until it serves.
    *
-   * @param javaOptions what the operator would set, such as the size of the heap
+   * @param javaOptions JVM options such as the heap size; may be empty
    */
-  public static ServerProcess startOn(Path folder, String javaOptions)
+  public static ServerProcess startOn(Scratch folder, String javaOptions)
       throws IOException, InterruptedException {
     return start(ServerKind.STILLPOINT, folder, false, javaOptions);
   }
 
   private static ServerProcess start(
-      ServerKind kind, Path folder, boolean ownsFolder, String javaOptions)
+      ServerKind kind, Scratch folder, boolean ownsFolder, String javaOptions)
       throws IOException, InterruptedException {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -74,7 +73,7 @@ public final class ServerProcess implements AutoCloseable {
     }
     ServerProcess server = new ServerProcess(kind, folder, ownsFolder, javaOptions, port);
     try {
-      server.awaitFirstAnswer();
+      server.awaitFirstResponse();
     } catch (IOException | InterruptedException e) {
       server.close();
       throw e;
@@ -82,29 +81,29 @@ public final class ServerProcess implements AutoCloseable {
     return server;
   }
 
-  private void awaitFirstAnswer() throws IOException, InterruptedException {
-    while (!client.answers()) {
-      if (!process.isAlive() || sinceStart().compareTo(START_BOUND) > 0) {
+  private void awaitFirstResponse() throws IOException, InterruptedException {
+    while (!client.isServing()) {
+      if (!process.isAlive() || sinceStart().compareTo(START_TIMEOUT) > 0) {
         throw new IOException(
-            kind.title() + " does not serve; it said: " + Files.readString(output()));
+            kind.title() + " did not start. Its output: " + Files.readString(output()));
       }
-      // Nothing tells of a listening port but a connection to it.
+      // Polling is the only readiness check that works for every kind of server.
       TimeUnit.MILLISECONDS.sleep(5);
     }
-    firstAnswerNanos = System.nanoTime();
+    firstResponseNanos = System.nanoTime();
   }
 
   private Duration sinceStart() {
-    return Duration.ofNanos(System.nanoTime() - begunNanos);
+    return Duration.ofNanos(System.nanoTime() - startNanos);
   }
 
   private Path output() {
     return folder.resolve("output.log");
   }
 
-  /** From the start of its process to its first answer of status 200. */
-  public Duration timeToFirstAnswer() {
-    return Duration.ofNanos(firstAnswerNanos - begunNanos);
+  /** Returns the time from process start to the first successful response. */
+  public Duration timeToFirstResponse() {
+    return Duration.ofNanos(firstResponseNanos - startNanos);
   }
 
   public ServerKind kind() {
@@ -115,12 +114,11 @@ public final class ServerProcess implements AutoCloseable {
     return client;
   }
 
-  /** Talks to it as an operator does; ours only. */
+  /** Returns the operator shell. Only Stillpoint has one. */
   public Shell shell() {
-    return new Shell(ServerKind.data(folder));
+    return new Shell(ServerKind.dataFolder(folder.path()));
   }
 
-  /** The process that serves. */
   public long pid() {
     return process.pid();
   }
@@ -129,16 +127,16 @@ public final class ServerProcess implements AutoCloseable {
   public void close() throws IOException {
     try {
       process.toHandle().destroy();
-      if (!process.waitFor(STOP_BOUND.toSeconds(), TimeUnit.SECONDS)) {
+      if (!process.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly().waitFor();
       }
     } catch (InterruptedException e) {
       process.destroyForcibly();
       Thread.currentThread().interrupt();
     }
-    Runtime.getRuntime().removeShutdownHook(lastResort);
+    Runtime.getRuntime().removeShutdownHook(shutdownHook);
     if (ownsFolder) {
-      Folders.delete(folder);
+      folder.close();
     }
   }
 }

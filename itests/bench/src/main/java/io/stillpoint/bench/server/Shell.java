@@ -1,55 +1,67 @@
 package io.stillpoint.bench.server;
 
+import io.stillpoint.api.storage.Deadline;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** One-shot commands to a running server: bin/stillpoint as an operator calls it. */
+/** Runs shell commands against a Stillpoint server through bin/stillpoint. */
 public final class Shell {
-  private final Path data;
+  private final Path dataFolder;
 
-  Shell(Path data) {
-    this.data = data;
+  Shell(Path dataFolder) {
+    this.dataFolder = dataFolder;
   }
 
-  /** Starts a command; who starts it ends it. Its two outputs are pipes. */
-  public Process start(String... words) throws IOException {
-    List<String> command = new ArrayList<>(List.of(ServerKind.program()));
-    command.addAll(List.of(words));
-    command.addAll(List.of("--data", data.toString()));
+  /** Starts a command with piped output. The caller must terminate the process. */
+  public Process start(String... arguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of(ServerKind.launcherScript()));
+    command.addAll(List.of(arguments));
+    command.addAll(List.of("--data", dataFolder.toString()));
     return new ProcessBuilder(command).start();
   }
 
+  /** Runs a command, discards its progress messages and returns its standard output. */
+  public List<String> run(String... arguments) throws IOException, InterruptedException {
+    return run(line -> {}, arguments);
+  }
+
   /**
-   * Runs a command to its end.
+   * Runs a command and waits for it to exit.
    *
-   * @param progress gets each line of standard error as it comes
-   * @return standard output
-   * @throws IOException if its exit status is not 0
+   * @param progress receives each line of standard error as it arrives
+   * @return the lines of standard output
+   * @throws IOException if the exit status is not 0
    */
-  public List<String> run(Consumer<String> progress, String... words)
+  public List<String> run(Consumer<String> progress, String... arguments)
       throws IOException, InterruptedException {
-    Process process = start(words);
-    List<String> said = new ArrayList<>();
+    Process process = start(arguments);
+    List<String> errorLines = new ArrayList<>();
     try (BufferedReader lines =
         new BufferedReader(
             new InputStreamReader(process.getErrorStream(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        said.add(line);
+        errorLines.add(line);
         progress.accept(line);
       }
-      // Answers of commands fit a pipe's buffer, so they can wait until here.
+      // Standard output fits in the pipe buffer, so reading it last cannot deadlock.
       String out =
           new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
       int status = process.waitFor();
       if (status != 0) {
         throw new IOException(
-            String.join(" ", words) + " ended with " + status + ": " + String.join(" ", said));
+            String.join(" ", arguments)
+                + " exited with status "
+                + status
+                + ": "
+                + String.join(" ", errorLines));
       }
       return out.lines().toList();
     } finally {
@@ -58,14 +70,27 @@ public final class Shell {
   }
 
   /**
-   * Ends every open snapshot, and with it the export that reads it: those outlive their clients.
+   * Closes all snapshots. This cancels their exports, which keep running after their clients exit.
    */
   public void closeSnapshots() throws IOException, InterruptedException {
-    for (String line : run(progress -> {}, "snapshot:list")) {
+    for (String line : run("snapshot:list")) {
       String id = line.strip().split(" ", 2)[0];
       if (id.matches("\\d+")) {
-        List<String> unused = run(progress -> {}, "snapshot:close", id);
+        run("snapshot:close", id);
       }
+    }
+    awaitExports(0);
+  }
+
+  /** Waits up to 30 seconds until exactly the given number of exports hold a snapshot. */
+  public void awaitExports(int count) throws IOException, InterruptedException {
+    Deadline deadline = Deadline.after(Duration.ofSeconds(30));
+    while (run("snapshot:list").stream().filter(line -> line.contains("export to")).count()
+        != count) {
+      if (deadline.hasPassed()) {
+        throw new IOException("The number of exports did not reach " + count + " within 30 s");
+      }
+      TimeUnit.MILLISECONDS.sleep(50);
     }
   }
 }

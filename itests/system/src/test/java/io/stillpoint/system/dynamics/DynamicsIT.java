@@ -131,7 +131,7 @@ class DynamicsIT {
       CountingClient client = new CountingClient(new SdkClient(sdk, loaded));
       try (Workload load =
           Workload.start(
-              LoadPlan.underLoad(Long.MAX_VALUE).withThreads(CONNECTIONS),
+              LoadPlan.standard(Long.MAX_VALUE).withThreads(CONNECTIONS),
               client,
               history,
               process,

@@ -75,7 +75,7 @@ class SwapIT {
 
   private Workload load(CountingClient client, String process, String table) {
     return Workload.start(
-        LoadPlan.underLoad(Long.MAX_VALUE).withThreads(CONNECTIONS),
+        LoadPlan.standard(Long.MAX_VALUE).withThreads(CONNECTIONS),
         client,
         history,
         process,

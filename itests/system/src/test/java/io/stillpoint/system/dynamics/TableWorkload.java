@@ -40,7 +40,7 @@ final class TableWorkload implements AutoCloseable {
     client = new CountingClient(new SdkClient(sdk, table));
     load =
         Workload.start(
-            LoadPlan.underLoad(Long.MAX_VALUE).withThreads(connections),
+            LoadPlan.standard(Long.MAX_VALUE).withThreads(connections),
             client,
             history,
             "load",

@@ -93,7 +93,7 @@ class UpdateIT {
     CountingClient client = new CountingClient(new SdkClient(sdk, table));
     try (Workload load =
         Workload.start(
-            LoadPlan.underLoad(Long.MAX_VALUE).withThreads(CONNECTIONS),
+            LoadPlan.standard(Long.MAX_VALUE).withThreads(CONNECTIONS),
             client,
             history,
             process,

@@ -2,7 +2,7 @@ package io.stillpoint.system.kill;
 
 import io.stillpoint.tck.history.check.TableModel;
 import io.stillpoint.tck.history.check.TableModel.IndexModel;
-import io.stillpoint.tck.history.load.Shape;
+import io.stillpoint.tck.history.load.WorkloadSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ final class OnlineIndex {
   /** Returns the table model extended by the index. */
   static TableModel with(TableModel table, String index) {
     List<IndexModel> indexes = new ArrayList<>(table.indexes());
-    indexes.add(new IndexModel(index, Map.of(Shape.GLOBAL_HASH, "S"), null));
+    indexes.add(new IndexModel(index, Map.of(WorkloadSchema.GLOBAL_HASH, "S"), null));
     return new TableModel(table.name(), table.hash(), table.range(), indexes);
   }
 
@@ -39,14 +39,14 @@ final class OnlineIndex {
             .indexName(index)
             .keySchema(
                 KeySchemaElement.builder()
-                    .attributeName(Shape.GLOBAL_HASH)
+                    .attributeName(WorkloadSchema.GLOBAL_HASH)
                     .keyType(KeyType.HASH)
                     .build())
             .projection(Projection.builder().projectionType(ProjectionType.ALL).build())
             .build();
     AttributeDefinition hash =
         AttributeDefinition.builder()
-            .attributeName(Shape.GLOBAL_HASH)
+            .attributeName(WorkloadSchema.GLOBAL_HASH)
             .attributeType(ScalarAttributeType.S)
             .build();
     update(server, table, hash, GlobalSecondaryIndexUpdate.builder().create(create).build());

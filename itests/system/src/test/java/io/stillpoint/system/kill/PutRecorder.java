@@ -3,7 +3,7 @@ package io.stillpoint.system.kill;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.tck.history.load.Shape;
+import io.stillpoint.tck.history.load.WorkloadSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,11 +44,11 @@ final class PutRecorder {
     int number = numbers.incrementAndGet();
     Map<String, AttributeValue> item =
         Map.of(
-            Shape.HASH,
+            WorkloadSchema.HASH,
             AttributeValue.fromS("p" + number),
-            Shape.RANGE,
+            WorkloadSchema.RANGE,
             AttributeValue.fromS("r"),
-            Shape.VALUE,
+            WorkloadSchema.VALUE,
             AttributeValue.fromS("v" + number),
             "text",
             AttributeValue.fromS(TEXT));
@@ -116,7 +116,7 @@ final class PutRecorder {
         appeared.add("p" + number);
       }
       if (!item.isEmpty()) {
-        assertEquals(AttributeValue.fromS("v" + number), item.get(Shape.VALUE));
+        assertEquals(AttributeValue.fromS("v" + number), item.get(WorkloadSchema.VALUE));
       }
     }
     assertEquals(Set.of(), lost, "acknowledged but missing");
@@ -126,7 +126,10 @@ final class PutRecorder {
   private Map<String, AttributeValue> item(DynamoDbClient reader, int number) {
     Map<String, AttributeValue> key =
         Map.of(
-            Shape.HASH, AttributeValue.fromS("p" + number), Shape.RANGE, AttributeValue.fromS("r"));
+            WorkloadSchema.HASH,
+            AttributeValue.fromS("p" + number),
+            WorkloadSchema.RANGE,
+            AttributeValue.fromS("r"));
     return reader.getItem(g -> g.tableName(table).key(key).consistentRead(true)).item();
   }
 }

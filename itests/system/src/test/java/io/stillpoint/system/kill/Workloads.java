@@ -14,8 +14,8 @@ import io.stillpoint.tck.history.load.Client;
 import io.stillpoint.tck.history.load.LoadPlan;
 import io.stillpoint.tck.history.load.SdkClient;
 import io.stillpoint.tck.history.load.SdkTable;
-import io.stillpoint.tck.history.load.Shape;
 import io.stillpoint.tck.history.load.Workload;
+import io.stillpoint.tck.history.load.WorkloadSchema;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class Workloads {
 
   static Workload start(Client client, TableModel table, History history, long seed) {
     return Workload.start(
-        LoadPlan.underLoad(OPERATIONS).withSeed(seed).withThreads(THREADS),
+        LoadPlan.standard(OPERATIONS).withSeed(seed).withThreads(THREADS),
         client,
         history,
         "kill",
@@ -133,9 +133,9 @@ public final class Workloads {
   private static Image image(int i) {
     return Image.of(
         Map.of(
-            Shape.VALUE, Values.s("fill-" + i),
-            Shape.GLOBAL_HASH, Values.s("g" + i % 20),
-            Shape.LOCAL_RANGE, Values.n(i)));
+            WorkloadSchema.VALUE, Values.s("fill-" + i),
+            WorkloadSchema.GLOBAL_HASH, Values.s("g" + i % 20),
+            WorkloadSchema.LOCAL_RANGE, Values.n(i)));
   }
 
   /** Writes a batch, retrying the items that a busy server leaves unprocessed. */

@@ -3,7 +3,7 @@ package io.stillpoint.tck.history;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 
-/** The condition of a write: it takes effect only where the condition holds of the key's item. */
+/** A condition on the current item that must hold for a write to take effect. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "if")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Condition.Always.class, name = "always"),
@@ -16,13 +16,13 @@ public sealed interface Condition {
   Condition ABSENT = new Absent();
   Condition EXISTS = new Exists();
 
-  /** Whether the condition holds of what the key has now. */
+  /** Evaluates the condition against the current item. */
   boolean holds(Image image);
 
   /**
-   * The item has this attribute with this value.
+   * Creates a condition that requires an attribute to have the given value.
    *
-   * @throws IllegalArgumentException if the value is no {@link Values} text
+   * @throws IllegalArgumentException if the value is not in the {@link Values} encoding
    */
   static Condition equal(String attribute, String value) {
     return new Equal(attribute, value);

@@ -1,15 +1,15 @@
 package io.stillpoint.tck.history;
 
 /**
- * One operation of a history.
+ * One recorded operation with its timing and outcome.
  *
- * @param process the client process, unique in a merged history
- * @param number the operation's number in that process, from 1
- * @param thread the client thread's number
- * @param operation what was asked
- * @param invoked {@link System#nanoTime} just before it was sent
+ * @param process the name of the client process, unique in a merged history
+ * @param number the operation's sequence number in that process, starting at 1
+ * @param thread the ID of the client thread
+ * @param operation the request
+ * @param invoked {@link System#nanoTime} just before the request was sent
  * @param returned {@link System#nanoTime} just after the outcome was known
- * @param outcome what was told
+ * @param outcome the result that the client observed
  */
 public record Entry(
     String process,
@@ -26,7 +26,7 @@ public record Entry(
     }
   }
 
-  /** How the operation is named in findings: {@code process#number}. */
+  /** Returns the name used in findings: {@code process#number}. */
   public String name() {
     return process + "#" + number;
   }

@@ -8,12 +8,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Records what one client process does. Thread-safe, without locks: an operation costs two readings
- * of the clock and one object in a queue. Held in memory until {@link HistoryFile#write}.
+ * Records the operations of one client process in memory. Thread-safe and lock-free, so that
+ * recording barely affects timing. Use {@link HistoryFile#write} to save the result.
  */
 public final class History {
   private final String process;
-  private final AtomicLong numbers = new AtomicLong();
+  private final AtomicLong sequence = new AtomicLong();
   private final ConcurrentLinkedQueue<Call> calls = new ConcurrentLinkedQueue<>();
 
   /**
@@ -25,17 +25,17 @@ public final class History {
     this.process = Objects.requireNonNull(process, "process");
   }
 
-  /** The operation begins: call just before the request is sent. */
+  /** Records the start of an operation. Call this just before sending the request. */
   public Call invoke(Operation operation) {
     Call call =
-        new Call(process, numbers.incrementAndGet(), Thread.currentThread().getId(), operation);
+        new Call(process, sequence.incrementAndGet(), Thread.currentThread().getId(), operation);
     calls.add(call);
     return call;
   }
 
   /**
-   * The operations begun so far, in about the order in which they began. One that has not ended
-   * counts as {@link Outcome.Unknown}.
+   * Returns all operations in approximate invocation order. Operations still in flight have the
+   * outcome {@link Outcome.Unknown}.
    */
   public List<Entry> entries() {
     List<Entry> entries = new ArrayList<>();
@@ -45,7 +45,7 @@ public final class History {
     return entries;
   }
 
-  /** An operation under way. */
+  /** An operation in flight. */
   public static final class Call {
     private record End(long time, Outcome outcome) {}
 
@@ -65,21 +65,21 @@ public final class History {
     }
 
     /**
-     * The operation ends: call as soon as its outcome is known.
+     * Records the outcome. Call this as soon as it is known.
      *
-     * @throws IllegalStateException if it has ended before
+     * @throws IllegalStateException if the operation is already complete
      */
     public void complete(Outcome outcome) {
       long now = System.nanoTime();
       Objects.requireNonNull(outcome, "outcome");
       if (!end.compareAndSet(null, new End(now, outcome))) {
-        throw new IllegalStateException("Operation " + number + " has ended already");
+        throw new IllegalStateException("Operation " + number + " is already complete");
       }
     }
 
     private Entry entry() {
-      End known = end.get();
-      return known == null
+      End completion = end.get();
+      return completion == null
           ? new Entry(
               process,
               number,
@@ -87,8 +87,9 @@ public final class History {
               operation,
               invoked,
               System.nanoTime(),
-              new Outcome.Unknown("had not ended when the history was taken"))
-          : new Entry(process, number, thread, operation, invoked, known.time, known.outcome);
+              new Outcome.Unknown("still in flight when the history was read"))
+          : new Entry(
+              process, number, thread, operation, invoked, completion.time, completion.outcome);
     }
   }
 }

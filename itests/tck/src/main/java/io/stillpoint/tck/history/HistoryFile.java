@@ -18,11 +18,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Histories as files of JSON lines: a header, then one operation a line.
+ * Reads and writes histories as JSON Lines: a header, then one operation per line.
  *
- * <p>Files of several client processes can be merged only if their clocks are one: {@link
- * System#nanoTime} is the machine's monotonic clock on Linux, the same for every process until the
- * next boot. The header holds the boot's id, and {@link #merge} refuses files of different boots.
+ * <p>Histories can be merged only if they share a clock. On Linux, {@link System#nanoTime} is the
+ * same for all processes until the next boot. The header therefore records the boot ID, and {@link
+ * #merge} rejects files from different boots.
  */
 public final class HistoryFile {
   private static final String FORMAT = "stillpoint-history-1";
@@ -40,8 +40,8 @@ public final class HistoryFile {
    * The first line of a file.
    *
    * @param format {@code stillpoint-history-1}
-   * @param clock what the time stamps are of: the boot's id, or a random id where there is none
-   * @param about the run in words, its seed above all
+   * @param clock the boot ID, or a random ID if the system has none
+   * @param about a description of the run, which should include its seed
    */
   public record Header(String format, String clock, String about) {}
 
@@ -60,18 +60,17 @@ public final class HistoryFile {
   /**
    * Reads one history.
    *
-   * @throws IOException if the file cannot be read or is not a history, naming file and line
+   * @throws IOException if the file is unreadable or malformed
    */
   public static List<Entry> read(Path file) throws IOException {
     return merge(List.of(file));
   }
 
   /**
-   * Reads the histories of several processes of one machine into one, ordered by the time of
-   * invocation.
+   * Merges the histories of several processes on one machine in invocation order.
    *
-   * @throws IOException if a file is not a history, two come from different boots or machines, or
-   *     two hold the same process name
+   * @throws IOException if a file is malformed, the files come from different boots or machines, or
+   *     two files use the same process name
    */
   public static List<Entry> merge(List<Path> files) throws IOException {
     List<Entry> all = new ArrayList<>();
@@ -86,9 +85,9 @@ public final class HistoryFile {
         if (clock != null && !clock.equals(header.clock)) {
           throw new IOException(
               file
-                  + " was recorded on another machine or boot than "
+                  + " was recorded on a different machine or boot than "
                   + files.get(0)
-                  + "; their time stamps cannot be compared, so check each file alone");
+                  + "; their timestamps cannot be compared, so check each file separately");
         }
         clock = header.clock;
         int line = 1;
@@ -97,7 +96,7 @@ public final class HistoryFile {
           Path other = processes.putIfAbsent(entry.process(), file);
           if (other != null && !other.equals(file)) {
             throw new IOException(
-                file + " and " + other + " both hold a process named " + entry.process());
+                file + " and " + other + " both contain a process named " + entry.process());
           }
           all.add(entry);
         }
@@ -109,12 +108,12 @@ public final class HistoryFile {
 
   private static <T> T parse(Path file, int line, String text, Class<T> type) throws IOException {
     if (text == null) {
-      throw new IOException(file + " is empty: not a history");
+      throw new IOException(file + " is empty; expected a history header");
     }
     try {
       return Objects.requireNonNull(JSON.readValue(text, type), "null line");
     } catch (JsonProcessingException | NullPointerException e) {
-      throw new IOException(file + ", line " + line + ", is not a history: " + e.getMessage(), e);
+      throw new IOException(file + ", line " + line + ", is malformed: " + e.getMessage(), e);
     }
   }
 
@@ -122,7 +121,7 @@ public final class HistoryFile {
     try {
       return Files.readString(BOOT_ID).strip();
     } catch (IOException e) {
-      // No such file off Linux: a random id, so that such histories are never merged.
+      // Only Linux has a boot ID. Elsewhere, a random ID prevents merging.
       return java.util.UUID.randomUUID().toString();
     }
   }

@@ -8,9 +8,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What one key holds at one moment: no item, or the attributes of an item without its key
- * attributes (the {@link Key} has those). Immutable; the hash is kept, since a search compares
- * images more than anything else.
+ * The state of one key at one instant: either absent, or the item's non-key attributes. Immutable.
+ * The hash code is cached because comparing images dominates the linearizability search.
  */
 public final class Image {
   /** No item. */
@@ -21,8 +20,10 @@ public final class Image {
   private final int hash;
 
   /**
-   * @param exists whether there is an item
-   * @param attributes names to {@link Values} texts; empty where there is no item
+   * Creates an image.
+   *
+   * @param exists whether the item exists
+   * @param attributes values in the {@link Values} encoding, by name; empty for an absent item
    */
   @JsonCreator
   public Image(
@@ -31,40 +32,41 @@ public final class Image {
     this.exists = exists;
     this.attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
     if (!exists && !attributes.isEmpty()) {
-      throw new IllegalArgumentException("No item, yet attributes " + attributes);
+      throw new IllegalArgumentException("An absent item cannot have attributes: " + attributes);
     }
     this.hash = 31 * this.attributes.hashCode() + Boolean.hashCode(exists);
   }
 
-  /** An item with these attributes besides its key. */
+  /** Returns an item with the given non-key attributes. */
   public static Image of(Map<String, String> attributes) {
     return new Image(true, attributes);
   }
 
-  /** An item with one attribute {@code v} besides its key: the shape of most test histories. */
+  /** Returns an item whose only non-key attribute is the string {@code v}. */
   public static Image v(String value) {
     return of(Map.of("v", Values.s(value)));
   }
 
-  /** Whether there is an item. */
   @JsonProperty
   public boolean exists() {
     return exists;
   }
 
-  /** Names to {@link Values} texts. */
+  /** Returns the non-key attributes in the {@link Values} encoding. */
   @JsonProperty
   public Map<String, String> attributes() {
     return attributes;
   }
 
-  /** The value of an attribute, or null. */
+  /** Returns an attribute's value, or null if the item lacks it. */
   public String get(String attribute) {
     return attributes.get(attribute);
   }
 
-  /** This image as seen through an index or a projection. */
-  public Image through(View view) {
+  /**
+   * Returns the part of the item that a view exposes, or {@link #ABSENT} if the view excludes it.
+   */
+  public Image project(View view) {
     if (!exists || !attributes.keySet().containsAll(view.required())) {
       return ABSENT;
     }

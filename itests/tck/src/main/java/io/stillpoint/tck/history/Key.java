@@ -4,11 +4,11 @@ import java.util.Comparator;
 import java.util.Objects;
 
 /**
- * The primary key of one item of one table, as {@link Values} texts.
+ * Identifies an item by table and primary key. Key values use the {@link Values} encoding.
  *
- * @param table the table's name
- * @param hash the hash key's value, such as {@code S:user-7}
- * @param range the range key's value; empty where the table has none
+ * @param table the table name
+ * @param hash the hash key value, such as {@code S:user-7}
+ * @param range the range key value; empty if the table has no range key
  */
 public record Key(String table, String hash, String range) implements Comparable<Key> {
   private static final Comparator<Key> ORDER =

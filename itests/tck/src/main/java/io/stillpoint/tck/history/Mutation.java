@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What a write does to its key. */
+/** The change that a write makes to an item. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "do")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Mutation.Put.class, name = "put"),
@@ -15,14 +15,14 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(value = Mutation.Check.class, name = "check")
 })
 public sealed interface Mutation {
-  /** What the key holds afterwards. */
+  /** Returns the item's state after this mutation. */
   Image apply(Image before);
 
   /** Replaces the item. */
   record Put(Image image) implements Mutation {
     public Put {
       if (!image.exists()) {
-        throw new IllegalArgumentException("A put writes an item; use Delete to remove one");
+        throw new IllegalArgumentException("Cannot put an absent item; use Delete instead");
       }
     }
 
@@ -37,7 +37,7 @@ public sealed interface Mutation {
     }
   }
 
-  /** Removes the item; no error where there is none. */
+  /** Removes the item if it exists. */
   record Delete() implements Mutation {
     @Override
     public Image apply(Image before) {
@@ -51,13 +51,13 @@ public sealed interface Mutation {
   }
 
   /**
-   * UpdateItem: creates the item where there is none, unless all it does is REMOVE: then there is
-   * still none afterwards. The DynamoDB API reference does not say so; the server under test does
-   * so, and the tests of ScyllaDB Alternator record the same of the service.
+   * Models UpdateItem, which creates a missing item unless the update has only REMOVE actions. The
+   * DynamoDB API reference omits that exception; Stillpoint implements it, and ScyllaDB
+   * Alternator's tests record the same behavior for DynamoDB.
    *
-   * @param set attributes to give a value
-   * @param add attributes to add a number to; a missing one counts as 0
-   * @param remove attributes to remove
+   * @param set the attributes to assign
+   * @param add the increments for numeric attributes; a missing attribute counts as 0
+   * @param remove the attributes to remove
    */
   record Update(Map<String, String> set, Map<String, Long> add, Set<String> remove)
       implements Mutation {
@@ -101,7 +101,7 @@ public sealed interface Mutation {
     }
   }
 
-  /** Changes nothing: the ConditionCheck of a transaction. */
+  /** Models a transaction's ConditionCheck, which leaves the item unchanged. */
   record Check() implements Mutation {
     @Override
     public Image apply(Image before) {

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** One request, as far as a history needs to know it. Immutable. */
+/** The parts of a request that matter for checking a history. Immutable. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "op")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Operation.Write.class, name = "write"),
@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 })
 public sealed interface Operation {
 
-  /** What a write asks to be told: {@code ReturnValues} of the DynamoDB API. */
+  /** The {@code ReturnValues} parameter of a write. */
   enum Returns {
     NONE,
     ALL_OLD,
@@ -22,8 +22,8 @@ public sealed interface Operation {
   }
 
   /**
-   * PutItem, DeleteItem, UpdateItem, or one request of a BatchWriteItem (each of those takes effect
-   * on its own, so each is an operation of its own).
+   * A PutItem, DeleteItem or UpdateItem request, or one element of a BatchWriteItem request. Batch
+   * elements are separate operations because they take effect independently.
    */
   record Write(Key key, Mutation mutation, Condition condition, Returns returns)
       implements Operation {
@@ -35,7 +35,7 @@ public sealed interface Operation {
       return new Write(key, new Mutation.Delete(), Condition.ALWAYS, Returns.NONE);
     }
 
-    /** {@code ADD attribute delta} that returns the item as it is afterwards. */
+    /** Creates an {@code ADD attribute delta} update that returns the new item. */
     public static Write add(Key key, String attribute, long delta) {
       return new Write(
           key, Mutation.Update.add(attribute, delta), Condition.ALWAYS, Returns.ALL_NEW);
@@ -55,12 +55,12 @@ public sealed interface Operation {
     }
   }
 
-  /** TransactWriteItems over distinct keys: all of it takes effect at one instant, or none. */
+  /** A TransactWriteItems request, which writes distinct keys atomically. */
   record Transaction(List<Write> writes) implements Operation {
     public Transaction {
       writes = List.copyOf(writes);
       if (writes.stream().map(Write::key).distinct().count() != writes.size()) {
-        throw new IllegalArgumentException("A transaction names a key once");
+        throw new IllegalArgumentException("A transaction must not contain the same key twice");
       }
     }
 
@@ -72,25 +72,25 @@ public sealed interface Operation {
     }
   }
 
-  /** How a read was made, which decides what it promises. */
+  /** The kind of read request, which determines its consistency guarantee. */
   enum Source {
     GET,
     BATCH_GET,
     QUERY,
     SCAN,
-    /** TransactGetItems: all keys at one instant. Every other source reads each key on its own. */
+    /** TransactGetItems, the only kind that reads all of its keys at one instant. */
     TRANSACT_GET,
-    /** The dump at the end, with no client at work. */
+    /** The final dump, taken after all clients have stopped. */
     FINAL
   }
 
   /**
-   * A read of some keys.
+   * A read of one or more keys.
    *
-   * @param source the request
-   * @param keys the keys whose contents the answer tells, absent ones included
-   * @param consistent strongly consistent; otherwise the answer may be old
-   * @param view the part of each item that is seen
+   * @param source the kind of request
+   * @param keys the keys that the response covers, including absent ones
+   * @param consistent true for a strongly consistent read
+   * @param view the part of each item that the read returns
    */
   record Read(Source source, List<Key> keys, boolean consistent, View view) implements Operation {
     public Read {

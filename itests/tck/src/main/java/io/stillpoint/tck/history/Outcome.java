@@ -7,21 +7,23 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
-/** What the client was told of an operation, and so what may have happened. Immutable. */
+/**
+ * The result that a client observed, which determines whether the operation took effect. Immutable.
+ */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Outcome.Ok.class, name = "ok"),
-  @JsonSubTypes.Type(value = Outcome.Refused.class, name = "refused"),
+  @JsonSubTypes.Type(value = Outcome.ConditionFailed.class, name = "refused"),
   @JsonSubTypes.Type(value = Outcome.NotApplied.class, name = "not-applied"),
   @JsonSubTypes.Type(value = Outcome.Unknown.class, name = "unknown")
 })
 public sealed interface Outcome {
 
   /**
-   * Acknowledged.
+   * The server acknowledged the operation.
    *
-   * @param images of a read, one for each key, null where the answer says nothing of that key; of a
-   *     write, the old or new item where it asked for one, else empty
+   * @param images for a read, one image per key, with null for an unprocessed key; for a write, the
+   *     old or new item if one was requested, otherwise empty
    */
   record Ok(List<Image> images) implements Outcome {
     public Ok {
@@ -30,36 +32,39 @@ public sealed interface Outcome {
   }
 
   /**
-   * A condition did not hold, so nothing was written.
+   * A condition failed, so nothing was written.
    *
-   * @param parts one for each write of the operation
+   * @param parts one result per write in the operation
    */
-  record Refused(List<Part> parts) implements Outcome {
-    public Refused {
+  record ConditionFailed(List<Part> parts) implements Outcome {
+    public ConditionFailed {
       parts = List.copyOf(parts);
     }
 
-    /** The refusal of a single write; {@code seen} is null where the server did not tell. */
-    public static Refused seeing(Image seen) {
-      return new Refused(List.of(new Part(true, seen)));
+    /** Creates the outcome of a single write; {@code seen} is null if the item was not reported. */
+    public static ConditionFailed withItem(Image seen) {
+      return new ConditionFailed(List.of(new Part(true, seen)));
     }
   }
 
   /**
-   * One write of a refused operation.
+   * The condition result of one write.
    *
-   * @param failed whether this write's condition is one that did not hold
-   * @param seen the item that failed it, where the server told; else null
+   * @param failed whether this write's condition failed
+   * @param seen the item that failed the condition, or null if the server did not report it
    */
   record Part(boolean failed, Image seen) {}
 
-  /** Surely without effect: a 503, or any other refusal that is not about a condition. */
+  /** The operation certainly had no effect, for example after HTTP 503 or throttling. */
   record NotApplied(String why) implements Outcome {}
 
-  /** A 500, a cut connection, a client's time-out: takes effect at any later time, or never. */
+  /**
+   * The operation may take effect at any time after its invocation, or never. This follows HTTP
+   * 500, a lost connection or a client timeout.
+   */
   record Unknown(String why) implements Outcome {}
 
-  /** An acknowledged write that told nothing. */
+  /** An acknowledged write without return values. */
   Outcome DONE = new Ok(List.of());
 
   static Outcome ok(Image... images) {

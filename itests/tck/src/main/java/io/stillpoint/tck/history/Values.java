@@ -4,8 +4,8 @@ import java.math.BigDecimal;
 import java.util.Set;
 
 /**
- * Attribute values as texts: the DynamoDB type, a colon, and the value in one spelling, so that two
- * texts are equal exactly when DynamoDB would call the values equal. Examples: {@code S:blue},
+ * Encodes attribute values as strings: the DynamoDB type, a colon and the value in canonical form.
+ * Two strings are equal exactly when DynamoDB considers the values equal. Examples: {@code S:blue},
  * {@code N:17}, {@code B:AAE=}.
  */
 public final class Values {
@@ -14,26 +14,23 @@ public final class Values {
 
   private Values() {}
 
-  /** A string value. */
+  /** Encodes a string. */
   public static String s(String value) {
     return "S:" + value;
   }
 
-  /** A number value. */
+  /** Encodes an integer. */
   public static String n(long value) {
     return "N:" + value;
   }
 
-  /**
-   * A number value from any spelling of it that {@link BigDecimal} reads; 1e3 and 1000.0 become
-   * 1000.
-   */
-  public static String number(String spelling) {
-    BigDecimal value = new BigDecimal(spelling);
+  /** Encodes a number in {@link BigDecimal} syntax; both 1e3 and 1000.0 become {@code N:1000}. */
+  public static String number(String text) {
+    BigDecimal value = new BigDecimal(text);
     return "N:" + (value.signum() == 0 ? "0" : value.stripTrailingZeros().toPlainString());
   }
 
-  /** The sum of two number values. */
+  /** Adds two encoded numbers. */
   static String sum(String left, String right) {
     if (!isNumber(left) || !isNumber(right)) {
       throw new IllegalArgumentException("ADD needs two numbers, not " + left + " and " + right);
@@ -41,15 +38,14 @@ public final class Values {
     return number(decimal(left).add(decimal(right)).toString());
   }
 
-  /** Whether the value is a number. */
   public static boolean isNumber(String value) {
     return value.startsWith("N:");
   }
 
   /**
-   * The DynamoDB type of a value, such as {@code S}.
+   * Returns the DynamoDB type of an encoded value, such as {@code S}.
    *
-   * @throws IllegalArgumentException if the text begins with no type of DynamoDB's and a colon
+   * @throws IllegalArgumentException if the value has no valid type prefix
    */
   public static String type(String value) {
     int colon = value.indexOf(':');
@@ -60,7 +56,7 @@ public final class Values {
     return value.substring(0, colon);
   }
 
-  /** The value of a number. */
+  /** Decodes a number. */
   public static BigDecimal decimal(String number) {
     return new BigDecimal(number.substring(2));
   }

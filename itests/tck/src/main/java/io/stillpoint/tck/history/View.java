@@ -3,12 +3,11 @@ package io.stillpoint.tck.history;
 import java.util.Set;
 
 /**
- * Which part of an item a read sees.
+ * Describes which items and attributes a read can see.
  *
- * @param index the index that was read; empty for the table itself
- * @param required attributes without which the item is not in that index
- * @param attributes the attributes that are returned (key attributes of the table aside); null for
- *     all
+ * @param index the index name; empty for the base table
+ * @param required the attributes that an item needs in order to appear in the index
+ * @param attributes the projected attributes, excluding the table's key; null for all
  */
 public record View(String index, Set<String> required, Set<String> attributes) {
   /** The whole item, read from the table. */

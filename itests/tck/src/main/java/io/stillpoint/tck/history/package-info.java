@@ -1,7 +1,6 @@
 /**
- * Histories: what clients asked a table server to do, when, and what they were told. {@link
+ * Models histories: client operations with their timing and outcomes. {@link
  * io.stillpoint.tck.history.History} records them and {@link io.stillpoint.tck.history.HistoryFile}
- * keeps them; the sub-packages produce histories under load ({@code load}) and judge them ({@code
- * check}).
+ * saves them. The subpackage {@code load} generates histories, and {@code check} verifies them.
  */
 package io.stillpoint.tck.history;

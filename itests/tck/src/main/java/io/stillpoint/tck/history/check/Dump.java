@@ -17,25 +17,24 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * All of a table and its indexes, read while no client was at work.
+ * The contents of a table and its indexes, read while no client was active.
  *
- * @param table the table's definition
- * @param items every item with all its attributes
- * @param indexes every entry of every index, by the index's name, with the attributes it projects
- * @param begun {@link System#nanoTime} before the first read
- * @param ended {@link System#nanoTime} after the last read
+ * @param table the table definition
+ * @param items every item with all of its attributes
+ * @param indexes the entries of each index, by index name
+ * @param startNanos {@link System#nanoTime} before the first read
+ * @param endNanos {@link System#nanoTime} after the last read
  */
 public record Dump(
     TableModel table,
     List<Map<String, String>> items,
     Map<String, List<Map<String, String>>> indexes,
-    long begun,
-    long ended) {
+    long startNanos,
+    long endNanos) {
 
   /**
-   * The dump as reads of every key that a history names and every key found, one entry a key. Give
-   * them to the checker with the history: then every acknowledged write must be there and nothing
-   * that was removed may be.
+   * Converts the dump to one consistent read per key that occurs in the dump or the history.
+   * Checking these reads with the history detects lost writes and resurrected items.
    */
   public List<Entry> entries(Collection<Entry> history) {
     Map<Key, Image> found = new TreeMap<>();
@@ -56,8 +55,8 @@ public record Dump(
                     entries.size() + 1L,
                     0,
                     new Read(Source.FINAL, List.of(key), true, View.TABLE),
-                    begun,
-                    ended,
+                    startNanos,
+                    endNanos,
                     Outcome.ok(image))));
     return entries;
   }

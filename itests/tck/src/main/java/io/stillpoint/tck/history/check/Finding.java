@@ -9,25 +9,25 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Something that must not be.
+ * A consistency violation, or a part of the history that the checker could not decide.
  *
- * @param kind what kind of thing
- * @param keys the keys concerned
- * @param summary what is wrong, in words
- * @param evidence the operations that show it, in the order in which they began; may be empty
+ * @param kind the category
+ * @param keys the affected keys
+ * @param summary a readable description
+ * @param evidence the operations that demonstrate the problem; may be empty
  */
 public record Finding(Kind kind, List<Key> keys, String summary, List<Entry> evidence) {
-  /** What a finding is about. */
+  /** The category of a finding. */
   public enum Kind {
-    /** No order of the operations explains an answer. */
+    /** No valid order of the operations produces an observed response. */
     NOT_LINEARIZABLE,
-    /** Part of a transaction was seen without the rest. */
-    HALF_TRANSACTION,
-    /** An eventually consistent read returned what no one had written by then. */
+    /** A client observed only part of a transaction. */
+    PARTIAL_TRANSACTION,
+    /** An eventually consistent read returned a value that had not been written yet. */
     NEVER_WRITTEN,
     /** An index does not agree with its table. */
     INDEX,
-    /** The search was given up: the history is neither accepted nor refuted. */
+    /** The search reached a limit before it could accept or reject the history. */
     UNDECIDED
   }
 
@@ -36,7 +36,7 @@ public record Finding(Kind kind, List<Key> keys, String summary, List<Entry> evi
     evidence = List.copyOf(evidence);
   }
 
-  /** The summary and the evidence, with times relative to the first operation shown. */
+  /** Formats the summary and evidence, with times relative to the earliest operation listed. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
@@ -57,22 +57,22 @@ public record Finding(Kind kind, List<Key> keys, String summary, List<Entry> evi
               (entry.returned() - start) / 1e6,
               entry.name(),
               entry.operation(),
-              told(entry.outcome())));
+              describe(entry.outcome())));
     }
     return text.toString();
   }
 
-  private static String told(Outcome outcome) {
+  private static String describe(Outcome outcome) {
     if (outcome instanceof Outcome.Ok ok) {
       return ok.images().isEmpty() ? "ok" : "ok " + ok.images();
     }
-    if (outcome instanceof Outcome.Refused refused) {
-      return refused.parts().stream()
-          .map(p -> p.failed() ? (p.seen() == null ? "failed" : "failed, seeing " + p.seen()) : "-")
+    if (outcome instanceof Outcome.ConditionFailed failure) {
+      return failure.parts().stream()
+          .map(p -> p.failed() ? (p.seen() == null ? "failed" : "failed on item " + p.seen()) : "-")
           .collect(Collectors.joining("; ", "condition did not hold: ", ""));
     }
-    if (outcome instanceof Outcome.NotApplied not) {
-      return "not applied: " + not.why();
+    if (outcome instanceof Outcome.NotApplied notApplied) {
+      return "not applied: " + notApplied.why();
     }
     return "unknown: " + ((Outcome.Unknown) outcome).why();
   }

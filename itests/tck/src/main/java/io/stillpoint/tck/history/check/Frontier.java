@@ -9,60 +9,62 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A set of configurations without those that another one makes needless: of two that differ only in
- * the optional operations they have used up, the one that has more of them left can do all that the
- * other can.
+ * A set of search configurations that discards dominated ones. A configuration dominates another if
+ * they differ only in the optional actions they have used, and it has used a subset of them. It can
+ * then reach every state that the other can.
  */
 final class Frontier {
 
   /**
-   * Where a search may stand.
+   * One possible configuration of the linearizability search.
    *
-   * @param state what each key of the component holds
-   * @param done the operations under way that have taken effect, a bit a slot
-   * @param used the optional operations that have taken effect, a bit each
+   * @param state the image of each key in the group
+   * @param done the in-flight actions that have taken effect, one bit per slot
+   * @param used the optional actions that have taken effect, one bit each
    */
   record Config(List<Image> state, long done, BigInteger used) {}
 
-  private record Spot(List<Image> state, long done) {}
+  private record Position(List<Image> state, long done) {}
 
-  private final Map<Spot, List<BigInteger>> spots = new LinkedHashMap<>();
+  private final Map<Position, List<BigInteger>> usedSets = new LinkedHashMap<>();
   private long comparisons;
 
-  /** Adds a configuration; false if it is needless. */
+  /** Adds a configuration, or returns false if an existing one dominates it. */
   boolean add(Config config) {
-    List<BigInteger> there =
-        spots.computeIfAbsent(new Spot(config.state, config.done), s -> new ArrayList<>(1));
-    comparisons += 1 + there.size();
-    for (BigInteger used : there) {
+    List<BigInteger> existing =
+        usedSets.computeIfAbsent(new Position(config.state, config.done), s -> new ArrayList<>(1));
+    comparisons += 1 + existing.size();
+    for (BigInteger used : existing) {
       if (used.andNot(config.used).signum() == 0) {
         return false;
       }
     }
-    there.removeIf(used -> config.used.andNot(used).signum() == 0);
-    there.add(config.used);
+    existing.removeIf(used -> config.used.andNot(used).signum() == 0);
+    existing.add(config.used);
     return true;
   }
 
-  /** How much work this set has been so far. */
+  /** Returns the number of comparisons made, which counts toward the search's step limit. */
   long comparisons() {
     return comparisons;
   }
 
   boolean isEmpty() {
-    return spots.isEmpty();
+    return usedSets.isEmpty();
   }
 
   List<Config> configs() {
-    List<Config> all = new ArrayList<>(spots.size());
-    spots.forEach((spot, sets) -> sets.forEach(s -> all.add(new Config(spot.state, spot.done, s))));
+    List<Config> all = new ArrayList<>(usedSets.size());
+    usedSets.forEach(
+        (position, sets) ->
+            sets.forEach(s -> all.add(new Config(position.state, position.done, s))));
     return all;
   }
 
-  /** The distinct states. */
+  /** Returns the distinct key states of all configurations. */
   List<List<Image>> states() {
     Map<List<Image>, Boolean> distinct = new HashMap<>();
-    spots.keySet().forEach(spot -> distinct.put(spot.state, true));
+    usedSets.keySet().forEach(position -> distinct.put(position.state, true));
     return List.copyOf(distinct.keySet());
   }
 }

@@ -10,70 +10,67 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Judges histories. Every key is taken to hold no item when the history begins.
+ * Checks a history for linearizability, assuming that the tables start empty.
  *
- * <p>Accepted means: for every key there is one order of its operations, each at an instant between
- * its invocation and its return, that explains every answer (strict linearizability of acknowledged
- * and refused operations; an operation of unknown outcome at some later instant or never). Keys
- * joined by transactions have one common order, unless the report lists them as weakly checked.
- * Eventually consistent reads are only checked to return what somebody had written.
+ * <p>A history is accepted if each key's operations have an order that produces every response,
+ * with each operation taking effect between its invocation and its return. An operation with an
+ * unknown outcome may take effect later, or never. Keys connected by transactions share one order,
+ * unless the report lists them as weakly checked. Eventually consistent reads need only return
+ * values that were written.
  *
  * <p>Immutable and thread-safe; {@link #check} runs on the calling thread.
  */
 public final class HistoryChecker {
   private final long stepLimit;
-  private final int jointKeys;
-  private final Duration explaining;
+  private final int maxGroupKeys;
+  private final Duration explanationBudget;
 
-  /**
-   * A checker with the usual bounds: 20,000,000 steps and 16 keys a joint search, 3 s for
-   * explanations.
-   */
+  /** Creates a checker limited to 20,000,000 steps, 16 keys per group and 3 s for explanations. */
   public HistoryChecker() {
     this(20_000_000, 16, Duration.ofSeconds(3));
   }
 
   /**
-   * @param stepLimit configurations that the search of one key or group may meet and compare before
-   *     it is given up; 20,000,000 take some seconds
-   * @param jointKeys the most keys, joined by transactions, that are searched together
-   * @param explaining the time that reducing contradictions to the operations that matter may take
-   *     in all; what exceeds it is shown by its failing operation alone
+   * Creates a checker with custom limits.
+   *
+   * @param stepLimit the maximum number of configuration comparisons per key group; 20,000,000 take
+   *     a few seconds
+   * @param maxGroupKeys the maximum number of keys that are searched together
+   * @param explanationBudget the total time for minimizing violations; later findings have less
+   *     evidence
    */
-  public HistoryChecker(long stepLimit, int jointKeys, Duration explaining) {
-    this.explaining = explaining;
+  public HistoryChecker(long stepLimit, int maxGroupKeys, Duration explanationBudget) {
+    this.explanationBudget = explanationBudget;
     this.stepLimit = stepLimit;
-    this.jointKeys = jointKeys;
+    this.maxGroupKeys = maxGroupKeys;
   }
 
   /**
-   * Judges a history.
+   * Checks a history.
    *
-   * @param entries the operations in any order; give the {@link Dump#entries final dump} too, so
-   *     that the end is judged
+   * @param entries the operations in any order; include the {@link Dump#entries final dump} to
+   *     check the final state
    */
   public Report check(Collection<Entry> entries) {
     List<Entry> all = new ArrayList<>(entries);
     all.sort(java.util.Comparator.comparingLong(Entry::invoked));
-    List<Finding> findings = new ArrayList<>(EventualReads.check(all));
-    List<List<Key>> weak = new ArrayList<>();
-    Explainer explainer = new Explainer(all, new Minimiser(explaining));
+    List<Finding> findings = new ArrayList<>(EventualReadChecker.check(all));
+    List<List<Key>> weaklyChecked = new ArrayList<>();
+    ViolationExplainer explainer =
+        new ViolationExplainer(all, new ViolationMinimizer(explanationBudget));
     Set<Key> keys = new HashSet<>();
-    for (Component component : Component.of(Atom.of(all))) {
-      keys.addAll(component.keys());
-      if (!jointly(component, explainer, findings)) {
-        weak.add(component.keys());
-        findings.addAll(HalfTransactions.check(component));
-        component.perKey().forEach(key -> note(key, search(key), explainer, findings));
+    for (KeyGroup group : KeyGroup.partition(AtomicAction.of(all))) {
+      keys.addAll(group.keys());
+      if (!checkJointly(group, explainer, findings)) {
+        weaklyChecked.add(group.keys());
+        findings.addAll(PartialTransactionChecker.check(group));
+        group.splitByKey().forEach(key -> addFinding(key, search(key), explainer, findings));
       }
     }
-    return new Report(findings, all.size(), keys.size(), weak);
+    return new Report(findings, all.size(), keys.size(), weaklyChecked);
   }
 
-  /**
-   * Judges a history together with the tables as they were at its end, after the last client had
-   * stopped: histories, final contents and indexes.
-   */
+  /** Checks a history together with the final contents of its tables and indexes. */
   public Report check(Collection<Entry> entries, Collection<Dump> dumps) {
     List<Entry> all = new ArrayList<>(entries);
     List<Finding> findings = new ArrayList<>();
@@ -86,37 +83,41 @@ public final class HistoryChecker {
     return new Report(findings, report.operations(), report.keys(), report.weaklyChecked());
   }
 
-  /** Searches the component as a whole; false if several keys are too much for that. */
-  private boolean jointly(Component component, Explainer explainer, List<Finding> findings) {
-    boolean single = component.keys().size() == 1;
-    if (component.keys().size() > jointKeys) {
+  /** Searches a group as a whole. Returns false if a multi-key group exceeds the limits. */
+  private boolean checkJointly(
+      KeyGroup group, ViolationExplainer explainer, List<Finding> findings) {
+    boolean single = group.keys().size() == 1;
+    if (group.keys().size() > maxGroupKeys) {
       return false;
     }
-    Search.Result result = search(component);
-    if (result instanceof Search.Undecided && !single) {
+    LinearizabilitySearch.Result result = search(group);
+    if (result instanceof LinearizabilitySearch.Undecided && !single) {
       return false;
     }
-    note(component, result, explainer, findings);
+    addFinding(group, result, explainer, findings);
     return true;
   }
 
-  private Search.Result search(Component component) {
-    return new Search(component, stepLimit).run();
+  private LinearizabilitySearch.Result search(KeyGroup group) {
+    return new LinearizabilitySearch(group, stepLimit).run();
   }
 
-  private static void note(
-      Component component, Search.Result result, Explainer explainer, List<Finding> findings) {
-    if (result instanceof Search.Illegal illegal) {
-      findings.add(explainer.explain(component, illegal));
-    } else if (result instanceof Search.Undecided undecided) {
+  private static void addFinding(
+      KeyGroup group,
+      LinearizabilitySearch.Result result,
+      ViolationExplainer explainer,
+      List<Finding> findings) {
+    if (result instanceof LinearizabilitySearch.Violation violation) {
+      findings.add(explainer.explain(group, violation));
+    } else if (result instanceof LinearizabilitySearch.Undecided undecided) {
       findings.add(
           new Finding(
               Finding.Kind.UNDECIDED,
-              component.keys(),
-              "given up: "
-                  + undecided.why()
+              group.keys(),
+              "search abandoned: "
+                  + undecided.reason()
                   + " over "
-                  + component.atoms().size()
+                  + group.actions().size()
                   + " operations; neither accepted nor refuted. Spread the load over more keys, or"
                   + " give the checker a higher step limit",
               List.of()));

@@ -7,14 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Checks that every index is the function of its table's items that its definition says. */
+/** Checks that each index contains exactly the entries derived from its table's items. */
 public final class IndexChecker {
   private IndexChecker() {}
 
-  /**
-   * Judges a dump: no ghost, none missing, none twice, each with exactly the projected attributes
-   * of the item as it is.
-   */
+  /** Reports extra, missing and duplicate index entries, and entries with incorrect attributes. */
   public static List<Finding> check(Dump dump) {
     List<Finding> findings = new ArrayList<>();
     TableModel table = dump.table();
@@ -48,23 +45,24 @@ public final class IndexChecker {
     for (Map<String, String> entry : entries) {
       Key key = table.keyOf(entry);
       Map<String, String> other = found.put(key, entry);
-      Map<String, String> due = expected.get(key);
+      Map<String, String> expectedEntry = expected.get(key);
       if (other != null) {
         findings.add(finding(key, name + " holds two entries, " + other + " and " + entry));
-      } else if (due == null) {
-        String why =
+      } else if (expectedEntry == null) {
+        String reason =
             items.containsKey(key)
                 ? "whose item " + items.get(key) + " lacks the index's key"
                 : "whose item does not exist";
-        findings.add(finding(key, name + " holds a ghost: " + entry + ", " + why));
-      } else if (!due.equals(entry)) {
-        findings.add(finding(key, name + " holds " + entry + " where the item says " + due));
+        findings.add(finding(key, name + " holds an extra entry: " + entry + ", " + reason));
+      } else if (!expectedEntry.equals(entry)) {
+        findings.add(
+            finding(key, name + " holds " + entry + " but the item projects to " + expectedEntry));
       }
     }
     expected.forEach(
-        (key, due) -> {
+        (key, expectedEntry) -> {
           if (!found.containsKey(key)) {
-            findings.add(finding(key, name + " lacks the entry " + due));
+            findings.add(finding(key, name + " lacks the entry " + expectedEntry));
           }
         });
   }

@@ -13,87 +13,89 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What clients were shown of each key. An optional put that nobody can have been shown explains
- * nothing, and leaving it out keeps the search small after many kills.
+ * Collects the values that clients observed at each key. The search skips puts with an unknown
+ * outcome that no client can have observed, which keeps it small after many server crashes.
  */
 final class Observations {
-  private record Shown(View view, Image image) {}
+  private record Observation(View view, Image image) {}
 
-  private static final class OfKey {
-    final List<Shown> shown = new ArrayList<>();
-    final List<Condition.Equal> equal = new ArrayList<>();
+  private static final class KeyObservations {
+    final List<Observation> observed = new ArrayList<>();
+    final List<Condition.Equal> equalities = new ArrayList<>();
     final Set<String> updated = new HashSet<>();
-    boolean vague;
+    boolean hasIndirectObservation;
   }
 
-  private final Map<Key, OfKey> keys = new HashMap<>();
+  private final Map<Key, KeyObservations> keys = new HashMap<>();
 
-  Observations(List<Atom> atoms) {
-    if (atoms.stream().noneMatch(Atom::optional)) {
+  Observations(List<AtomicAction> actions) {
+    if (actions.stream().noneMatch(AtomicAction::optional)) {
       return;
     }
-    for (Atom atom : atoms) {
-      for (Part part : atom.parts()) {
-        note(keys.computeIfAbsent(part.key(), k -> new OfKey()), part);
+    for (AtomicAction action : actions) {
+      for (KeyAccess part : action.parts()) {
+        addAccess(keys.computeIfAbsent(part.key(), k -> new KeyObservations()), part);
       }
     }
   }
 
-  private static void note(OfKey key, Part part) {
-    if (part.shown() != null) {
-      key.shown.add(new Shown(part instanceof Part.Seen s ? s.view() : View.TABLE, part.shown()));
+  private static void addAccess(KeyObservations key, KeyAccess part) {
+    if (part.observed() != null) {
+      key.observed.add(
+          new Observation(
+              part instanceof KeyAccess.ItemRead s ? s.view() : View.TABLE, part.observed()));
     }
-    if (part instanceof Part.NotHeld refused) {
-      key.vague |= refused.seen() == null;
-    } else if (part instanceof Part.Written written) {
+    if (part instanceof KeyAccess.FailedCondition failure) {
+      key.hasIndirectObservation |= failure.seen() == null;
+    } else if (part instanceof KeyAccess.AppliedWrite written) {
       if (written.write().mutation() instanceof Mutation.Update update) {
         key.updated.addAll(update.set().keySet());
         key.updated.addAll(update.add().keySet());
         key.updated.addAll(update.remove());
       }
       if (written.write().condition() instanceof Condition.Equal equal) {
-        key.equal.add(equal);
+        key.equalities.add(equal);
       }
-      key.vague |= written.write().condition() instanceof Condition.Exists;
+      key.hasIndirectObservation |= written.write().condition() instanceof Condition.Exists;
     }
   }
 
-  /** Whether the history reads the same with or without this optional atom. */
-  boolean cannotMatter(Atom atom) {
-    return atom.parts().stream().allMatch(this::unseen);
+  /** Returns whether an optional action can be omitted without changing the verdict. */
+  boolean isIrrelevant(AtomicAction action) {
+    return action.parts().stream().allMatch(this::isUnobserved);
   }
 
-  private boolean unseen(Part part) {
-    OfKey key = keys.get(part.key());
-    if (key.vague
-        || !(part instanceof Part.Written written)
+  private boolean isUnobserved(KeyAccess part) {
+    KeyObservations key = keys.get(part.key());
+    if (key.hasIndirectObservation
+        || !(part instanceof KeyAccess.AppliedWrite written)
         || !(written.write().mutation() instanceof Mutation.Put put)) {
       return false;
     }
-    for (Condition.Equal equal : key.equal) {
+    for (Condition.Equal equal : key.equalities) {
       if (key.updated.contains(equal.attribute()) || equal.holds(put.image())) {
         return false;
       }
     }
-    for (Shown shown : key.shown) {
-      if (mayStemFrom(put.image(), shown, key.updated)) {
+    for (Observation observed : key.observed) {
+      if (mayDeriveFrom(put.image(), observed, key.updated)) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean mayStemFrom(Image put, Shown shown, Set<String> updated) {
-    for (String required : shown.view.required()) {
+  private static boolean mayDeriveFrom(Image put, Observation observed, Set<String> updated) {
+    for (String required : observed.view.required()) {
       if (updated.contains(required)) {
         return true;
       }
     }
-    Image would = put.through(shown.view);
-    if (would.exists() != shown.image.exists()) {
+    Image projected = put.project(observed.view);
+    if (projected.exists() != observed.image.exists()) {
       return false;
     }
-    return without(would, updated).equals(without(shown.image, updated));
+    return without(projected, updated).equals(without(observed.image, updated));
   }
 
   private static Map<String, String> without(Image image, Set<String> names) {

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The verdict on a history.
+ * The result of checking a history.
  *
- * @param findings what is wrong; empty if the history is accepted
- * @param operations how many operations were looked at
- * @param keys how many keys
- * @param weaklyChecked groups of keys joined by transactions that were too large for the joint
- *     search: each key was searched alone and their transactions only by the weaker rule
+ * @param findings the problems found; empty if the history is accepted
+ * @param operations the number of operations checked
+ * @param keys the number of keys checked
+ * @param weaklyChecked key groups too large for a joint search; their keys were searched
+ *     separately, and transaction atomicity was only partly checked
  */
 public record Report(
     List<Finding> findings, int operations, int keys, List<List<Key>> weaklyChecked) {
@@ -20,15 +20,15 @@ public record Report(
     weaklyChecked = List.copyOf(weaklyChecked);
   }
 
-  /** Whether nothing is wrong and nothing was left undecided. */
+  /** Returns true if there are no violations and no undecided keys. */
   public boolean accepted() {
     return findings.isEmpty();
   }
 
   /**
-   * Fails a test unless the history is accepted.
+   * Asserts that the history is accepted.
    *
-   * @throws AssertionError with every finding in words
+   * @throws AssertionError listing all findings otherwise
    */
   public void assertAccepted() {
     if (!accepted()) {
@@ -40,9 +40,7 @@ public record Report(
   public String toString() {
     String scope = operations + " operations on " + keys + " keys";
     String weak =
-        weaklyChecked.isEmpty()
-            ? ""
-            : "; " + weaklyChecked.size() + " groups of keys by the weaker rule for transactions";
+        weaklyChecked.isEmpty() ? "" : "; " + weaklyChecked.size() + " key groups weakly checked";
     return accepted()
         ? scope + ": accepted" + weak
         : findings.stream()

@@ -11,42 +11,42 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a table's definition says, as far as the checker needs it.
+ * The parts of a table definition that the checker needs.
  *
- * @param name the table's name
+ * @param name the table name
  * @param hash the hash key attribute
- * @param range the range key attribute; empty where there is none
- * @param indexes its secondary indexes
+ * @param range the range key attribute; empty if there is none
+ * @param indexes the secondary indexes
  */
 public record TableModel(String name, String hash, String range, List<IndexModel> indexes) {
 
   /**
    * A secondary index.
    *
-   * @param name the index's name
-   * @param keys its key attributes with their DynamoDB types, such as {@code {g=S}}
-   * @param projected the further attributes it projects; null for all
+   * @param name the index name
+   * @param keys the key attributes and their DynamoDB types, such as {@code {g=S}}
+   * @param projected the projected non-key attributes; null for all
    */
   public record IndexModel(String name, Map<String, String> keys, Set<String> projected) {}
 
-  /** The attributes of the table's key. */
+  /** Returns the names of the primary key attributes. */
   public Set<String> keyAttributes() {
     return range.isEmpty() ? Set.of(hash) : Set.of(hash, range);
   }
 
-  /** The key of an item given with all its attributes. */
+  /** Extracts an item's primary key. */
   public Key keyOf(Map<String, String> item) {
     return new Key(name, item.get(hash), range.isEmpty() ? "" : item.get(range));
   }
 
-  /** An item given with all its attributes, without its key. */
+  /** Extracts an item's non-key attributes. */
   public Image imageOf(Map<String, String> item) {
     Map<String, String> rest = new TreeMap<>(item);
     rest.keySet().removeAll(keyAttributes());
     return Image.of(rest);
   }
 
-  /** The entry that an item must have in an index, if it must have one. */
+  /** Returns an item's expected index entry, or empty if the item does not belong in the index. */
   public Optional<Map<String, String>> entryOf(IndexModel index, Map<String, String> item) {
     for (Map.Entry<String, String> key : index.keys().entrySet()) {
       String value = item.get(key.getKey());

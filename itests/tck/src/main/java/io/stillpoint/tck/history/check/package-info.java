@@ -1,5 +1,5 @@
 /**
- * Judges a history: {@link io.stillpoint.tck.history.check.HistoryChecker} says whether some order
- * of the operations explains every answer, and whether tables and indexes ended as they must.
+ * Checks histories for linearizability and index consistency. The entry point is {@link
+ * io.stillpoint.tck.history.check.HistoryChecker}.
  */
 package io.stillpoint.tck.history.check;

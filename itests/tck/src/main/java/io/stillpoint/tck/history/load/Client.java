@@ -6,20 +6,21 @@ import io.stillpoint.tck.history.Outcome;
 import java.util.List;
 
 /**
- * Sends operations to a server, once each: no retries, or the history would not know how often a
- * write was sent. Thread-safe. Failures of the server or the connection are outcomes; an exception
- * means that the test itself is wrong (a validation error, a missing table) and ends the load.
+ * Sends operations to a server. Implementations must be thread-safe and must not retry, because the
+ * history records one attempt per operation.
+ *
+ * <p>Server and connection failures are returned as outcomes. An exception indicates a mistake in
+ * the test, such as a validation error or a missing table, and stops the workload.
  */
 public interface Client extends AutoCloseable {
 
   /**
-   * One request: PutItem, UpdateItem, DeleteItem, TransactWriteItems, GetItem, BatchGetItem,
-   * TransactGetItems or Query, as the operation says. The keys of a query share table and hash key;
-   * they are all the keys that the load uses there, so a key that the answer lacks is absent.
+   * Sends one request. The keys of a query must be all keys that the workload uses in one
+   * partition; a key missing from the response is recorded as absent.
    */
   Outcome execute(Operation operation);
 
-  /** One BatchWriteItem of unconditional puts and deletes, with an outcome for each. */
+  /** Sends unconditional puts and deletes as one BatchWriteItem and returns an outcome for each. */
   List<Outcome> batchWrite(List<Write> writes);
 
   @Override

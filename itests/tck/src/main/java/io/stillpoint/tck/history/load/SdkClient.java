@@ -30,11 +30,12 @@ import software.amazon.awssdk.services.dynamodb.model.QueryResponse;
 import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 
 /**
- * Sends a load through the AWS SDK for Java 2 over HTTP. What the answers mean: 503, throttling, a
- * transaction conflict and a connection that never came about are {@link Outcome.NotApplied}; 500,
- * a cut connection and a time-out are {@link Outcome.Unknown}; a failed condition is {@link
- * Outcome.Refused} with the item, which every conditional write asks for. Any other error is the
- * test's fault and is thrown. Thread-safe.
+ * Sends operations through the AWS SDK for Java 2. Thread-safe.
+ *
+ * <p>HTTP 503, throttling, transaction conflicts and failures to connect map to {@link
+ * Outcome.NotApplied}. HTTP 500, lost connections and timeouts map to {@link Outcome.Unknown}. A
+ * failed condition maps to {@link Outcome.ConditionFailed} and includes the item. Other errors
+ * indicate a mistake in the test and are thrown.
  */
 public final class SdkClient implements Client {
   private final DynamoDbClient sdk;
@@ -42,8 +43,9 @@ public final class SdkClient implements Client {
   private final SdkWrites writes;
 
   /**
-   * @param sdk without retries: {@link #connect} makes one; closed by {@link #close}
-   * @param table the table that the operations name
+   * Creates a client for one table.
+   *
+   * @param sdk an SDK client without retries, as from {@link #connect}; closed by {@link #close}
    */
   public SdkClient(DynamoDbClient sdk, TableModel table) {
     this.sdk = sdk;
@@ -51,11 +53,7 @@ public final class SdkClient implements Client {
     this.writes = new SdkWrites(sdk, table);
   }
 
-  /**
-   * An SDK client for a server: no retries, each call cut off after {@code timeout}, up to {@code
-   * connections} at once. The credentials are placeholders, as a server without configured keys
-   * accepts any.
-   */
+  /** Creates an SDK client with no retries, a per-call timeout and placeholder credentials. */
   public static DynamoDbClient connect(URI endpoint, Duration timeout, int connections) {
     return DynamoDbClient.builder()
         .endpointOverride(endpoint)
@@ -76,10 +74,10 @@ public final class SdkClient implements Client {
   public Outcome execute(Operation operation) {
     try {
       if (operation instanceof Write write) {
-        return writes.one(write);
+        return writes.execute(write);
       }
       if (operation instanceof Transaction transaction) {
-        return writes.transaction(transaction);
+        return writes.executeTransaction(transaction);
       }
       Read read = (Read) operation;
       return switch (read.source()) {
@@ -99,12 +97,12 @@ public final class SdkClient implements Client {
   public List<Outcome> batchWrite(List<Write> batch) {
     List<WriteRequest> requests = batch.stream().map(this::request).toList();
     try {
-      List<WriteRequest> left =
+      List<WriteRequest> unprocessed =
           sdk.batchWriteItem(r -> r.requestItems(Map.of(table.name(), requests)))
               .unprocessedItems()
               .getOrDefault(table.name(), List.of());
       return requests.stream()
-          .map(r -> left.contains(r) ? new Outcome.NotApplied("unprocessed") : Outcome.DONE)
+          .map(r -> unprocessed.contains(r) ? new Outcome.NotApplied("unprocessed") : Outcome.DONE)
           .toList();
     } catch (SdkException e) {
       return Collections.nCopies(batch.size(), SdkOutcomes.of(table, e));
@@ -153,17 +151,17 @@ public final class SdkClient implements Client {
 
   private Outcome batchGet(Read read) {
     var keys = read.keys().stream().map(k -> SdkItems.key(table, k)).toList();
-    KeysAndAttributes wanted =
+    KeysAndAttributes request =
         KeysAndAttributes.builder().keys(keys).consistentRead(read.consistent()).build();
-    var response = sdk.batchGetItem(r -> r.requestItems(Map.of(table.name(), wanted)));
+    var response = sdk.batchGetItem(r -> r.requestItems(Map.of(table.name(), request)));
     Map<Key, Image> images = images(response.responses().getOrDefault(table.name(), List.of()));
-    KeysAndAttributes left = response.unprocessedKeys().get(table.name());
-    List<Image> answer = new ArrayList<>();
+    KeysAndAttributes unprocessed = response.unprocessedKeys().get(table.name());
+    List<Image> results = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
-      boolean unanswered = left != null && left.keys().contains(keys.get(i));
-      answer.add(unanswered ? null : images.getOrDefault(read.keys().get(i), Image.ABSENT));
+      boolean skipped = unprocessed != null && unprocessed.keys().contains(keys.get(i));
+      results.add(skipped ? null : images.getOrDefault(read.keys().get(i), Image.ABSENT));
     }
-    return new Outcome.Ok(answer);
+    return new Outcome.Ok(results);
   }
 
   private Outcome query(Read read) {
@@ -175,17 +173,17 @@ public final class SdkClient implements Client {
             .consistentRead(read.consistent())
             .keyConditionExpression("#h = :h")
             .expressionAttributeNames(Map.of("#h", table.hash()))
-            .expressionAttributeValues(Map.of(":h", SdkItems.value(read.keys().get(0).hash())));
+            .expressionAttributeValues(Map.of(":h", SdkItems.decode(read.keys().get(0).hash())));
     Map<Key, Image> images = new HashMap<>();
-    Map<String, AttributeValue> from = null;
+    Map<String, AttributeValue> startKey = null;
     do {
-      QueryResponse page = sdk.query(request.exclusiveStartKey(from).build());
+      QueryResponse page = sdk.query(request.exclusiveStartKey(startKey).build());
       images.putAll(images(page.items()));
-      from = page.hasLastEvaluatedKey() ? page.lastEvaluatedKey() : null;
-    } while (from != null);
+      startKey = page.hasLastEvaluatedKey() ? page.lastEvaluatedKey() : null;
+    } while (startKey != null);
     for (Key key : images.keySet()) {
       if (!read.keys().contains(key)) {
-        throw new IllegalStateException("The query of " + read + " returned " + key);
+        throw new IllegalStateException("The " + read + " returned the unexpected key " + key);
       }
     }
     return new Outcome.Ok(
@@ -195,7 +193,7 @@ public final class SdkClient implements Client {
   private Map<Key, Image> images(List<Map<String, AttributeValue>> items) {
     Map<Key, Image> images = new HashMap<>();
     for (Map<String, AttributeValue> item : items) {
-      Map<String, String> texts = SdkItems.texts(item);
+      Map<String, String> texts = SdkItems.encodeItem(item);
       images.put(table.keyOf(texts), table.imageOf(texts));
     }
     return images;

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** The expressions of one write, with their placeholders. Not thread-safe. */
+/**
+ * Builds the expressions and placeholder maps of one write. Each accessor returns null if the
+ * request must omit that parameter. Not thread-safe.
+ */
 final class SdkExpressions {
   private final Map<String, String> names = new HashMap<>();
   private final Map<String, AttributeValue> values = new HashMap<>();
@@ -21,43 +24,41 @@ final class SdkExpressions {
     this.update = mutation instanceof Mutation.Update u ? update(u) : null;
   }
 
-  /** The condition expression, or null. */
   String condition() {
     return condition;
   }
 
-  /** The update expression, or null. */
   String update() {
     return update;
   }
 
-  /** The names, or null where the request must not have any. */
   Map<String, String> names() {
     return names.isEmpty() ? null : names;
   }
 
-  /** The values, or null where the request must not have any. */
   Map<String, AttributeValue> values() {
     return values.isEmpty() ? null : values;
   }
 
-  private String condition(String hash, Condition of) {
-    if (of instanceof Condition.Absent) {
+  private String condition(String hash, Condition source) {
+    if (source instanceof Condition.Absent) {
       return "attribute_not_exists(" + name(hash) + ")";
-    } else if (of instanceof Condition.Exists) {
+    } else if (source instanceof Condition.Exists) {
       return "attribute_exists(" + name(hash) + ")";
-    } else if (of instanceof Condition.Equal equal) {
+    } else if (source instanceof Condition.Equal equal) {
       return name(equal.attribute()) + " = " + value(equal.value());
     }
     return null;
   }
 
-  private String update(Mutation.Update of) {
+  private String update(Mutation.Update source) {
     List<String> set = new ArrayList<>();
     List<String> add = new ArrayList<>();
-    of.set().forEach((attribute, value) -> set.add(name(attribute) + " = " + value(value)));
-    of.add().forEach((attribute, delta) -> add.add(name(attribute) + " " + value(Values.n(delta))));
-    List<String> remove = of.remove().stream().map(this::name).toList();
+    source.set().forEach((attribute, value) -> set.add(name(attribute) + " = " + value(value)));
+    source
+        .add()
+        .forEach((attribute, delta) -> add.add(name(attribute) + " " + value(Values.n(delta))));
+    List<String> remove = source.remove().stream().map(this::name).toList();
     List<String> clauses = new ArrayList<>();
     clause("SET ", set, clauses);
     clause("ADD ", add, clauses);
@@ -79,7 +80,7 @@ final class SdkExpressions {
 
   private String value(String text) {
     String placeholder = ":v" + values.size();
-    values.put(placeholder, SdkItems.value(text));
+    values.put(placeholder, SdkItems.decode(text));
     return placeholder;
   }
 }

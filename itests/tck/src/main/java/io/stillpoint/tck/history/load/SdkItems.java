@@ -12,11 +12,11 @@ import java.util.stream.Collectors;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** Between the SDK's attribute values and the texts of {@link Values}. */
+/** Converts between SDK attribute values and the {@link Values} encoding. */
 final class SdkItems {
   private SdkItems() {}
 
-  static String text(AttributeValue value) {
+  static String encode(AttributeValue value) {
     return switch (value.type()) {
       case S -> Values.s(value.s());
       case N -> Values.number(value.n());
@@ -26,49 +26,50 @@ final class SdkItems {
       case SS -> "SS:" + value.ss().stream().sorted().toList();
       case NS -> "NS:" + value.ns().stream().map(Values::number).sorted().toList();
       case BS -> "BS:" + value.bs().stream().map(SdkItems::base64).sorted().toList();
-      case L -> "L:" + value.l().stream().map(SdkItems::text).toList();
-      case M -> "M:" + texts(value.m());
+      case L -> "L:" + value.l().stream().map(SdkItems::encode).toList();
+      case M -> "M:" + encodeItem(value.m());
       case UNKNOWN_TO_SDK_VERSION ->
           throw new IllegalArgumentException("The SDK does not know this type: " + value);
     };
   }
 
-  static Map<String, String> texts(Map<String, AttributeValue> item) {
+  static Map<String, String> encodeItem(Map<String, AttributeValue> item) {
     return item.entrySet().stream()
         .collect(
             Collectors.toMap(
-                Map.Entry::getKey, e -> text(e.getValue()), (a, b) -> a, TreeMap::new));
+                Map.Entry::getKey, e -> encode(e.getValue()), (a, b) -> a, TreeMap::new));
   }
 
-  /** Scalars only: the load writes nothing else. */
-  static AttributeValue value(String text) {
+  /** Decodes a string, number or binary value. Workloads write no other types. */
+  static AttributeValue decode(String text) {
     String rest = text.substring(text.indexOf(':') + 1);
     return switch (Values.type(text)) {
       case "S" -> AttributeValue.fromS(rest);
       case "N" -> AttributeValue.fromN(rest);
       case "B" -> AttributeValue.fromB(SdkBytes.fromByteArray(Base64.getDecoder().decode(rest)));
-      default -> throw new IllegalArgumentException("The load writes S, N and B, not " + text);
+      default ->
+          throw new IllegalArgumentException("Only S, N and B values can be written: " + text);
     };
   }
 
   static Map<String, AttributeValue> key(TableModel table, Key key) {
     Map<String, AttributeValue> attributes = new HashMap<>();
-    attributes.put(table.hash(), value(key.hash()));
+    attributes.put(table.hash(), decode(key.hash()));
     if (!table.range().isEmpty()) {
-      attributes.put(table.range(), value(key.range()));
+      attributes.put(table.range(), decode(key.range()));
     }
     return attributes;
   }
 
   static Map<String, AttributeValue> item(TableModel table, Key key, Image image) {
     Map<String, AttributeValue> attributes = key(table, key);
-    image.attributes().forEach((name, value) -> attributes.put(name, value(value)));
+    image.attributes().forEach((name, value) -> attributes.put(name, decode(value)));
     return attributes;
   }
 
-  /** The image of an answer that is empty where there is no item. */
+  /** Converts a returned item to an image. An empty map means that the item is absent. */
   static Image image(TableModel table, Map<String, AttributeValue> item) {
-    return item.isEmpty() ? Image.ABSENT : table.imageOf(texts(item));
+    return item.isEmpty() ? Image.ABSENT : table.imageOf(encodeItem(item));
   }
 
   private static String base64(SdkBytes bytes) {

@@ -13,12 +13,12 @@ import software.amazon.awssdk.services.dynamodb.model.ConditionalCheckFailedExce
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledException;
 
-/** What an SDK exception says about whether the operation took effect. */
+/** Classifies SDK exceptions by whether the operation may have taken effect. */
 final class SdkOutcomes {
-  private static final String CONDITION = "ConditionalCheckFailed";
+  private static final String CONDITION_FAILED = "ConditionalCheckFailed";
 
-  /** Refusals of status 400 that say 'not now', not 'never'. */
-  private static final Set<String> NOT_NOW =
+  /** Error codes of HTTP 400 responses that reject a valid request temporarily. */
+  private static final Set<String> RETRYABLE_CODES =
       Set.of(
           "ProvisionedThroughputExceededException",
           "RequestLimitExceeded",
@@ -28,42 +28,43 @@ final class SdkOutcomes {
   private SdkOutcomes() {}
 
   /**
-   * @throws SdkException the same, where it tells of a mistake in the test, such as a validation
-   *     error
+   * Converts an exception to an outcome.
+   *
+   * @throws SdkException the given exception, if it indicates a mistake in the test
    */
   static Outcome of(TableModel table, SdkException e) {
-    if (e instanceof ConditionalCheckFailedException refused) {
-      return Outcome.Refused.seeing(SdkItems.image(table, refused.item()));
+    if (e instanceof ConditionalCheckFailedException failure) {
+      return Outcome.ConditionFailed.withItem(SdkItems.image(table, failure.item()));
     }
-    if (e instanceof TransactionCanceledException cancelled) {
-      return cancelled(table, cancelled);
+    if (e instanceof TransactionCanceledException canceled) {
+      return fromCancellation(table, canceled);
     }
     if (e instanceof DynamoDbException service) {
-      return answered(service);
+      return fromErrorResponse(service);
     }
-    if (e instanceof SdkClientException && neverSent(e)) {
+    if (e instanceof SdkClientException && isConnectFailure(e)) {
       return new Outcome.NotApplied("not sent: " + e.getMessage());
     }
     return new Outcome.Unknown(e.getClass().getSimpleName() + ": " + e.getMessage());
   }
 
-  private static Outcome cancelled(TableModel table, TransactionCanceledException e) {
+  private static Outcome fromCancellation(TableModel table, TransactionCanceledException e) {
     List<CancellationReason> reasons = e.cancellationReasons();
-    if (reasons.stream().noneMatch(r -> CONDITION.equals(r.code()))) {
+    if (reasons.stream().noneMatch(r -> CONDITION_FAILED.equals(r.code()))) {
       return new Outcome.NotApplied(
-          "cancelled: " + reasons.stream().map(CancellationReason::code).toList());
+          "canceled: " + reasons.stream().map(CancellationReason::code).toList());
     }
     List<Outcome.Part> parts = new ArrayList<>();
     for (CancellationReason reason : reasons) {
-      boolean failed = CONDITION.equals(reason.code());
+      boolean failed = CONDITION_FAILED.equals(reason.code());
       parts.add(new Outcome.Part(failed, failed ? SdkItems.image(table, reason.item()) : null));
     }
-    return new Outcome.Refused(parts);
+    return new Outcome.ConditionFailed(parts);
   }
 
-  private static Outcome answered(DynamoDbException e) {
+  private static Outcome fromErrorResponse(DynamoDbException e) {
     String code = e.awsErrorDetails() == null ? "" : e.awsErrorDetails().errorCode();
-    if (e.statusCode() == 503 || NOT_NOW.contains(code)) {
+    if (e.statusCode() == 503 || RETRYABLE_CODES.contains(code)) {
       return new Outcome.NotApplied(e.statusCode() + " " + code + ": " + message(e));
     }
     if (e.statusCode() >= 500) {
@@ -76,10 +77,10 @@ final class SdkOutcomes {
     return e.awsErrorDetails() == null ? "" : e.awsErrorDetails().errorMessage();
   }
 
-  /** No connection came about, so nothing was sent. */
-  private static boolean neverSent(Throwable e) {
+  /** Returns whether connecting failed, in which case the request was never sent. */
+  private static boolean isConnectFailure(Throwable e) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-      // ConnectTimeoutException of the HTTP client is no ConnectException; its name is stable.
+      // The HTTP client's ConnectTimeoutException does not extend ConnectException.
       if (cause instanceof ConnectException
           || cause.getClass().getSimpleName().equals("ConnectTimeoutException")) {
         return true;

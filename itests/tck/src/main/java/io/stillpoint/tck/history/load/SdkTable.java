@@ -22,70 +22,66 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.ScanRequest;
 import software.amazon.awssdk.services.dynamodb.model.ScanResponse;
 
-/** Makes the load's table and reads all of it at the end. */
+/** Creates the workload's table and dumps its final contents. */
 public final class SdkTable {
   private SdkTable() {}
 
-  /**
-   * Creates a table of {@link Shape} and waits until it is ACTIVE.
-   *
-   * @param most how long to wait
-   */
-  public static TableModel create(DynamoDbClient sdk, String name, Duration most) {
+  /** Creates a table with the {@link WorkloadSchema} and waits until it is ACTIVE. */
+  public static TableModel create(DynamoDbClient sdk, String name, Duration timeout) {
     sdk.createTable(
         r ->
             r.tableName(name)
                 .billingMode(BillingMode.PAY_PER_REQUEST)
                 .attributeDefinitions(
-                    attribute(Shape.HASH, ScalarAttributeType.S),
-                    attribute(Shape.RANGE, ScalarAttributeType.S),
-                    attribute(Shape.VALUE, ScalarAttributeType.S),
-                    attribute(Shape.GLOBAL_HASH, ScalarAttributeType.S),
-                    attribute(Shape.LOCAL_RANGE, ScalarAttributeType.N))
-                .keySchema(keys(Shape.HASH, Shape.RANGE))
+                    attribute(WorkloadSchema.HASH, ScalarAttributeType.S),
+                    attribute(WorkloadSchema.RANGE, ScalarAttributeType.S),
+                    attribute(WorkloadSchema.VALUE, ScalarAttributeType.S),
+                    attribute(WorkloadSchema.GLOBAL_HASH, ScalarAttributeType.S),
+                    attribute(WorkloadSchema.LOCAL_RANGE, ScalarAttributeType.N))
+                .keySchema(keys(WorkloadSchema.HASH, WorkloadSchema.RANGE))
                 .globalSecondaryIndexes(
                     GlobalSecondaryIndex.builder()
-                        .indexName(Shape.GLOBAL_INDEX)
-                        .keySchema(keys(Shape.GLOBAL_HASH, Shape.VALUE))
+                        .indexName(WorkloadSchema.GLOBAL_INDEX)
+                        .keySchema(keys(WorkloadSchema.GLOBAL_HASH, WorkloadSchema.VALUE))
                         .projection(p -> p.projectionType(ProjectionType.ALL))
                         .build())
                 .localSecondaryIndexes(
                     LocalSecondaryIndex.builder()
-                        .indexName(Shape.LOCAL_INDEX)
-                        .keySchema(keys(Shape.HASH, Shape.LOCAL_RANGE))
+                        .indexName(WorkloadSchema.LOCAL_INDEX)
+                        .keySchema(keys(WorkloadSchema.HASH, WorkloadSchema.LOCAL_RANGE))
                         .projection(
                             p ->
                                 p.projectionType(ProjectionType.INCLUDE)
-                                    .nonKeyAttributes(Shape.VALUE))
+                                    .nonKeyAttributes(WorkloadSchema.VALUE))
                         .build()));
-    Duration pause = Duration.ofMillis(50);
+    Duration pollInterval = Duration.ofMillis(50);
     try (var waiter =
         software.amazon.awssdk.services.dynamodb.waiters.DynamoDbWaiter.builder()
             .client(sdk)
             .overrideConfiguration(
                 c ->
-                    c.waitTimeout(most)
-                        .maxAttempts((int) Math.max(1, most.dividedBy(pause)))
-                        .backoffStrategyV2(BackoffStrategy.fixedDelayWithoutJitter(pause)))
+                    c.waitTimeout(timeout)
+                        .maxAttempts((int) Math.max(1, timeout.dividedBy(pollInterval)))
+                        .backoffStrategyV2(BackoffStrategy.fixedDelayWithoutJitter(pollInterval)))
             .build()) {
       waiter.waitUntilTableExists(r -> r.tableName(name));
     }
-    return Shape.model(name);
+    return WorkloadSchema.model(name);
   }
 
   /**
-   * Reads the table and every index to the end. Call it when no client is at work; where global
-   * indexes lag behind their table, after they have caught up.
+   * Scans the table and all of its indexes. Call this only when no client is active and the global
+   * indexes have caught up.
    */
   public static Dump dump(DynamoDbClient sdk, TableModel table) {
-    long begun = System.nanoTime();
+    long start = System.nanoTime();
     List<Map<String, String>> items = scan(sdk, table, "", true);
     Map<String, List<Map<String, String>>> indexes = new HashMap<>();
     for (IndexModel index : table.indexes()) {
       // A consistent read of a global index is a validation error.
       indexes.put(index.name(), scan(sdk, table, index.name(), false));
     }
-    return new Dump(table, items, indexes, begun, System.nanoTime());
+    return new Dump(table, items, indexes, start, System.nanoTime());
   }
 
   private static List<Map<String, String>> scan(
@@ -96,12 +92,12 @@ public final class SdkTable {
             .indexName(index.isEmpty() ? null : index)
             .consistentRead(consistent);
     List<Map<String, String>> items = new ArrayList<>();
-    Map<String, AttributeValue> from = null;
+    Map<String, AttributeValue> startKey = null;
     do {
-      ScanResponse page = sdk.scan(request.exclusiveStartKey(from).build());
-      page.items().forEach(item -> items.add(SdkItems.texts(item)));
-      from = page.hasLastEvaluatedKey() ? page.lastEvaluatedKey() : null;
-    } while (from != null);
+      ScanResponse page = sdk.scan(request.exclusiveStartKey(startKey).build());
+      page.items().forEach(item -> items.add(SdkItems.encodeItem(item)));
+      startKey = page.hasLastEvaluatedKey() ? page.lastEvaluatedKey() : null;
+    } while (startKey != null);
     return items;
   }
 

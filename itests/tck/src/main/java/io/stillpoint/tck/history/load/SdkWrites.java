@@ -15,7 +15,7 @@ import software.amazon.awssdk.services.dynamodb.model.ReturnValue;
 import software.amazon.awssdk.services.dynamodb.model.ReturnValuesOnConditionCheckFailure;
 import software.amazon.awssdk.services.dynamodb.model.TransactWriteItem;
 
-/** The writing requests of {@link SdkClient}. Failures are the SDK's exceptions. */
+/** Sends the write requests of {@link SdkClient}. SDK exceptions propagate to the caller. */
 final class SdkWrites {
   private final DynamoDbClient sdk;
   private final TableModel table;
@@ -25,14 +25,14 @@ final class SdkWrites {
     this.table = table;
   }
 
-  Outcome one(Write write) {
+  Outcome execute(Write write) {
     Map<String, AttributeValue> key = SdkItems.key(table, write.key());
     var expressions = new SdkExpressions(table.hash(), write.mutation(), write.condition());
     var onFailure = onFailure(write.condition());
     ReturnValue returns = ReturnValue.fromValue(write.returns().name());
-    Map<String, AttributeValue> told;
+    Map<String, AttributeValue> returned;
     if (write.mutation() instanceof Mutation.Put put) {
-      told =
+      returned =
           sdk.putItem(
                   r ->
                       r.tableName(table.name())
@@ -44,7 +44,7 @@ final class SdkWrites {
                           .returnValuesOnConditionCheckFailure(onFailure))
               .attributes();
     } else if (write.mutation() instanceof Mutation.Delete) {
-      told =
+      returned =
           sdk.deleteItem(
                   r ->
                       r.tableName(table.name())
@@ -56,7 +56,7 @@ final class SdkWrites {
                           .returnValuesOnConditionCheckFailure(onFailure))
               .attributes();
     } else if (write.mutation() instanceof Mutation.Update) {
-      told =
+      returned =
           sdk.updateItem(
                   r ->
                       r.tableName(table.name())
@@ -69,23 +69,23 @@ final class SdkWrites {
                           .returnValuesOnConditionCheckFailure(onFailure))
               .attributes();
     } else {
-      throw new IllegalArgumentException("A check is part of a transaction: " + write);
+      throw new IllegalArgumentException("A condition check requires a transaction: " + write);
     }
-    return write.returns() == Returns.NONE ? Outcome.DONE : Outcome.ok(image(write, told));
+    return write.returns() == Returns.NONE ? Outcome.DONE : Outcome.ok(image(write, returned));
   }
 
-  Outcome transaction(Transaction transaction) {
+  Outcome executeTransaction(Transaction transaction) {
     var items = transaction.writes().stream().map(this::item).toList();
     sdk.transactWriteItems(r -> r.transactItems(items));
     return Outcome.DONE;
   }
 
-  private Image image(Write write, Map<String, AttributeValue> told) {
-    boolean makesItem = write.mutation().apply(Image.ABSENT).exists();
-    if (told.isEmpty() && write.returns() == Returns.ALL_NEW && makesItem) {
+  private Image image(Write write, Map<String, AttributeValue> returned) {
+    boolean createsItem = write.mutation().apply(Image.ABSENT).exists();
+    if (returned.isEmpty() && write.returns() == Returns.ALL_NEW && createsItem) {
       throw new IllegalStateException("ALL_NEW returned nothing: " + write);
     }
-    return SdkItems.image(table, told);
+    return SdkItems.image(table, returned);
   }
 
   private TransactWriteItem item(Write write) {

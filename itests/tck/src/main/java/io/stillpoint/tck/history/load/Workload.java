@@ -1,5 +1,6 @@
 package io.stillpoint.tck.history.load;
 
+import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.Operation;
 import io.stillpoint.tck.history.Operation.Write;
@@ -16,14 +17,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A load under way. It sends what its plan says, records everything, and ends by itself after the
- * planned number of operations, or when stopped. Its seed is printed when it starts.
+ * Runs a {@link LoadPlan} on background threads and records every operation in a history. It ends
+ * after the planned number of requests or when stopped.
  *
- * <p>Thread-safe. The caller owns the client and closes it after the load has ended.
+ * <p>Thread-safe. The caller owns the client and closes it after the workload has ended.
  */
 public final class Workload implements AutoCloseable {
-  /** So that a server that is away does not use up the planned operations. */
-  private static final long BACK_OFF_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  /** Keeps fast rejections from an unavailable server from using up the planned requests. */
+  private static final long REJECTION_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final LoadPlan plan;
   private final Client client;
@@ -31,9 +32,9 @@ public final class Workload implements AutoCloseable {
   private final AtomicLong started = new AtomicLong();
   private final AtomicBoolean stopped = new AtomicBoolean();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
-  private final Gate gate = new Gate();
+  private final PauseGate gate = new PauseGate();
   private final CountDownLatch ended;
-  private final long begun = System.nanoTime();
+  private final long startNanos = System.nanoTime();
 
   private Workload(LoadPlan plan, Client client, History history) {
     this.plan = plan;
@@ -43,10 +44,10 @@ public final class Workload implements AutoCloseable {
   }
 
   /**
-   * Starts the load.
+   * Prints the seed and starts the workload.
    *
-   * @param process this client process's name, unique among the processes of one run
-   * @param table a table of {@link Shape}, empty
+   * @param process the name of this client process, unique within the run
+   * @param table an empty table with the {@link WorkloadSchema}
    */
   public static Workload start(
       LoadPlan plan, Client client, History history, String process, String table) {
@@ -54,54 +55,51 @@ public final class Workload implements AutoCloseable {
         "Load on " + table + ": -D" + LoadPlan.SEED + "=" + plan.seed() + " replays it; " + plan);
     Workload load = new Workload(plan, client, history);
     for (int i = 0; i < plan.threads(); i++) {
-      Mix mix = new Mix(plan, table, process + "-" + i, i);
-      Thread thread = new Thread(() -> load.run(mix), "load-" + process + "-" + i);
-      thread.setDaemon(true);
-      thread.start();
+      OperationGenerator generator = new OperationGenerator(plan, table, process + "-" + i, i);
+      Threads.start("load-" + process + "-" + i, () -> load.run(generator));
     }
     return load;
   }
 
-  /** How many requests have been started. */
+  /** Returns the number of requests started. */
   public long started() {
     return Math.min(started.get(), plan.operations());
   }
 
   /**
-   * Holds the load at an operation boundary: returns when no operation is under way, and none
-   * begins until {@link #resume}.
+   * Blocks new operations until {@link #resume} and waits for those in flight.
    *
-   * @throws TimeoutException if an operation has not ended by then; the load is not held
+   * @throws TimeoutException if an operation is still in flight; the workload then continues
    */
-  public void pause(Duration most) throws InterruptedException, TimeoutException {
-    gate.close(most);
+  public void pause(Duration timeout) throws InterruptedException, TimeoutException {
+    gate.close(timeout);
   }
 
-  /** Lets the load go on. */
+  /** Resumes a paused workload. */
   public void resume() {
     gate.open();
   }
 
-  /** Starts no further operations. Those under way end on their own: {@link #await}. */
+  /** Prevents further operations. Use {@link #await} to wait for those in flight. */
   public void stop() {
     stopped.set(true);
     gate.open();
   }
 
   /**
-   * Waits for the load's end.
+   * Waits for the workload to end.
    *
-   * @throws TimeoutException if operations are still under way by then
-   * @throws AssertionError if a thread met an error that is no outcome
+   * @throws TimeoutException if threads are still running after the timeout
+   * @throws AssertionError if a client thread threw an exception
    */
-  public void await(Duration most) throws InterruptedException, TimeoutException {
-    if (!ended.await(most.toMillis(), TimeUnit.MILLISECONDS)) {
+  public void await(Duration timeout) throws InterruptedException, TimeoutException {
+    if (!ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new TimeoutException(
           ended.getCount()
               + " of "
               + plan.threads()
-              + " load threads are still at work after "
-              + most
+              + " workload threads are still running after "
+              + timeout
               + ", "
               + started()
               + " of "
@@ -110,35 +108,35 @@ public final class Workload implements AutoCloseable {
     }
     Throwable cause = failure.get();
     if (cause != null) {
-      throw new AssertionError("The load met an error that is no outcome: " + cause, cause);
+      throw new AssertionError("A workload thread failed: " + cause, cause);
     }
   }
 
-  /** Stops the load; waits for nothing. */
+  /** Stops the workload without waiting. */
   @Override
   public void close() {
     stop();
   }
 
-  private void run(Mix mix) {
+  private void run(OperationGenerator generator) {
     try {
       while (!stopped.get()) {
         long number = started.getAndIncrement();
         if (number >= plan.operations()) {
           return;
         }
-        keepRate(number);
-        boolean refused = false;
+        throttle(number);
+        boolean rejected = false;
         gate.enter();
         try {
           if (!stopped.get()) {
-            refused = send(mix.next());
+            rejected = send(generator.next());
           }
         } finally {
           gate.leave();
         }
-        if (refused) {
-          LockSupport.parkNanos(BACK_OFF_NANOS);
+        if (rejected) {
+          LockSupport.parkNanos(REJECTION_PAUSE_NANOS);
         }
       }
     } catch (InterruptedException e) {
@@ -151,7 +149,7 @@ public final class Workload implements AutoCloseable {
     }
   }
 
-  /** Sends a request and records it; whether the server was too busy or away. */
+  /** Sends and records a request. Returns true if the server was busy or unavailable. */
   private boolean send(List<Operation> request) {
     if (request.size() == 1) {
       History.Call call = history.invoke(request.get(0));
@@ -172,15 +170,15 @@ public final class Workload implements AutoCloseable {
     return outcomes.stream().allMatch(o -> o instanceof Outcome.NotApplied);
   }
 
-  /** Holds operation n back until its time has come. */
-  private void keepRate(long number) {
+  /** Waits until the planned rate allows the request with the given number. */
+  private void throttle(long number) {
     if (plan.perSecond() == 0) {
       return;
     }
-    long due = begun + TimeUnit.SECONDS.toNanos(1) * number / plan.perSecond();
-    for (long left = due - System.nanoTime(); left > 0 && !stopped.get(); ) {
-      LockSupport.parkNanos(Math.min(left, TimeUnit.MILLISECONDS.toNanos(50)));
-      left = due - System.nanoTime();
+    long due = startNanos + TimeUnit.SECONDS.toNanos(1) * number / plan.perSecond();
+    for (long remaining = due - System.nanoTime(); remaining > 0 && !stopped.get(); ) {
+      LockSupport.parkNanos(Math.min(remaining, TimeUnit.MILLISECONDS.toNanos(50)));
+      remaining = due - System.nanoTime();
     }
   }
 }

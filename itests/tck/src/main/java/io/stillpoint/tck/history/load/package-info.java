@@ -1,6 +1,5 @@
 /**
- * Produces histories: {@link io.stillpoint.tck.history.load.Workload} sends a seeded mix of
- * operations to a server through a {@link io.stillpoint.tck.history.load.Client} and records all of
- * them.
+ * Generates histories. {@link io.stillpoint.tck.history.load.Workload} sends pseudorandom
+ * operations through a {@link io.stillpoint.tck.history.load.Client} and records them.
  */
 package io.stillpoint.tck.history.load;

@@ -16,17 +16,17 @@ class FrontierTest {
   private static final List<Image> A = List.of(Image.v("a"));
 
   @Test
-  void theOneWithMoreOperationsLeftMakesTheOtherNeedless() {
+  void discardsDominatedConfigurations() {
     Frontier frontier = new Frontier();
     assertTrue(frontier.add(config(0, 0b11)));
-    assertTrue(frontier.add(config(0, 0b01)), "it can do all that the first can, and more");
+    assertTrue(frontier.add(config(0, 0b01)), "dominates the first configuration");
     assertFalse(frontier.add(config(0, 0b11)));
-    assertFalse(frontier.add(config(0, 0b01)), "once is enough");
+    assertFalse(frontier.add(config(0, 0b01)), "duplicate configuration");
     assertEquals(List.of(config(0, 0b01)), frontier.configs());
   }
 
   @Test
-  void thoseThatDifferOtherwiseStay() {
+  void keepsIncomparableConfigurations() {
     Frontier frontier = new Frontier();
     assertTrue(frontier.add(config(0, 0b01)));
     assertTrue(frontier.add(config(0, 0b10)));

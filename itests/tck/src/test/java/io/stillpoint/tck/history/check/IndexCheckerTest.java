@@ -10,7 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Every way in which an index can disagree with its table, beside the index that agrees. */
+/** Tests each way in which an index can differ from its table. */
 @Tag("DDB-5")
 class IndexCheckerTest {
   private static final TableModel TABLE =
@@ -20,51 +20,52 @@ class IndexCheckerTest {
   private static final Map<String, String> ENTRY = Map.of("pk", "S:1", "g", "S:x", "a", "N:1");
 
   @Test
-  void agreeing() {
+  void acceptsConsistentIndex() {
     assertEquals(List.of(), check(List.of(ITEM), List.of(ENTRY)));
     assertEquals(List.of(), check(List.of(), List.of()));
   }
 
   @Test
-  void sparse() {
+  void excludesItemsWithoutIndexKey() {
     Map<String, String> without = Map.of("pk", "S:1", "a", "N:1");
     assertEquals(List.of(), check(List.of(without), List.of()));
-    finds("whose item {", check(List.of(without), List.of(ENTRY)));
-    // An item whose attribute has another type than the index's key is in no index.
+    assertFinding("whose item {", check(List.of(without), List.of(ENTRY)));
+    // An item is not indexed if its key attribute has the wrong type.
     assertEquals(List.of(), check(List.of(Map.of("pk", "S:1", "g", "N:1")), List.of()));
   }
 
   @Test
-  void ghost() {
-    finds("byG holds a ghost", check(List.of(), List.of(ENTRY)));
+  void reportsExtraEntry() {
+    assertFinding("byG holds an extra entry", check(List.of(), List.of(ENTRY)));
   }
 
   @Test
-  void missing() {
-    finds("byG lacks the entry", check(List.of(ITEM), List.of()));
+  void reportsMissingEntry() {
+    assertFinding("byG lacks the entry", check(List.of(ITEM), List.of()));
   }
 
   @Test
-  void twice() {
-    finds("holds two entries", check(List.of(ITEM), List.of(ENTRY, ENTRY)));
+  void reportsDuplicateEntry() {
+    assertFinding("holds two entries", check(List.of(ITEM), List.of(ENTRY, ENTRY)));
   }
 
   @Test
-  void oldEntry() {
-    finds(
-        "where the item says",
+  void reportsStaleEntry() {
+    assertFinding(
+        "but the item projects to",
         check(List.of(ITEM), List.of(Map.of("pk", "S:1", "g", "S:old", "a", "N:1"))));
   }
 
   @Test
-  void wrongProjection() {
-    finds("where the item says", check(List.of(ITEM), List.of(ITEM)));
-    finds("where the item says", check(List.of(ITEM), List.of(Map.of("pk", "S:1", "g", "S:x"))));
+  void reportsWrongProjection() {
+    assertFinding("but the item projects to", check(List.of(ITEM), List.of(ITEM)));
+    assertFinding(
+        "but the item projects to", check(List.of(ITEM), List.of(Map.of("pk", "S:1", "g", "S:x"))));
   }
 
   @Test
-  void itemTwice() {
-    finds("twice in one scan", check(List.of(ITEM, ITEM), List.of(ENTRY)));
+  void reportsDuplicateItem() {
+    assertFinding("twice in one scan", check(List.of(ITEM, ITEM), List.of(ENTRY)));
   }
 
   private static List<Finding> check(
@@ -72,8 +73,8 @@ class IndexCheckerTest {
     return IndexChecker.check(new Dump(TABLE, items, Map.of("byG", entries), 0, 1));
   }
 
-  private static void finds(String words, List<Finding> findings) {
+  private static void assertFinding(String expected, List<Finding> findings) {
     assertEquals(1, findings.size(), findings::toString);
-    assertTrue(findings.get(0).toString().contains(words), findings::toString);
+    assertTrue(findings.get(0).toString().contains(expected), findings::toString);
   }
 }

@@ -19,17 +19,15 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** One thing that a table server must not do, planted into a legal history. */
+/** A consistency violation that can be injected into a valid history. */
 enum Fault {
-  /**
-   * An item is gone at the end although the last thing that happened to it was seen to be a put.
-   */
+  /** The final dump lacks an item that was put and not deleted afterward. */
   LOST_ITEM {
     @Override
-    Dump plant(List<Entry> entries, Dump dump, Random random) {
+    Dump inject(List<Entry> entries, Dump dump, Random random) {
       List<Map<String, String>> items = new ArrayList<>(dump.items());
       for (Map<String, String> item : dump.items()) {
-        if (surelyThere(entries, dump, item)) {
+        if (mustExist(entries, dump, item)) {
           items.remove(item);
           return with(dump, items, dump.indexes());
         }
@@ -37,10 +35,10 @@ enum Fault {
       return null;
     }
   },
-  /** An item that nobody wrote is in the table. */
+  /** The final dump contains an item that no client wrote. */
   INVENTED_ITEM {
     @Override
-    Dump plant(List<Entry> entries, Dump dump, Random random) {
+    Dump inject(List<Entry> entries, Dump dump, Random random) {
       List<Map<String, String>> items = new ArrayList<>(dump.items());
       items.add(Map.of("pk", "S:nowhere", "sk", "S:r0", "n", "N:1"));
       return with(dump, items, dump.indexes());
@@ -49,7 +47,7 @@ enum Fault {
   /** A consistent read returns a value that was never written. */
   INVENTED_VALUE {
     @Override
-    Dump plant(List<Entry> entries, Dump dump, Random random) {
+    Dump inject(List<Entry> entries, Dump dump, Random random) {
       return replace(
               entries,
               random,
@@ -59,10 +57,10 @@ enum Fault {
           : null;
     }
   },
-  /** An ADD that was acknowledged with a sum is told one more. */
+  /** An ADD returns an impossible sum. */
   WRONG_SUM {
     @Override
-    Dump plant(List<Entry> entries, Dump dump, Random random) {
+    Dump inject(List<Entry> entries, Dump dump, Random random) {
       return replace(
               entries,
               random,
@@ -72,10 +70,10 @@ enum Fault {
           : null;
     }
   },
-  /** A write returns an old item that never was. */
+  /** A write returns an old item that never existed. */
   WRONG_OLD_ITEM {
     @Override
-    Dump plant(List<Entry> entries, Dump dump, Random random) {
+    Dump inject(List<Entry> entries, Dump dump, Random random) {
       return replace(
               entries,
               random,
@@ -85,43 +83,46 @@ enum Fault {
           : null;
     }
   },
-  /** A write that some consistent read saw is said to have been refused with 503. */
+  /** A write that is visible in the final dump is reported as rejected with HTTP 503. */
   APPLIED_DESPITE_503 {
     @Override
-    Dump plant(List<Entry> entries, Dump dump, Random random) {
+    Dump inject(List<Entry> entries, Dump dump, Random random) {
       return replace(
               entries,
               random,
-              e -> e.operation() instanceof Write w && w.returns() == Returns.NONE && seen(e, dump),
+              e ->
+                  e.operation() instanceof Write w
+                      && w.returns() == Returns.NONE
+                      && isInDump(e, dump),
               i -> new Outcome.NotApplied("503"))
           ? dump
           : null;
     }
   },
-  INDEX_GHOST {
+  INDEX_ENTRY_EXTRA {
     @Override
-    Dump plant(List<Entry> entries, Dump dump, Random random) {
-      Map<String, String> ghost = new TreeMap<>();
-      ghost.putAll(Map.of("pk", "S:nowhere", "sk", "S:r0", "l", "N:3", "v", "S:old"));
-      return withIndex(dump, Shape.LOCAL_INDEX, l -> l.add(ghost));
+    Dump inject(List<Entry> entries, Dump dump, Random random) {
+      Map<String, String> extra = new TreeMap<>();
+      extra.putAll(Map.of("pk", "S:nowhere", "sk", "S:r0", "l", "N:3", "v", "S:old"));
+      return withIndex(dump, WorkloadSchema.LOCAL_INDEX, l -> l.add(extra));
     }
   },
   INDEX_ENTRY_MISSING {
     @Override
-    Dump plant(List<Entry> entries, Dump dump, Random random) {
-      return dump.indexes().get(Shape.GLOBAL_INDEX).isEmpty()
+    Dump inject(List<Entry> entries, Dump dump, Random random) {
+      return dump.indexes().get(WorkloadSchema.GLOBAL_INDEX).isEmpty()
           ? null
-          : withIndex(dump, Shape.GLOBAL_INDEX, l -> l.remove(random.nextInt(l.size())));
+          : withIndex(dump, WorkloadSchema.GLOBAL_INDEX, l -> l.remove(random.nextInt(l.size())));
     }
   },
-  INDEX_ENTRY_OLD {
+  INDEX_ENTRY_STALE {
     @Override
-    Dump plant(List<Entry> entries, Dump dump, Random random) {
-      return dump.indexes().get(Shape.GLOBAL_INDEX).isEmpty()
+    Dump inject(List<Entry> entries, Dump dump, Random random) {
+      return dump.indexes().get(WorkloadSchema.GLOBAL_INDEX).isEmpty()
           ? null
           : withIndex(
               dump,
-              Shape.GLOBAL_INDEX,
+              WorkloadSchema.GLOBAL_INDEX,
               l -> {
                 Map<String, String> entry = new TreeMap<>(l.get(0));
                 entry.put("n", "N:99999");
@@ -131,47 +132,48 @@ enum Fault {
   };
 
   private interface Change {
-    void to(List<Map<String, String>> entries);
+    void apply(List<Map<String, String>> entries);
   }
 
-  private interface Lie {
-    /** What is told instead of the truth, or null where this lie has no place. */
-    Outcome instead(List<Image> truth);
+  private interface Corruption {
+    /** Returns the corrupted outcome, or null if the corruption does not apply. */
+    Outcome apply(List<Image> original);
   }
 
   /**
-   * Plants the fault into a copy of a history.
+   * Injects the fault, possibly modifying {@code entries}.
    *
-   * @return the dump to check with, or null where this history has no place for the fault
+   * @return the dump to check, or null if the fault does not apply to this history
    */
-  abstract Dump plant(List<Entry> entries, Dump dump, Random random);
+  abstract Dump inject(List<Entry> entries, Dump dump, Random random);
 
-  private static Outcome invented(List<Image> truth) {
-    List<Image> lies = new ArrayList<>(truth);
-    lies.set(0, Image.v("never written"));
-    return new Outcome.Ok(lies);
+  private static Outcome invented(List<Image> original) {
+    List<Image> corrupted = new ArrayList<>(original);
+    corrupted.set(0, Image.v("never written"));
+    return new Outcome.Ok(corrupted);
   }
 
-  private static Outcome wrongSum(List<Image> truth) {
-    Map<String, String> attributes = new HashMap<>(truth.get(0).attributes());
-    String sum = attributes.get(Shape.COUNTER);
+  private static Outcome wrongSum(List<Image> original) {
+    Map<String, String> attributes = new HashMap<>(original.get(0).attributes());
+    String sum = attributes.get(WorkloadSchema.COUNTER);
     if (sum == null) {
       return null;
     }
-    // Beyond what all the ADDs of a run, those of unknown outcome too, can make.
-    attributes.put(Shape.COUNTER, Values.n(Values.decimal(sum).longValueExact() + 1_000_000));
+    // Exceed the total of all ADDs in a run, including those with an unknown outcome.
+    attributes.put(
+        WorkloadSchema.COUNTER, Values.n(Values.decimal(sum).longValueExact() + 1_000_000));
     return new Outcome.Ok(List.of(Image.of(attributes)));
   }
 
   private static boolean replace(
-      List<Entry> entries, Random random, Predicate<Entry> where, Lie lie) {
+      List<Entry> entries, Random random, Predicate<Entry> where, Corruption corruption) {
     int start = random.nextInt(entries.size());
     for (int i = 0; i < entries.size(); i++) {
       int at = (start + i) % entries.size();
       Entry e = entries.get(at);
       if (e.outcome() instanceof Outcome.Ok ok && where.test(e)) {
-        Outcome instead = lie.instead(ok.images());
-        if (instead != null) {
+        Outcome replacement = corruption.apply(ok.images());
+        if (replacement != null) {
           entries.set(
               at,
               new Entry(
@@ -181,7 +183,7 @@ enum Fault {
                   e.operation(),
                   e.invoked(),
                   e.returned(),
-                  instead));
+                  replacement));
           return true;
         }
       }
@@ -189,19 +191,17 @@ enum Fault {
     return false;
   }
 
-  /** Whether the final table shows this write's own value. */
-  private static boolean seen(Entry entry, Dump dump) {
+  /** Returns whether the final dump contains this put's value. */
+  private static boolean isInDump(Entry entry, Dump dump) {
     return entry.operation() instanceof Write write
         && write.mutation() instanceof Mutation.Put put
         && dump.items().stream()
-            .anyMatch(i -> put.image().get(Shape.VALUE).equals(i.get(Shape.VALUE)));
+            .anyMatch(
+                i -> put.image().get(WorkloadSchema.VALUE).equals(i.get(WorkloadSchema.VALUE)));
   }
 
-  /**
-   * Whether nothing but a loss explains that the item is gone: a put was acknowledged that began
-   * after every delete of the key had ended, and no delete may still take effect.
-   */
-  private static boolean surelyThere(List<Entry> entries, Dump dump, Map<String, String> item) {
+  /** Returns whether an acknowledged put started after every delete of the key had completed. */
+  private static boolean mustExist(List<Entry> entries, Dump dump, Map<String, String> item) {
     Key key = dump.table().keyOf(item);
     long lastDelete = Long.MIN_VALUE;
     for (Entry entry : entries) {
@@ -222,26 +222,26 @@ enum Fault {
     return false;
   }
 
-  /** Whether the operation, or a part of the transaction, is such a write of the key. */
-  private static boolean writes(Entry entry, Key key, Class<? extends Mutation> how) {
+  /** Returns whether the operation includes a mutation of the given type on the key. */
+  private static boolean writes(Entry entry, Key key, Class<? extends Mutation> type) {
     List<Write> writes = List.of();
     if (entry.operation() instanceof Write write) {
       writes = List.of(write);
     } else if (entry.operation() instanceof Transaction transaction) {
       writes = transaction.writes();
     }
-    return writes.stream().anyMatch(w -> w.key().equals(key) && how.isInstance(w.mutation()));
+    return writes.stream().anyMatch(w -> w.key().equals(key) && type.isInstance(w.mutation()));
   }
 
   private static Dump with(
       Dump dump, List<Map<String, String>> items, Map<String, List<Map<String, String>>> indexes) {
-    return new Dump(dump.table(), items, indexes, dump.begun(), dump.ended());
+    return new Dump(dump.table(), items, indexes, dump.startNanos(), dump.endNanos());
   }
 
   private static Dump withIndex(Dump dump, String index, Change change) {
     Map<String, List<Map<String, String>>> indexes = new HashMap<>(dump.indexes());
     List<Map<String, String>> entries = new ArrayList<>(indexes.get(index));
-    change.to(entries);
+    change.apply(entries);
     indexes.put(index, entries);
     return with(dump, dump.items(), indexes);
   }

@@ -21,23 +21,21 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A linearizable table in memory, for histories that are legal by construction: each operation
- * takes effect under one lock, between two short waits so that operations overlap. A share of the
- * operations is answered 'unknown' (half of them having taken effect) or 'not applied'.
+ * An in-memory table that is linearizable by construction. Each operation takes effect under one
+ * lock, between two short delays that make operations overlap. Some operations are reported as not
+ * applied or unknown; half of the unknown ones take effect.
  */
 final class MapClient implements Client {
   private static final long LATENCY_NANOS = 1_000;
 
   private final Map<Key, Image> items = new TreeMap<>();
   private final Random random;
-  private final int unlucky;
+  private final int failuresPerThousand;
 
-  /**
-   * @param unlucky how many of 1,000 operations end in an unknown outcome, and as many in a 503
-   */
-  MapClient(long seed, int unlucky) {
+  /** Creates a client that returns HTTP 500 and HTTP 503 outcomes, each at the given rate. */
+  MapClient(long seed, int failuresPerThousand) {
     this.random = new Random(seed);
-    this.unlucky = unlucky;
+    this.failuresPerThousand = failuresPerThousand;
   }
 
   @Override
@@ -45,13 +43,13 @@ final class MapClient implements Client {
     LockSupport.parkNanos(LATENCY_NANOS);
     Outcome outcome;
     synchronized (this) {
-      int dice = random.nextInt(1000);
-      if (dice < unlucky) {
-        if (dice % 2 == 0) {
+      int roll = random.nextInt(1000);
+      if (roll < failuresPerThousand) {
+        if (roll % 2 == 0) {
           apply(operation);
         }
         outcome = new Outcome.Unknown("500");
-      } else if (dice < 2 * unlucky) {
+      } else if (roll < 2 * failuresPerThousand) {
         outcome = new Outcome.NotApplied("503");
       } else {
         outcome = apply(operation);
@@ -70,7 +68,7 @@ final class MapClient implements Client {
   public void close() {}
 
   synchronized Dump dump(TableModel table) {
-    long begun = System.nanoTime();
+    long start = System.nanoTime();
     List<Map<String, String>> all = new ArrayList<>();
     items.forEach(
         (key, image) -> {
@@ -85,21 +83,22 @@ final class MapClient implements Client {
       all.forEach(item -> table.entryOf(index, item).ifPresent(entries::add));
       indexes.put(index.name(), entries);
     }
-    return new Dump(table, all, indexes, begun, System.nanoTime());
+    return new Dump(table, all, indexes, start, System.nanoTime());
   }
 
   private Outcome apply(Operation operation) {
     if (operation instanceof Read read) {
-      return new Outcome.Ok(read.keys().stream().map(k -> at(k).through(read.view())).toList());
+      return new Outcome.Ok(
+          read.keys().stream().map(k -> imageAt(k).project(read.view())).toList());
     }
     List<Write> writes =
         operation instanceof Write write ? List.of(write) : ((Transaction) operation).writes();
-    if (writes.stream().anyMatch(w -> !w.condition().holds(at(w.key())))) {
-      return new Outcome.Refused(writes.stream().map(this::part).toList());
+    if (writes.stream().anyMatch(w -> !w.condition().holds(imageAt(w.key())))) {
+      return new Outcome.ConditionFailed(writes.stream().map(this::part).toList());
     }
-    List<Image> told = new ArrayList<>();
+    List<Image> returned = new ArrayList<>();
     for (Write write : writes) {
-      Image before = at(write.key());
+      Image before = imageAt(write.key());
       Image after = write.mutation().apply(before);
       if (after.exists()) {
         items.put(write.key(), after);
@@ -107,21 +106,21 @@ final class MapClient implements Client {
         items.remove(write.key());
       }
       if (write.returns() != Returns.NONE) {
-        told.add(write.returns() == Returns.ALL_NEW ? after : before);
+        returned.add(write.returns() == Returns.ALL_NEW ? after : before);
       }
     }
     return operation instanceof Transaction
         ? Outcome.DONE
-        : new Outcome.Ok(Collections.unmodifiableList(told));
+        : new Outcome.Ok(Collections.unmodifiableList(returned));
   }
 
   private Outcome.Part part(Write write) {
-    Image now = at(write.key());
+    Image now = imageAt(write.key());
     boolean failed = !write.condition().holds(now);
     return new Outcome.Part(failed, failed ? now : null);
   }
 
-  private Image at(Key key) {
+  private Image imageAt(Key key) {
     return items.getOrDefault(key, Image.ABSENT);
   }
 }

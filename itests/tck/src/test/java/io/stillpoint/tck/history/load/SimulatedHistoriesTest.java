@@ -25,24 +25,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Random histories of a table that is linearizable by construction, without and with one fault. */
+/** Checks random histories of a linearizable table, with and without injected faults. */
 @Tag("DDB-5")
 @Tag("DDB-11")
 @Tag("DDB-12")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SimulatedHistoriesTest {
-  private static final Duration MOST = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int ROUNDS = 30 * Integer.getInteger("stillpoint.rounds", 1);
 
   private record Run(List<Entry> entries, Dump dump) {}
 
   @Test
   @Tag("histories")
-  void legalHistoriesAreAcceptedAndFaultsAreNot() throws Exception {
+  void acceptsValidHistoriesAndRejectsInjectedFaults() throws Exception {
     long seed = Long.getLong(LoadPlan.SEED, System.nanoTime());
     System.out.println("SimulatedHistoriesTest: -D" + LoadPlan.SEED + "=" + seed);
     HistoryChecker verdictOnly = new HistoryChecker(20_000_000, 16, Duration.ZERO);
-    Set<Fault> planted = EnumSet.noneOf(Fault.class);
+    Set<Fault> injected = EnumSet.noneOf(Fault.class);
     for (int round = 0; round < ROUNDS; round++) {
       long roundSeed = seed + round;
       Run run = run(new LoadPlan(roundSeed, 6, 600, 0, 8, 3, 0.2), 15);
@@ -51,45 +51,44 @@ class SimulatedHistoriesTest {
       Random random = new Random(roundSeed);
       for (Fault fault : Fault.values()) {
         List<Entry> entries = new ArrayList<>(run.entries);
-        Dump dump = fault.plant(entries, run.dump, random);
+        Dump dump = fault.inject(entries, run.dump, random);
         if (dump == null) {
           continue;
         }
-        planted.add(fault);
+        injected.add(fault);
         Report broken = verdictOnly.check(entries, List.of(dump));
-        assertFalse(broken.accepted(), () -> "seed " + roundSeed + ": " + fault + " not seen");
+        assertFalse(broken.accepted(), () -> "seed " + roundSeed + ": " + fault + " not detected");
       }
     }
-    assertEquals(EnumSet.allOf(Fault.class), planted, "faults that found a place in some round");
+    assertEquals(EnumSet.allOf(Fault.class), injected, "faults injected in at least one round");
   }
 
   @Test
   @Tag("slow")
-  void aHundredThousandOperationsTakeSeconds() throws Exception {
-    // On a busy machine threads stand still for long, and more operations overlap than are
-    // searched.
+  void checksHundredThousandOperationsInSeconds() throws Exception {
+    // Retry: on a busy machine, thread pauses can overlap more operations than the search allows.
     boolean searched = false;
     for (int tries = 3; !searched && tries > 0; tries--) {
-      searched = isSearchedInSeconds(run(LoadPlan.underLoad(100_000), 2));
+      searched = isSearchedInSeconds(run(LoadPlan.standard(100_000), 2));
     }
-    assertTrue(searched, "a part of each of three histories was checked weakly");
+    assertTrue(searched, "all three histories had weakly checked key groups");
   }
 
   private static boolean isSearchedInSeconds(Run run) {
     assertTrue(run.entries.size() >= 100_000, "operations " + run.entries.size());
-    // Time of the processor, not of the clock: other builds may share the machine.
+    // Measure CPU time, because other builds may share the machine.
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    long begun = threads.getCurrentThreadCpuTime();
+    long start = threads.getCurrentThreadCpuTime();
     Report report = new HistoryChecker().check(run.entries, List.of(run.dump));
-    Duration took = Duration.ofNanos(threads.getCurrentThreadCpuTime() - begun);
-    System.out.println(report + " in " + took.toMillis() + " ms of one processor");
+    Duration took = Duration.ofNanos(threads.getCurrentThreadCpuTime() - start);
+    System.out.println(report + " in " + took.toMillis() + " ms of CPU time");
     assertTrue(report.accepted(), report::toString);
     assertTrue(took.compareTo(Duration.ofSeconds(20)) < 0, () -> "took " + took);
     return report.weaklyChecked().isEmpty();
   }
 
   @Test
-  void aHistoryReadBackFromFilesIsTheSame(@TempDir Path folder) throws Exception {
+  void roundTripsHistoryThroughFiles(@TempDir Path folder) throws Exception {
     Run run = run(new LoadPlan(7, 4, 400, 0, 4, 3, 0.2), 20);
     List<Entry> first = run.entries.stream().filter(e -> e.number() % 2 == 0).toList();
     List<Entry> second =
@@ -125,18 +124,19 @@ class SimulatedHistoriesTest {
             Workload.start(
                 new LoadPlan(1, 4, Long.MAX_VALUE, 20_000, 4, 3, 0.2), client, history, "p", "t")) {
       for (int i = 0; i < 20; i++) {
-        load.pause(MOST);
-        List<Entry> held = history.entries();
+        load.pause(TIMEOUT);
+        List<Entry> paused = history.entries();
         assertTrue(
-            held.stream().noneMatch(e -> e.outcome().toString().contains("had not ended")),
-            "an operation is under way while the load is held");
-        assertEquals(held.size(), history.entries().size());
-        Report report = new HistoryChecker().check(held, List.of(client.dump(Shape.model("t"))));
+            paused.stream().noneMatch(e -> e.outcome().toString().contains("still in flight")),
+            "an operation is in flight while the workload is paused");
+        assertEquals(paused.size(), history.entries().size());
+        Report report =
+            new HistoryChecker().check(paused, List.of(client.dump(WorkloadSchema.model("t"))));
         assertTrue(report.accepted(), report::toString);
         load.resume();
       }
       load.stop();
-      load.await(MOST);
+      load.await(TIMEOUT);
     }
   }
 
@@ -144,12 +144,12 @@ class SimulatedHistoriesTest {
     return entries.stream().sorted(Comparator.comparingLong(Entry::number)).toList();
   }
 
-  private static Run run(LoadPlan plan, int unlucky) throws Exception {
+  private static Run run(LoadPlan plan, int failuresPerThousand) throws Exception {
     History history = new History("p");
-    try (MapClient client = new MapClient(plan.seed(), unlucky);
+    try (MapClient client = new MapClient(plan.seed(), failuresPerThousand);
         Workload load = Workload.start(plan, client, history, "p", "t")) {
-      load.await(MOST);
-      return new Run(history.entries(), client.dump(Shape.model("t")));
+      load.await(TIMEOUT);
+      return new Run(history.entries(), client.dump(WorkloadSchema.model("t")));
     }
   }
 }

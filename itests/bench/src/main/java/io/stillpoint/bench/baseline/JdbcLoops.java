@@ -1,0 +1,76 @@
+package io.stillpoint.bench.baseline;
+
+import io.stillpoint.bench.measure.Contender;
+import io.stillpoint.bench.measure.Contender.Measurement;
+import io.stillpoint.bench.server.PostgresServer;
+import io.stillpoint.support.concurrent.Threads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** Measures database throughput without HTTP: threads put or get random rows, one at a time. */
+public final class JdbcLoops {
+  /** The default pool size of a PostgreSQL instance. */
+  static final int POSTGRES_CONNECTIONS = 10;
+
+  private static final int SQLITE_CALLERS = 32;
+
+  private interface Loop {
+    /** Runs until a {@link System#nanoTime} value and returns the number of operations. */
+    long run(SplittableRandom random, long endNanos) throws Exception;
+  }
+
+  private JdbcLoops() {}
+
+  /** Returns a workload of 32 threads that each submit a row and wait for its group commit. */
+  public static Contender.TimedWorkload sqlite(SqliteRowStore rows, int keys) {
+    return inParallel(
+        SQLITE_CALLERS,
+        (random, end) -> {
+          Semaphore committed = new Semaphore(0);
+          long count = 0;
+          for (; System.nanoTime() - end < 0; count++) {
+            rows.submit(random.nextInt(keys), body -> committed.release());
+            committed.acquireUninterruptibly();
+          }
+          return count;
+        });
+  }
+
+  /**
+   * Returns a workload with one thread per connection, on the table of {@link PostgresRowStore}.
+   */
+  public static Contender.TimedWorkload postgres(PostgresServer server, boolean puts, int keys) {
+    return inParallel(
+        POSTGRES_CONNECTIONS,
+        (random, end) -> {
+          long count = 0;
+          try (PostgresRowStatement statement = new PostgresRowStatement(server, puts)) {
+            for (; System.nanoTime() - end < 0; count++) {
+              statement.execute(random.nextInt(keys));
+            }
+          }
+          return count;
+        });
+  }
+
+  private static Contender.TimedWorkload inParallel(int threads, Loop loop) {
+    return time -> {
+      long start = System.nanoTime();
+      List<FutureTask<Long>> tasks = new ArrayList<>();
+      for (int i = 0; i < threads; i++) {
+        SplittableRandom random = new SplittableRandom(i);
+        tasks.add(new FutureTask<>(() -> loop.run(random, start + time.toNanos())));
+        Threads.start("jdbc-loop-" + i, tasks.get(i));
+      }
+      long count = 0;
+      for (FutureTask<Long> task : tasks) {
+        count += task.get(time.plusMinutes(1).toSeconds(), TimeUnit.SECONDS);
+      }
+      return Measurement.rate(count, start);
+    };
+  }
+}

@@ -1,0 +1,128 @@
+package io.stillpoint.bench.load;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.bench.server.Instances;
+import io.stillpoint.bench.server.Scratch;
+import io.stillpoint.bench.server.ServerProcess;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.item.ItemSize;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.sqlite.SqliteInstance;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * Loads the benchmark table directly through the storage API while the server is stopped. This
+ * takes seconds instead of the minutes needed over HTTP, and produces the same stored format.
+ */
+public final class BulkLoader {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final int BATCH_BYTES = 8 << 20;
+
+  private BulkLoader() {}
+
+  /** Creates the empty table on the default instance by starting the server briefly. */
+  public static void createTable(Scratch folder) throws IOException, InterruptedException {
+    try (ServerProcess server = ServerProcess.startOn(folder, "")) {
+      BenchTable.createTable(server.client());
+    }
+  }
+
+  /** Creates and fills the table on the default SQLite instance. See {@link #load}. */
+  public static void createOnSqlite(
+      Scratch folder, IntFunction<Map<String, AttributeValue>> items, List<Integer> order)
+      throws Exception {
+    createTable(folder);
+    try (SqliteInstance instance = Instances.openSqlite(folder)) {
+      load(instance.storage(), table(instance.storage()), items, order);
+    }
+  }
+
+  /** Looks up the benchmark table. */
+  public static StoredTable table(StorageEngine storage) throws IOException {
+    return storage.tables(Deadline.after(TIMEOUT)).stream()
+        .filter(table -> table.name().equals("bench"))
+        .findFirst()
+        .orElseThrow(() -> new IOException("Table 'bench' does not exist"));
+  }
+
+  /** Returns the qualified name of the PostgreSQL relation that holds a table's items. */
+  public static String postgresRelation(StoredTable table) {
+    return "stillpoint.t_" + table.id().toString().replace("-", "") + "_items";
+  }
+
+  /**
+   * Writes items in large batches.
+   *
+   * @param items creates the item for a number
+   * @param order the item numbers in insertion order
+   */
+  public static void load(
+      StorageEngine storage,
+      StoredTable table,
+      IntFunction<Map<String, AttributeValue>> items,
+      List<Integer> order) {
+    KeySchema schema = TableDocument.decode(table.document()).key();
+    List<Entry> batch = new ArrayList<>();
+    long bytes = 0;
+    for (int number : order) {
+      Map<String, AttributeValue> item = items.apply(number);
+      EntryKey key = ItemEntry.key(schema, item);
+      Entry entry =
+          new Entry(
+              key,
+              WriteId.fresh(),
+              ItemEntry.value(key, Math.toIntExact(ItemSize.of(item)), CanonicalJson.encode(item)));
+      batch.add(entry);
+      bytes += entry.value().length();
+      if (bytes > BATCH_BYTES) {
+        storage.load(table.at(), Spaces.ITEMS, batch, Deadline.after(TIMEOUT));
+        batch.clear();
+        bytes = 0;
+      }
+    }
+    storage.load(table.at(), Spaces.ITEMS, batch, Deadline.after(TIMEOUT));
+  }
+
+  /** Returns the numbers from 0 to {@code count - 1}. */
+  public static List<Integer> inOrder(int count) {
+    return IntStream.range(0, count).boxed().toList();
+  }
+
+  /** Returns the numbers from 0 to {@code count - 1} in a repeatable random order. */
+  public static List<Integer> shuffled(int count) {
+    List<Integer> numbers = new ArrayList<>(inOrder(count));
+    Collections.shuffle(numbers, new Random(20261201));
+    return numbers;
+  }
+
+  /** Creates a 450-byte item as described in {@link BenchTable}. */
+  public static Map<String, AttributeValue> item(int number) {
+    return item(number, 433);
+  }
+
+  /** Creates an item whose data attribute has the given length. */
+  public static Map<String, AttributeValue> item(int number, int dataBytes) {
+    return Map.of(
+        "pk", AttributeValue.s(String.format(Locale.ROOT, "p%04d", number / 100)),
+        "sk", AttributeValue.s(String.format(Locale.ROOT, "s%03d", number % 100)),
+        "data", AttributeValue.s("x".repeat(dataBytes)));
+  }
+}

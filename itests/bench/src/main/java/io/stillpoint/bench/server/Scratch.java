@@ -1,0 +1,47 @@
+package io.stillpoint.bench.server;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/** A temporary folder on disk. Closing it deletes the folder and its contents. */
+public record Scratch(Path path) implements AutoCloseable {
+  public static Scratch create(String prefix) throws IOException {
+    return new Scratch(Files.createTempDirectory(root(), prefix + "-"));
+  }
+
+  /**
+   * Returns the parent of all scratch folders, inside the build directory.
+   *
+   * @throws IOException if it is on a memory file system, where syncs cost nothing
+   */
+  public static Path root() throws IOException {
+    Path project = Path.of(System.getProperty("stillpoint.root", "")).toAbsolutePath();
+    Path root = Files.createDirectories(project.resolve("itests/bench/target/scratch"));
+    String type = Files.getFileStore(root).type();
+    if (type.equals("tmpfs") || type.equals("ramfs")) {
+      throw new IOException(root + " is on " + type + "; benchmarks of synced writes need a disk");
+    }
+    return root;
+  }
+
+  public Path resolve(String name) {
+    return path.resolve(name);
+  }
+
+  /** Returns the default SQLite database of a Stillpoint server started in this folder. */
+  public Path sqliteFile() {
+    return ServerKind.dataFolder(path).resolve("data/local.db");
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (Stream<Path> files = Files.walk(path)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
+}

@@ -1,0 +1,288 @@
+package io.stillpoint.tck.history.check;
+
+import io.stillpoint.tck.history.Image;
+import io.stillpoint.tck.history.Key;
+import io.stillpoint.tck.history.check.Frontier.Config;
+import java.math.BigInteger;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides whether the actions of a key group are linearizable (Herlihy and Wing, 1990).
+ *
+ * <p>The algorithm is Lowe's just-in-time linearization ("Testing for linearizability", 2017). It
+ * visits invocations and returns in time order and tracks every possible configuration. An action
+ * must have taken effect when it returns, so at each return the search applies in-flight actions in
+ * every relevant order until it has.
+ *
+ * <p>Four rules prune the search without losing a valid order. Actions on unrelated keys are
+ * postponed. A read takes effect as soon as it matches. An optional action is used only when needed
+ * (see {@link Frontier}). Identical optional actions are used oldest first.
+ */
+final class LinearizabilitySearch {
+  /** Maximum number of actions in flight; each needs one bit of {@link Config#done()}. */
+  private static final int SLOTS = 64;
+
+  sealed interface Result {}
+
+  /** A valid order exists. */
+  record Linearizable(long steps) implements Result {}
+
+  /**
+   * No valid order exists.
+   *
+   * @param action the first action whose response no order can produce
+   * @param states the possible states of the group's keys while that action was in flight
+   */
+  record Violation(AtomicAction action, List<List<Image>> states) implements Result {}
+
+  /** The search reached a limit. */
+  record Undecided(String reason, long steps) implements Result {}
+
+  private record Event(long time, boolean isReturn, Transition transition) {}
+
+  /** An action with the positions of its keys in the state list. Compared by identity. */
+  private static final class Transition {
+    private final AtomicAction action;
+    private final int[] positions;
+    private final boolean readOnly;
+
+    /** Bit set of the keys. Beyond 64 keys, bits are shared, which only reduces pruning. */
+    private final long keys;
+
+    Transition(AtomicAction action, int[] positions) {
+      this.action = action;
+      this.positions = positions;
+      this.readOnly = action.isReadOnly();
+      this.keys = Arrays.stream(positions).mapToLong(p -> 1L << p).reduce(0, (a, b) -> a | b);
+    }
+
+    /** Returns the resulting state, or null if the action is impossible in the given state. */
+    List<Image> apply(List<Image> state) {
+      Image[] after = null;
+      for (int i = 0; i < positions.length; i++) {
+        Image before = state.get(positions[i]);
+        Image next = action.parts().get(i).apply(before);
+        if (next == null) {
+          return null;
+        }
+        if (!next.equals(before)) {
+          after = after == null ? state.toArray(new Image[0]) : after;
+          after[positions[i]] = next;
+        }
+      }
+      return after == null ? state : Arrays.asList(after);
+    }
+  }
+
+  private final KeyGroup group;
+  private final long limit;
+  private final Transition[] inFlight = new Transition[SLOTS];
+
+  /** Bit set of the slots that hold writes; {@code reads} is the same for reads. */
+  private long writes;
+
+  private long reads;
+  private final List<Transition> optional = new ArrayList<>();
+  private final List<Integer> previousDuplicate = new ArrayList<>();
+  private final Map<List<KeyAccess>, Integer> latestByEffect = new HashMap<>();
+  private long steps;
+
+  LinearizabilitySearch(KeyGroup group, long limit) {
+    this.group = group;
+    this.limit = limit;
+  }
+
+  Result run() {
+    List<Image> initialState = Collections.nCopies(group.keys().size(), Image.ABSENT);
+    List<Config> configs = List.of(new Config(initialState, 0, BigInteger.ZERO));
+    for (Event event : events()) {
+      if (!event.isReturn) {
+        if (event.transition.action.optional()) {
+          addOptional(event.transition);
+          continue;
+        }
+        int slot = slotOf(null);
+        if (slot < 0) {
+          return new Undecided("more than " + SLOTS + " concurrent operations", steps);
+        }
+        inFlight[slot] = event.transition;
+        if (!event.transition.readOnly) {
+          writes |= 1L << slot;
+        } else {
+          reads |= 1L << slot;
+          configs =
+              configs.stream().map(c -> applyMatchingReads(c.state(), c.done(), c.used())).toList();
+        }
+        continue;
+      }
+      int slot = slotOf(event.transition);
+      Frontier visited = new Frontier();
+      Frontier next = extend(configs, slot, visited);
+      inFlight[slot] = null;
+      writes &= ~(1L << slot);
+      reads &= ~(1L << slot);
+      if (next == null) {
+        return new Undecided("more than " + limit + " steps", steps);
+      }
+      if (next.isEmpty()) {
+        return new Violation(event.transition.action, visited.states());
+      }
+      configs = next.configs();
+    }
+    return new Linearizable(steps);
+  }
+
+  /**
+   * Returns the configurations in which the slot's action has taken effect, or null if the step
+   * limit is reached.
+   */
+  private Frontier extend(List<Config> configs, int slot, Frontier visited) {
+    Frontier next = new Frontier();
+    long bit = 1L << slot;
+    Transition transition = inFlight[slot];
+    long related = relatedKeys(transition);
+    Deque<Config> open = new ArrayDeque<>();
+    for (Config config : configs) {
+      visit(config, bit, next, visited, open);
+    }
+    while (!open.isEmpty()) {
+      Config current = open.pop();
+      if (steps + visited.comparisons() + next.comparisons() > limit) {
+        return null;
+      }
+      List<Image> after = transition.apply(current.state());
+      if (after != null) {
+        Config reached = applyMatchingReads(after, current.done(), current.used());
+        next.add(new Config(reached.state(), reached.done() & ~bit, reached.used()));
+      }
+      for (long remaining = writes & ~bit & ~current.done();
+          remaining != 0;
+          remaining &= remaining - 1) {
+        int i = Long.numberOfTrailingZeros(remaining);
+        Transition other = inFlight[i];
+        if ((other.keys & related) == 0) {
+          continue;
+        }
+        after = other.apply(current.state());
+        if (after != null) {
+          visit(
+              applyMatchingReads(after, current.done() | (1L << i), current.used()),
+              bit,
+              next,
+              visited,
+              open);
+        }
+      }
+      for (int i = 0; i < optional.size(); i++) {
+        int duplicate = previousDuplicate.get(i);
+        if ((optional.get(i).keys & related) == 0) {
+          continue;
+        }
+        if (current.used().testBit(i) || (duplicate >= 0 && !current.used().testBit(duplicate))) {
+          continue;
+        }
+        after = optional.get(i).apply(current.state());
+        // An optional action that changes nothing is never needed.
+        if (after != null && !after.equals(current.state())) {
+          visit(
+              applyMatchingReads(after, current.done(), current.used().setBit(i)),
+              bit,
+              next,
+              visited,
+              open);
+        }
+      }
+    }
+    steps += visited.comparisons() + next.comparisons();
+    return next;
+  }
+
+  /**
+   * Returns the transition's keys and all keys connected to them by in-flight or optional actions.
+   * Actions on other keys commute with these and can be postponed.
+   */
+  private long relatedKeys(Transition transition) {
+    long related = transition.keys;
+    for (long before = 0; before != related; ) {
+      before = related;
+      for (long remaining = reads | writes; remaining != 0; remaining &= remaining - 1) {
+        related = join(related, inFlight[Long.numberOfTrailingZeros(remaining)]);
+      }
+      for (Transition other : optional) {
+        related = join(related, other);
+      }
+    }
+    return related;
+  }
+
+  private static long join(long related, Transition transition) {
+    return (related & transition.keys) == 0 ? related : related | transition.keys;
+  }
+
+  private static void visit(
+      Config config, long bit, Frontier next, Frontier visited, Deque<Config> open) {
+    if ((config.done() & bit) != 0) {
+      next.add(new Config(config.state(), config.done() & ~bit, config.used()));
+    } else if (visited.add(config)) {
+      open.push(config);
+    }
+  }
+
+  /** Marks every in-flight read that matches the state as done. */
+  private Config applyMatchingReads(List<Image> state, long done, BigInteger used) {
+    long settled = done;
+    for (long remaining = reads & ~done; remaining != 0; remaining &= remaining - 1) {
+      int i = Long.numberOfTrailingZeros(remaining);
+      if (inFlight[i].apply(state) != null) {
+        settled |= 1L << i;
+      }
+    }
+    return new Config(state, settled, used);
+  }
+
+  private int slotOf(Transition transition) {
+    for (int i = 0; i < SLOTS; i++) {
+      if (inFlight[i] == transition) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  private void addOptional(Transition transition) {
+    Integer duplicate = latestByEffect.put(transition.action.parts(), optional.size());
+    previousDuplicate.add(duplicate == null ? -1 : duplicate);
+    optional.add(transition);
+  }
+
+  private List<Event> events() {
+    Map<Key, Integer> positions = new HashMap<>();
+    for (Key key : group.keys()) {
+      positions.put(key, positions.size());
+    }
+    Observations observations = new Observations(group.actions());
+    List<Event> events = new ArrayList<>(2 * group.actions().size());
+    for (AtomicAction action : group.actions()) {
+      if (action.optional() && observations.isIrrelevant(action)) {
+        continue;
+      }
+      int[] keyPositions = action.parts().stream().mapToInt(p -> positions.get(p.key())).toArray();
+      Transition transition = new Transition(action, keyPositions);
+      events.add(new Event(action.entry().invoked(), false, transition));
+      if (!action.optional()) {
+        events.add(new Event(action.entry().returned(), true, transition));
+      }
+    }
+    // Invocations sort first on equal timestamps, so adjacent operations count as overlapping.
+    events.sort(Comparator.comparingLong(Event::time).thenComparing(Event::isReturn));
+    return events;
+  }
+}

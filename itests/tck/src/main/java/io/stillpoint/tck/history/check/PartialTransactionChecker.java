@@ -1,0 +1,117 @@
+package io.stillpoint.tck.history.check;
+
+import io.stillpoint.tck.history.Image;
+import io.stillpoint.tck.history.Key;
+import io.stillpoint.tck.history.Mutation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Checks transaction atomicity in key groups that are too large for a joint search. It reports a
+ * transactional read that sees a transaction's value at one key and a provably older value at
+ * another.
+ *
+ * <p>The check has no false positives, but a concurrent write to the second key can hide a
+ * violation.
+ */
+final class PartialTransactionChecker {
+  private PartialTransactionChecker() {}
+
+  private record Put(Key key, Image image) {}
+
+  static List<Finding> check(KeyGroup group) {
+    Map<Key, List<AtomicAction>> writers = new HashMap<>();
+    Map<Put, AtomicAction> puts = new HashMap<>();
+    for (AtomicAction action : group.actions()) {
+      for (KeyAccess part : action.parts()) {
+        if (part instanceof KeyAccess.AppliedWrite written && !part.isReadOnly()) {
+          writers.computeIfAbsent(part.key(), k -> new ArrayList<>()).add(action);
+          if (action.parts().size() > 1 && written.write().mutation() instanceof Mutation.Put put) {
+            puts.put(new Put(part.key(), put.image()), action);
+          }
+        }
+      }
+    }
+    List<Finding> findings = new ArrayList<>();
+    for (AtomicAction action : group.actions()) {
+      Map<Key, KeyAccess.ItemRead> snapshot = new HashMap<>();
+      for (KeyAccess part : action.parts()) {
+        if (part instanceof KeyAccess.ItemRead seen) {
+          snapshot.put(part.key(), seen);
+        }
+      }
+      if (snapshot.size() < 2) {
+        continue;
+      }
+      for (KeyAccess.ItemRead seen : snapshot.values()) {
+        AtomicAction transaction = puts.get(new Put(seen.key(), seen.image()));
+        if (transaction != null) {
+          checkOtherKeys(action, seen, transaction, snapshot, writers, findings);
+        }
+      }
+    }
+    return findings;
+  }
+
+  private static void checkOtherKeys(
+      AtomicAction snapshot,
+      KeyAccess.ItemRead observed,
+      AtomicAction transaction,
+      Map<Key, KeyAccess.ItemRead> all,
+      Map<Key, List<AtomicAction>> writers,
+      List<Finding> findings) {
+    for (KeyAccess part : transaction.parts()) {
+      KeyAccess.ItemRead other = all.get(part.key());
+      if (other == null || part.isReadOnly() || part.key().equals(observed.key())) {
+        continue;
+      }
+      boolean explained =
+          writers.get(part.key()).stream().anyMatch(w -> explains(w, other, transaction, snapshot));
+      if (!explained) {
+        findings.add(
+            new Finding(
+                Finding.Kind.PARTIAL_TRANSACTION,
+                List.of(observed.key(), other.key()),
+                snapshot.entry().name()
+                    + " saw "
+                    + observed.image()
+                    + " of transaction "
+                    + transaction.entry().name()
+                    + " at "
+                    + observed.key()
+                    + ", but at "
+                    + other.key()
+                    + " "
+                    + other.image()
+                    + ", which predates that transaction",
+                List.of(transaction.entry(), snapshot.entry())));
+      }
+    }
+  }
+
+  private static boolean explains(
+      AtomicAction writer,
+      KeyAccess.ItemRead other,
+      AtomicAction transaction,
+      AtomicAction snapshot) {
+    boolean mayFollow =
+        writer.equals(transaction)
+            || writer.optional()
+            || writer.entry().returned() >= transaction.entry().invoked();
+    if (!mayFollow || writer.entry().invoked() > snapshot.entry().returned()) {
+      return false;
+    }
+    for (KeyAccess part : writer.parts()) {
+      if (part.key().equals(other.key()) && part instanceof KeyAccess.AppliedWrite written) {
+        Mutation mutation = written.write().mutation();
+        if (mutation instanceof Mutation.Update) {
+          return true;
+        }
+        return mutation.apply(Image.ABSENT).project(other.view()).equals(other.image());
+      }
+    }
+    return false;
+  }
+}
