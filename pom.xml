@@ -590,7 +590,7 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
     <profile>
       <id>postgres-16</id>
       <properties>
-        <soak.only>layouts</soak.only>
+        <soak.only>none</soak.only>
         <postgres.binaries.version>16.15.0</postgres.binaries.version>
         <test>${postgres.tests}</test>
         <it.test>${postgres.its}</it.test>
@@ -601,7 +601,7 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
     <profile>
       <id>postgres-18</id>
       <properties>
-        <soak.only>layouts</soak.only>
+        <soak.only>none</soak.only>
         <postgres.binaries.version>18.6.0</postgres.binaries.version>
         <test>${postgres.tests}</test>
         <it.test>${postgres.its}</it.test>

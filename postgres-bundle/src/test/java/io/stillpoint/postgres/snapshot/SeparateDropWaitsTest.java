@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the inherited tests with a separate catalog database. */
+@Tag("layouts")
 class SeparateDropWaitsTest extends DropWaitsTest {
   @Override
   TestLayout layout() {

@@ -186,6 +186,7 @@ class BuiltServerIT {
 
   @Test
   @Tag("OPS-8")
+  @Tag("slow")
   void stopsTckProcessOnShutdown() throws Exception {
     StillpointProcess server = stillpoint.serve("--data", "d", "--port", "0");
     StillpointProcess run =
@@ -226,6 +227,7 @@ class BuiltServerIT {
   @Test
   @Tag("OPS-2")
   @Tag("RT-12")
+  @Tag("slow")
   void reportsNewerDatabaseFormat() throws Exception {
     Path database = databaseOfAStoppedServer();
     SQLiteDataSource source = new SQLiteDataSource();

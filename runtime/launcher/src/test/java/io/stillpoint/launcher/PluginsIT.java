@@ -136,6 +136,7 @@ class PluginsIT {
 
   /** Simulates upgrading the distribution while the server is running. */
   @Test
+  @Tag("slow")
   void updatesShippedJarInPlace() throws Exception {
     stillpoint = Installation.copied(folder);
     Path shippedJar =

@@ -219,7 +219,8 @@ class ShellSessionIT {
     StillpointProcess export =
         stillpoint.start(
             "snapshot:export", "Music", file.toString(), "--rate", "10", "--data", "d");
-    stillpoint.awaitShown("d", "snapshot:list", "left.jsonl");
+    // Wait for a progress line: polling snapshot:list could miss this short export.
+    export.awaitError("items/s");
     export.kill();
     stillpoint.awaitShown("d", "snapshot:list", "No open snapshots.");
     assertEquals(ITEMS, Files.readAllLines(file).size());

@@ -59,7 +59,7 @@ final class BundleJar {
           (name, value) -> manifest.getMainAttributes().put(new Attributes.Name(name), value));
       try (OutputStream file = Files.newOutputStream(to);
           JarOutputStream jar = new JarOutputStream(file, manifest)) {
-        jar.setLevel(Deflater.BEST_SPEED);
+        jar.setLevel(Deflater.NO_COMPRESSION);
         for (JarEntry entry : Collections.list(from.entries())) {
           if (!entry.isDirectory() && !entry.getName().equals(JarFile.MANIFEST_NAME)) {
             jar.putNextEntry(new JarEntry(entry.getName()));

@@ -80,6 +80,7 @@ class DynamicsIT {
 
   /** Refreshing the engine also refreshes the HTTP bundle, which imports from it. */
   @Test
+  @Tag("slow")
   void restartsEngineBundleUnderLoad(@TempDir Path data, @TempDir Path folder) throws Exception {
     expiresDirectSnapshots = false;
     runCycles(ENGINE, data, folder);

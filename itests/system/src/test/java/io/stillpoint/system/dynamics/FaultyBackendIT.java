@@ -266,6 +266,7 @@ class FaultyBackendIT {
   }
 
   @Test
+  @Tag("slow")
   void reportsBundleThatFailsToStartOrStop() throws Exception {
     String thrown =
         assertThrows(

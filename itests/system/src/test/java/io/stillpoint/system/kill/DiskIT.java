@@ -76,6 +76,7 @@ class DiskIT {
   }
 
   @Test
+  @Tag("slow")
   void refusesToStartOnReadOnlyDiskAndKeepsData(@TempDir Path data) throws Exception {
     assumeMounts();
     try (ServerProcess server = ServerProcess.start(data);
@@ -106,6 +107,7 @@ class DiskIT {
   }
 
   @Test
+  @Tag("slow")
   void doesNotAcknowledgeFailedSync(@TempDir Path data, @TempDir Path scratch) throws Exception {
     Path source =
         Path.of(System.getProperty("stillpoint.root"), "sqlite-bundle/src/test/c/failing-sync.c");

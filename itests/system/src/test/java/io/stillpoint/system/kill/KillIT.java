@@ -65,6 +65,7 @@ class KillIT {
    * writes and nothing else.
    */
   @Test
+  @Tag("slow")
   void checkerDetectsLostWrites(@TempDir Path data, @TempDir Path copy) throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         DynamoDbClient sdk = Workloads.connect(server)) {

@@ -135,6 +135,7 @@ class KillTablesIT {
 
   @Test
   @Tag("RT-11")
+  @Tag("slow")
   void registryMatchesCatalogAfterKill(@TempDir Path data) throws Exception {
     int interrupted = 0;
     try (ServerProcess server = ServerProcess.start(data)) {

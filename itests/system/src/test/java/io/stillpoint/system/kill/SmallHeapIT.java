@@ -178,6 +178,7 @@ class SmallHeapIT {
   }
 
   @Test
+  @Tag("slow")
   void boundsMemoryOfUnreadResponses() throws Exception {
     List<Callable<Set<Integer>>> clients = new ArrayList<>();
     List<NonReadingClient> nonReading = new ArrayList<>();

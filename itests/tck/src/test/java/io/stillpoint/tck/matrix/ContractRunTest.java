@@ -104,6 +104,6 @@ class ContractRunTest {
     assertEquals("", clean.problem());
     LeakScan leak = new LeakScan(folder, PASSWORD);
     Path file = Files.writeString(folder.resolve("log"), "password=" + PASSWORD + "\n");
-    assertEquals("The password of the database is in [" + file + "].", leak.problem());
+    assertEquals("The database password leaked into [" + file + "].", leak.problem());
   }
 }

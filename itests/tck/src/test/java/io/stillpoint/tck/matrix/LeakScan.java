@@ -40,9 +40,9 @@ final class LeakScan {
     List<Path> leaks = secret == null || secret.isEmpty() ? List.of() : find(secret);
     Files.delete(planted);
     if (!canaries.equals(List.of(planted))) {
-      return "The scan for secrets finds its planted value in " + canaries + ".";
+      return "The secret scan failed its self-test: the canary was found in " + canaries + ".";
     }
-    return leaks.isEmpty() ? "" : "The password of the database is in " + leaks + ".";
+    return leaks.isEmpty() ? "" : "The database password leaked into " + leaks + ".";
   }
 
   private List<Path> find(String value) throws IOException {

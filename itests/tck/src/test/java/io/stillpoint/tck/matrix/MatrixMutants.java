@@ -31,7 +31,7 @@ public final class MatrixMutants {
                 noSkipLocked(),
                 clientClock(),
                 noMigrationLock(),
-                pauseAtPart5(),
+                pauseBeforePart5(),
                 pauseBeforeCommit(),
                 pauseInMigration2(),
                 defaultIsolation(null)));
@@ -254,7 +254,7 @@ public final class MatrixMutants {
   }
 
   /** Prints {@code paused} and blocks after inserting four parts of a publication. */
-  static Mutant pauseAtPart5() {
+  static Mutant pauseBeforePart5() {
     return sqlite("pause at part 5")
         .edit(
             "coordination/SqlitePublications.java",

@@ -61,7 +61,7 @@ final class PublicationRows {
             0,
             0,
             run -> {
-              killWhilePaused(run, MatrixMutants.pauseAtPart5());
+              killWhilePaused(run, MatrixMutants.pauseBeforePart5());
               read(run);
             }),
         row(

@@ -30,15 +30,18 @@ class PostgresSeparateContractTest implements BackendSource {
   class Commits extends CommitContract {}
 
   @Nested
+  @Tag("layouts")
   class Concurrent extends ConcurrencyContract {}
 
   @Nested
   class Locks extends LockContract {}
 
   @Nested
+  @Tag("layouts")
   class Lifecycles extends LifecycleContract {}
 
   @Nested
+  @Tag("layouts")
   class Reads extends ReadContract {}
 
   @Nested

@@ -22,9 +22,11 @@ class PostgresSeparateSnapshotTest implements BackendSource {
   }
 
   @Nested
+  @Tag("layouts")
   class Descriptions extends DescriptionContract {}
 
   @Nested
+  @Tag("layouts")
   class Endings extends InterruptionContract {}
 
   @Nested
@@ -41,8 +43,10 @@ class PostgresSeparateSnapshotTest implements BackendSource {
   class PausedOpens extends PausedOpenContract {}
 
   @Nested
+  @Tag("layouts")
   class Refusals extends OpenErrorsContract {}
 
   @Nested
+  @Tag("layouts")
   class Releases extends ReleaseContract {}
 }

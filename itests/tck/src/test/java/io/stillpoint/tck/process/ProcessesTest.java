@@ -208,6 +208,7 @@ class ProcessesTest {
 
   @Test
   @Tag("COORD-5")
+  @Tag("slow")
   void eightProcessesCompleteEachJobOnce() throws Exception {
     try (WorkerProcess first = WorkerProcess.start(postgres("first"))) {
       for (int i = 0; i < JOBS; i++) {

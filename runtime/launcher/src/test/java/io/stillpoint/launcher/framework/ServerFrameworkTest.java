@@ -36,6 +36,7 @@ class ServerFrameworkTest {
 
   @Test
   @Tag("OPS-2")
+  @Tag("slow")
   void namesBundleThatBlocksStartup() throws Exception {
     ServerFramework framework = with(FakeBundle.START_BLOCKS);
 
