@@ -69,7 +69,10 @@ class ContractRunTest {
     List<String> table = Files.readAllLines(result.resolve("matrix.tsv"));
     assertEquals(4, table.size());
     assertEquals(
-        1, table.stream().filter(line -> line.contains("needs a database server")).count());
+        1,
+        table.stream()
+            .filter(line -> line.contains("requires a dedicated database server"))
+            .count());
     try (var files = Files.list(result)) {
       assertEquals(
           List.of("matrix.md", "matrix.tsv"),
