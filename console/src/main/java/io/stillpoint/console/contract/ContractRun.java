@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 /** Runs the coordination matrix against scratch databases. */
 @Command(
     name = "contract:run",
-    header = "Tests the coordination contract on this machine.",
+    header = "Runs metadata store crash tests on scratch databases.",
     description =
         "Runs concurrency and crash scenarios in a separate process against scratch databases, and writes matrix.tsv and matrix.md. A control scenario disables one safeguard and passes if the expected failure appears. A full run takes minutes and is CPU-intensive.",
     footer = {"  contract:run /srv/contract", "  contract:run /srv/contract main --rows COORD-2/"})

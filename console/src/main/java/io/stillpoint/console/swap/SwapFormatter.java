@@ -88,7 +88,11 @@ final class SwapFormatter {
   private static String copied(SwapSummary swap) {
     StringJoiner text = new StringJoiner(" + ");
     if (swap.entries() > 0) {
-      text.add(Formats.count(swap.entries()) + " entries (" + Formats.bytes(swap.bytes()) + ")");
+      text.add(
+          Formats.count(swap.entries())
+              + (swap.entries() == 1 ? " entry (" : " entries (")
+              + Formats.bytes(swap.bytes())
+              + ")");
     }
     if (swap.replicatedKeys() > 0) {
       text.add(Formats.count(swap.replicatedKeys(), "change"));

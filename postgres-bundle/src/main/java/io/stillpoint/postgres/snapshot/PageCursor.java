@@ -72,6 +72,7 @@ final class PageCursor {
     long bytes = 0;
     while (onRow && page.size() < maxEntries && bytes < PAGE_BYTES) {
       if (space.mayBeOutOfOrder(rows)) {
+        // The index orders long keys only by a prefix. Read the rest with a query that sorts.
         SpaceQuery rest = space.sortedFrom(rows);
         select.close();
         execute(rest);

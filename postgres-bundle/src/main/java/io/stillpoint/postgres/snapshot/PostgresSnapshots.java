@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * Opens table snapshots (PG-1, PG-2, PG-3).
  *
  * <p>Each snapshot is one REPEATABLE READ transaction. Its first query fixes the point in time by
- * reading the table's catalog row or, in the separate layout, its fence. It then locks the table's
- * relations in ACCESS SHARE mode, which blocks drops but not writes or definition changes.
+ * reading the table's catalog row or, in the separate layout, its fence row. It then locks the
+ * table's relations in ACCESS SHARE mode, which blocks drops but not writes or definition changes.
  */
 public final class PostgresSnapshots implements SnapshotEngine {
   private static final String MARKER_KIND = "pg_current_snapshot";

@@ -16,25 +16,25 @@ import java.util.Queue;
  * Reads the pages of one space within a snapshot's transaction. Any error ends the whole snapshot.
  */
 final class SnapshotPageReader implements PagedSnapshot.PageReader {
-  private final SnapshotTransaction snapshot;
+  private final SnapshotTransaction transaction;
   private final Database database;
   private final StepListener listener;
-  private final SpaceQuery space;
+  private final SpaceQuery query;
   private final String table;
   private final int pageEntries;
   private PageCursor cursor;
 
   SnapshotPageReader(
-      SnapshotTransaction snapshot,
+      SnapshotTransaction transaction,
       Database database,
       StepListener listener,
-      SpaceQuery space,
+      SpaceQuery query,
       String table,
       int pageEntries) {
-    this.snapshot = snapshot;
+    this.transaction = transaction;
     this.database = database;
     this.listener = listener;
-    this.space = space;
+    this.query = query;
     this.table = table;
     this.pageEntries = pageEntries;
   }
@@ -44,11 +44,11 @@ final class SnapshotPageReader implements PagedSnapshot.PageReader {
     Queue<Entry> page;
     try {
       page =
-          snapshot.read(
+          transaction.read(
               session -> {
                 listener.beforeFetch(session);
                 if (cursor == null) {
-                  cursor = PageCursor.open(session, space, pageEntries);
+                  cursor = PageCursor.open(session, query, pageEntries);
                 }
                 Queue<Entry> next = cursor.next();
                 listener.afterFetch();
@@ -58,11 +58,11 @@ final class SnapshotPageReader implements PagedSnapshot.PageReader {
       throw fail(e);
     } catch (IllegalArgumentException e) {
       String reason = "an entry of " + table + " cannot be read: " + e.getMessage();
-      snapshot.end(WakeReason.SNAPSHOT_FAILED, reason);
+      transaction.end(WakeReason.SNAPSHOT_FAILED, reason);
       throw new InternalException(reason, e);
     }
     if (page == null) {
-      throw new SnapshotExpiredException(snapshot.endReason());
+      throw new SnapshotExpiredException(transaction.endReason());
     }
     return new PagedSnapshot.Page(page, !cursor.hasMore());
   }
@@ -72,12 +72,12 @@ final class SnapshotPageReader implements PagedSnapshot.PageReader {
    * internal otherwise.
    */
   private StorageException fail(SQLException e) {
-    String endReason = snapshot.endReason();
+    String endReason = transaction.endReason();
     String reason =
         endReason != null
             ? endReason
             : "the snapshot of " + table + " ended early: " + database.errorMessage(e);
-    snapshot.end(WakeReason.SNAPSHOT_FAILED, reason);
+    transaction.end(WakeReason.SNAPSHOT_FAILED, reason);
     return endReason != null || SqlErrors.endsSnapshot(e)
         ? new SnapshotExpiredException(reason, e)
         : new InternalException(reason, e);
@@ -87,7 +87,7 @@ final class SnapshotPageReader implements PagedSnapshot.PageReader {
   public void close() {
     try {
       Object unused =
-          snapshot.read(
+          transaction.read(
               session -> {
                 if (cursor != null) {
                   cursor.close();

@@ -99,7 +99,7 @@ final class PostgresDropMutants {
                 "DROP-8/woken")
             .edit(
                 "snapshot/SnapshotPageReader.java",
-                "snapshot.end(WakeReason.SNAPSHOT_FAILED, reason); return endReason",
+                "transaction.end(WakeReason.SNAPSHOT_FAILED, reason); return endReason",
                 "return endReason")
             .edit("support/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
         Mutant.ofPostgres(

@@ -162,7 +162,7 @@ final class PostgresSnapshotMutants {
                 "SNAP-2/failed")
             .edit(
                 "snapshot/SnapshotPageReader.java",
-                "snapshot.end(WakeReason.SNAPSHOT_FAILED, reason); return endReason",
+                "transaction.end(WakeReason.SNAPSHOT_FAILED, reason); return endReason",
                 "return endReason")
             .edit("support/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
         Mutant.ofPostgres(
@@ -213,7 +213,7 @@ final class PostgresSnapshotMutants {
                 "PG-7/freed")
             .edit(
                 "snapshot/SnapshotPageReader.java",
-                "snapshot.end(WakeReason.SNAPSHOT_FAILED, reason); throw new",
+                "transaction.end(WakeReason.SNAPSHOT_FAILED, reason); throw new",
                 "throw new")
             .edit("support/snapshot/PagedSnapshot.java", EndMutants.FAILURE_ENDS, ""),
         Mutant.ofPostgres(

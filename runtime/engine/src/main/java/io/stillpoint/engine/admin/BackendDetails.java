@@ -13,15 +13,15 @@ import java.util.OptionalLong;
  * @param summary the instance's identity and status
  * @param bundleId the ID of the providing bundle, or -1 outside an OSGi framework
  * @param contract the storage contract version that the backend was built for
- * @param updateMode {@code shared} if a new version of the bundle may open the database while the
- *     old one still runs, otherwise {@code exclusive}
+ * @param updateMode {@code overlapping} if a new version of the bundle may open the database while
+ *     the old one still runs, otherwise {@code exclusive}
  * @param concurrency the maximum number of concurrent calls; further requests receive HTTP 503
  * @param callsInFlight the number of calls in progress
  * @param maxBatchEntries the maximum number of entries in a batch
  * @param maxBatchBytes the maximum size of a batch
  * @param permits the maximum number of open snapshots
  * @param freePermits the number of unused permits
- * @param slots the maximum number of long-running operations
+ * @param slots the maximum number of concurrent long-running operations, such as online copies
  * @param freeSlots the number of unused slots
  * @param controlPlaneDelay the minimum time that creating, updating or deleting a table takes
  * @param gauges backend-specific measurements

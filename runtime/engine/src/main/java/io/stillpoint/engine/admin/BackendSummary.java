@@ -13,7 +13,8 @@ import java.util.Objects;
  * @param reason the instance's current problem, or empty
  * @param home whether this instance holds the metadata store
  * @param durable whether acknowledged writes survive a restart
- * @param scanOrder {@code key} or {@code token}
+ * @param scanOrder {@code key}, or {@code token} if scans follow the database's hash of the
+ *     partition key
  */
 public record BackendSummary(
     String instance,

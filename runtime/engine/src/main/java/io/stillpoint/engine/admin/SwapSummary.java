@@ -10,7 +10,8 @@ import java.util.Objects;
  * @param otherInstance the target before cutover; the instance with the old copy after cutover
  * @param state {@code MOVING}, {@code CUT_OVER}, {@code ABORTING}, {@code FINISHING} or {@code
  *     ENDED}
- * @param phase the current step, such as {@code COPYING}; empty if the swap is settled
+ * @param phase the current step, such as {@code COPYING}; empty if the swap has ended or waits for
+ *     an operator
  * @param progress the progress of the current phase
  * @param cutovers the number of cutovers, including those of {@link Swaps#back}
  * @param entries the number of items, index entries and idempotency tokens in the initial copy

@@ -29,16 +29,21 @@ public final class BackendServiceTracker {
 
   @Activate
   public BackendServiceTracker(
-      @Reference BackendDirectory backends, @Reference SnapshotDirectory optional) {
+      @Reference BackendDirectory backends, @Reference SnapshotDirectory snapshotDirectory) {
     BackendServices services = backends.services();
     coordination =
         new ServiceEvents<>(
             services::addCoordination, services::updateCoordination, services::removeCoordination);
     copies =
-        new ServiceEvents<>(optional::addCopies, (service, changed) -> {}, optional::removeCopies);
+        new ServiceEvents<>(
+            snapshotDirectory::addCopies,
+            (service, changed) -> {},
+            snapshotDirectory::removeCopies);
     snapshots =
         new ServiceEvents<>(
-            optional::addSnapshots, (service, changed) -> {}, optional::removeSnapshots);
+            snapshotDirectory::addSnapshots,
+            (service, changed) -> {},
+            snapshotDirectory::removeSnapshots);
     storage =
         new ServiceEvents<>(services::addStorage, services::updateStorage, services::removeStorage);
   }

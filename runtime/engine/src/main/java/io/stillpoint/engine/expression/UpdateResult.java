@@ -6,7 +6,8 @@ import java.util.Map;
 /**
  * The result of applying an UpdateExpression to an item.
  *
- * @param item the updated item, or null if the item did not exist and the update does not create it
+ * @param item the updated item, or null if the item did not exist and the expression has only
+ *     REMOVE and DELETE actions
  * @param updatedOld the old item projected onto the updated paths, for ReturnValues UPDATED_OLD; if
  *     empty, the response omits Attributes
  * @param updatedNew the new item projected onto the same paths, for UPDATED_NEW. As in DynamoDB, a

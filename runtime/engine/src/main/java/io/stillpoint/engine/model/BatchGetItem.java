@@ -79,7 +79,7 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
     List<Keys> tables = new ArrayList<>();
     int[] count = {0};
     input
-        .structs("RequestItems")
+        .structMap("RequestItems")
         .forEach((name, table) -> tables.add(keys(TableRef.of(name), table, count)));
     Parameters.checkDistinct(tables.stream().map(Keys::table).toList());
     return new BatchGetItem(tables, Parameters.consumedCapacity(input));
@@ -91,7 +91,7 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
     ExpressionAttributes attributes = ExpressionAttributes.from(input);
     List<Map<String, AttributeValue>> keys = new ArrayList<>();
     Set<Map<String, AttributeValue>> seen = new HashSet<>();
-    for (Input each : input.list("Keys")) {
+    for (Input each : input.structList("Keys")) {
       Map<String, AttributeValue> key = AttributeValues.decodeAll(each.object());
       if (!seen.add(key)) {
         throw Input.invalid("Provided list of item keys contains duplicates");

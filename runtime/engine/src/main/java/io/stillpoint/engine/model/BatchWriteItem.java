@@ -84,7 +84,7 @@ public record BatchWriteItem(
     List<Writes> all = new ArrayList<>();
     int count = 0;
     for (String name : tables.object().members().keySet()) {
-      List<Input> requests = tables.list(name);
+      List<Input> requests = tables.structList(name);
       if (requests.stream().anyMatch(r -> r.has("PutRequest") == r.has("DeleteRequest"))) {
         throw Input.invalid(
             "Supplied AttributeValue has more than one datatypes set, must contain exactly one of"

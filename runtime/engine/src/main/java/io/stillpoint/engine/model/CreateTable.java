@@ -141,7 +141,7 @@ public record CreateTable(
 
   private static List<NewIndex> localIndexes(
       Input input, KeySchema key, Map<String, AttributeValue.Type> definitions, Set<String> names) {
-    List<Input> inputs = input.list("LocalSecondaryIndexes");
+    List<Input> inputs = input.structList("LocalSecondaryIndexes");
     if (inputs.isEmpty()) {
       throw Input.invalid(INVALID + "List of LocalSecondaryIndexes is empty");
     }
@@ -189,7 +189,7 @@ public record CreateTable(
       BillingMode billing,
       Map<String, AttributeValue.Type> definitions,
       Set<String> names) {
-    List<Input> inputs = input.list("GlobalSecondaryIndexes");
+    List<Input> inputs = input.structList("GlobalSecondaryIndexes");
     if (inputs.isEmpty()) {
       throw Input.invalid(INVALID + "List of GlobalSecondaryIndexes is empty");
     }

@@ -30,8 +30,8 @@ public record ExpressionAttributes(Map<String, String> names, Map<String, Attrib
    *     malformed placeholder or an invalid value
    */
   static ExpressionAttributes from(Input input) {
-    Map<String, String> names = input.names("ExpressionAttributeNames");
-    Map<String, Input> values = input.structs("ExpressionAttributeValues");
+    Map<String, String> names = input.textMap("ExpressionAttributeNames");
+    Map<String, Input> values = input.structMap("ExpressionAttributeValues");
     if (names == null && values == null) {
       return NONE;
     }

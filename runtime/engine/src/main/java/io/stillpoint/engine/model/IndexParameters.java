@@ -26,7 +26,7 @@ final class IndexParameters {
   /** Decodes AttributeDefinitions in request order, or returns an empty map if they are absent. */
   static Map<String, AttributeValue.Type> definitions(Input input) {
     Map<String, AttributeValue.Type> definitions = new LinkedHashMap<>();
-    for (Input definition : input.list("AttributeDefinitions")) {
+    for (Input definition : input.structList("AttributeDefinitions")) {
       AttributeValue.Type type = AttributeValue.Type.valueOf(definition.text("AttributeType"));
       if (definitions.put(definition.text("AttributeName"), type) != null) {
         throw Input.invalid(
@@ -40,7 +40,9 @@ final class IndexParameters {
 
   /** Returns the attribute names of a KeySchema, in request order. */
   static List<String> keyNames(Input input) {
-    return input.list("KeySchema").stream().map(element -> element.text("AttributeName")).toList();
+    return input.structList("KeySchema").stream()
+        .map(element -> element.text("AttributeName"))
+        .toList();
   }
 
   /** Checks that AttributeDefinitions covers every key attribute. */
@@ -57,7 +59,7 @@ final class IndexParameters {
 
   /** Decodes a KeySchema: a HASH attribute, optionally followed by a different RANGE attribute. */
   static KeySchema keySchema(Input input, Map<String, AttributeValue.Type> definitions) {
-    List<Input> elements = input.list("KeySchema");
+    List<Input> elements = input.structList("KeySchema");
     List<String> names = keyNames(input);
     if (names.size() == 2 && names.get(0).equals(names.get(1))) {
       throw Input.invalid(
@@ -78,7 +80,7 @@ final class IndexParameters {
    * Decodes a global index's KeySchema, rejecting the multi-attribute keys that DynamoDB allows.
    */
   static KeySchema globalKeySchema(Input input, Map<String, AttributeValue.Type> definitions) {
-    if (input.list("KeySchema").size() > 2) {
+    if (input.structList("KeySchema").size() > 2) {
       throw Parameters.unsupported("A global index with several HASH or RANGE attributes");
     }
     return keySchema(input, definitions);
@@ -95,7 +97,7 @@ final class IndexParameters {
     if (type == null) {
       throw Input.invalid(INVALID + "Unknown ProjectionType: null");
     }
-    List<String> attributes = projection.texts("NonKeyAttributes");
+    List<String> attributes = projection.textList("NonKeyAttributes");
     if (attributes != null && !type.equals("INCLUDE")) {
       throw Input.invalid(
           INVALID + "ProjectionType is " + type + ", but NonKeyAttributes is specified");

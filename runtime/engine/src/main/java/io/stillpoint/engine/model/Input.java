@@ -55,7 +55,7 @@ record Input(Json.Obj object) {
   }
 
   /** Returns an integer member clamped to the range of int, or the default if it is absent. */
-  int count(String name, int defaultValue) {
+  int clampedInt(String name, int defaultValue) {
     Long number = number(name);
     return number == null
         ? defaultValue
@@ -73,7 +73,7 @@ record Input(Json.Obj object) {
   }
 
   /** Returns a list of strings, or null if the member is absent. */
-  List<String> texts(String name) {
+  List<String> textList(String name) {
     if (!(object.get(name) instanceof Json.Arr array)) {
       return null;
     }
@@ -92,7 +92,7 @@ record Input(Json.Obj object) {
   }
 
   /** Returns a list of structures, which is empty if the member is absent. */
-  List<Input> list(String name) {
+  List<Input> structList(String name) {
     List<Input> structs = new ArrayList<>();
     if (object.get(name) instanceof Json.Arr array) {
       for (Json element : array.elements()) {
@@ -103,14 +103,14 @@ record Input(Json.Obj object) {
   }
 
   /** Returns a map of structures, or null if the member is absent. */
-  Map<String, Input> structs(String name) {
+  Map<String, Input> structMap(String name) {
     return map(
         name,
         value -> new Input(value instanceof Json.Obj object ? object : new Json.Obj(Map.of())));
   }
 
   /** Returns a map of strings, or null if the member is absent. */
-  Map<String, String> names(String name) {
+  Map<String, String> textMap(String name) {
     return map(name, value -> value instanceof Json.Str text ? text.value() : "");
   }
 

@@ -39,6 +39,7 @@ public record ListTables(String exclusiveStartTableName, int limit) {
    */
   public static ListTables from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
-    return new ListTables(input.text("ExclusiveStartTableName"), input.count("Limit", MAX_LIMIT));
+    return new ListTables(
+        input.text("ExclusiveStartTableName"), input.clampedInt("Limit", MAX_LIMIT));
   }
 }

@@ -79,7 +79,7 @@ public record Query(
         input.text("ProjectionExpression"),
         ExpressionAttributes.from(input),
         Parameters.select(input),
-        input.count("Limit", Integer.MAX_VALUE),
+        input.clampedInt("Limit", Integer.MAX_VALUE),
         input.bool("ConsistentRead", false),
         input.bool("ScanIndexForward", true),
         startKey,

@@ -81,11 +81,11 @@ public record Scan(
         input.text("ProjectionExpression"),
         ExpressionAttributes.from(input),
         Parameters.select(input),
-        input.count("Limit", Integer.MAX_VALUE),
+        input.clampedInt("Limit", Integer.MAX_VALUE),
         input.bool("ConsistentRead", false),
         startKey,
-        input.count("Segment", 0),
-        input.count("TotalSegments", 1),
+        input.clampedInt("Segment", 0),
+        input.clampedInt("TotalSegments", 1),
         Parameters.consumedCapacity(input));
   }
 

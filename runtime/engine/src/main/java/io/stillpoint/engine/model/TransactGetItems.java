@@ -64,7 +64,7 @@ public record TransactGetItems(List<Get> gets, ReturnConsumedCapacity returnCons
   public static TransactGetItems from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     List<Get> gets =
-        input.list("TransactItems").stream().map(item -> get(item.struct("Get"))).toList();
+        input.structList("TransactItems").stream().map(item -> get(item.struct("Get"))).toList();
     return new TransactGetItems(gets, Parameters.consumedCapacity(input));
   }
 

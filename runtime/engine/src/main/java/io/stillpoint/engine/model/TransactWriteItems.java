@@ -126,7 +126,7 @@ public record TransactWriteItems(
   public static TransactWriteItems from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     List<Action> actions =
-        input.list("TransactItems").stream().map(TransactWriteItems::action).toList();
+        input.structList("TransactItems").stream().map(TransactWriteItems::action).toList();
     return new TransactWriteItems(
         actions,
         input.text("ClientRequestToken"),

@@ -82,7 +82,7 @@ public record UpdateTable(
    */
   public static UpdateTable from(Json.Obj request) {
     Input input = TableParameters.validate(request, SHAPE);
-    List<Input> updates = input.list("GlobalSecondaryIndexUpdates");
+    List<Input> updates = input.structList("GlobalSecondaryIndexUpdates");
     requireAnyChange(input, updates);
     TableParameters.rejectUnsupported(input);
     Parameters.rejectIfPresent(

@@ -76,13 +76,13 @@ public final class SnapshotAdmin implements Snapshots {
       String account,
       String table,
       String instance,
-      String holder,
+      String purpose,
       OpenSnapshot snapshot) {
     SnapshotSummary summary() {
       long items = snapshot.items();
       double rate = items / Math.max(1e-3, snapshot.age().toNanos() / 1e9);
       return new SnapshotSummary(
-          id, account, table, instance, snapshot.openedAt(), items, rate, holder);
+          id, account, table, instance, snapshot.openedAt(), items, rate, purpose);
     }
   }
 
@@ -131,13 +131,13 @@ public final class SnapshotAdmin implements Snapshots {
   /**
    * Opens a snapshot on the instance that serves a table, and lists it until it is closed.
    *
-   * @param holder the purpose shown by {@code snapshot:list}
+   * @param purpose the purpose shown by {@code snapshot:list}
    * @param anyOrder whether to read in the fastest order instead of key order
    * @throws AdminException if the table does not exist
    * @throws StorageException if the instance cannot open the snapshot
    * @throws ServiceException if the instance or the metadata store is unavailable
    */
-  OpenSnapshot open(String account, String table, String holder, boolean anyOrder) {
+  OpenSnapshot open(String account, String table, String purpose, boolean anyOrder) {
     TableRegistration row =
         registry
             .find(account, table, Deadline.after(TIMEOUT))
@@ -149,7 +149,7 @@ public final class SnapshotAdmin implements Snapshots {
       if (isServing(TableSnapshots.definition(opened.table()).swap())) {
         long id = ids.incrementAndGet();
         OpenSnapshot snapshot = new OpenSnapshot(engine, opened, anyOrder, () -> open.remove(id));
-        open.put(id, new Listed(id, account, table, instance, holder, snapshot));
+        open.put(id, new Listed(id, account, table, instance, purpose, snapshot));
         return snapshot;
       }
       // A swap cut over after the table was located; locate it again.
