@@ -109,10 +109,14 @@ public final class GogoCommands {
   }
 
   private Object findService(Class<?> type) {
-    ServiceTracker<?, ?> tracker =
-        trackers.computeIfAbsent(type, key -> new ServiceTracker<>(context, key, null));
+    // Publish only open trackers: a concurrent open() returns before the services are tracked.
+    return trackers.computeIfAbsent(type, this::openTracker).getService();
+  }
+
+  private ServiceTracker<?, ?> openTracker(Class<?> type) {
+    ServiceTracker<?, ?> tracker = new ServiceTracker<>(context, type, null);
     tracker.open();
-    return tracker.getService();
+    return tracker;
   }
 
   @Deactivate

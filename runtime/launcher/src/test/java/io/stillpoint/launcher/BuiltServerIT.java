@@ -248,6 +248,7 @@ class BuiltServerIT {
 
   @Test
   @Tag("RT-10")
+  @Tag("slow")
   void servesFirstRequestWithinStartupGoal() throws Exception {
     var system = ManagementFactory.getOperatingSystemMXBean();
     assumeTrue(

@@ -219,8 +219,7 @@ class ShellSessionIT {
     StillpointProcess export =
         stillpoint.start(
             "snapshot:export", "Music", file.toString(), "--rate", "10", "--data", "d");
-    // Wait for a progress line: polling snapshot:list could miss this short export.
-    export.awaitError("items/s");
+    stillpoint.awaitShown("d", "snapshot:list", "left.jsonl");
     export.kill();
     stillpoint.awaitShown("d", "snapshot:list", "No open snapshots.");
     assertEquals(ITEMS, Files.readAllLines(file).size());
