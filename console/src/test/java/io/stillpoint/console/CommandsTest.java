@@ -35,6 +35,14 @@ class CommandsTest {
   }
 
   @Test
+  void rejectsValueOnFlag() {
+    for (String flag : List.of("--dry-run=", "--dry-run=false")) {
+      String message = shell.assertUsageError("backend:swap Music --to=pg " + flag).getMessage();
+      assertTrue(message.startsWith("Option '--dry-run' does not take a value"), message);
+    }
+  }
+
+  @Test
   void doesNotReadArgumentsFromFiles(@TempDir Path folder) throws IOException {
     shell.assertUsageError(
         "table:list @" + Files.writeString(folder.resolve("arguments"), "--help"));

@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
@@ -83,6 +84,7 @@ public final class Shell {
   public String execute(String name, String... arguments) {
     CommandLine parser = parser(name);
     try {
+      rejectFlagValues(parser, arguments);
       if (parser.parseArgs(arguments).isUsageHelpRequested()) {
         return parser.getUsageMessage(Ansi.OFF);
       }
@@ -91,6 +93,17 @@ public final class Shell {
       CommandLine.Help help = parser.getHelp();
       throw CommandException.usageError(
           e.getMessage() + "\n" + help.fullSynopsis().stripTrailing());
+    }
+  }
+
+  /** Rejects a value on a flag. picocli would read {@code --dry-run=} as "not a dry run". */
+  private static void rejectFlagValues(CommandLine parser, String... arguments) {
+    for (String argument : arguments) {
+      String[] parts = argument.split("=", 2);
+      OptionSpec option = parser.getCommandSpec().optionsMap().get(parts[0]);
+      if (parts.length == 2 && option != null && option.typeInfo().isBoolean()) {
+        throw new ParameterException(parser, "Option '" + parts[0] + "' does not take a value");
+      }
     }
   }
 

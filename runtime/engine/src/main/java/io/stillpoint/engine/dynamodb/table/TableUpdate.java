@@ -117,7 +117,7 @@ final class TableUpdate {
               + " BillingMode is PAY_PER_REQUEST");
     }
     requireThroughputChange("the table", "the table", current.provisioned(), requested);
-    return ThroughputRules.merge(current, request.throughput(), billingMode);
+    return ThroughputRules.update(current, request.throughput(), billingMode);
   }
 
   private static void requireThroughputChange(
@@ -227,7 +227,8 @@ final class TableUpdate {
     }
     requireThroughputChange(
         "the index " + index.name(), "the index", index.throughput().provisioned(), requested);
-    Throughput merged = ThroughputRules.merge(index.throughput(), change.throughput(), billingMode);
+    Throughput merged =
+        ThroughputRules.update(index.throughput(), change.throughput(), billingMode);
     replace(index, index.with(merged).with(IndexStatus.UPDATING, false));
   }
 

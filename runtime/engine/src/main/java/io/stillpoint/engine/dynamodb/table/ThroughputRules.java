@@ -16,20 +16,30 @@ final class ThroughputRules {
   private ThroughputRules() {}
 
   /**
-   * Merges the values that a request sets into the current settings, and clears the settings that
-   * do not apply to the billing mode.
+   * Applies a request to the settings of an existing table or index; see {@link #merge}.
    *
-   * @throws ServiceException if the request lowers a warm throughput that was set earlier, or sets
-   *     an on-demand maximum in provisioned mode
+   * @throws ServiceException if the requested warm throughput is lower than the reported one
    */
-  static Throughput merge(Throughput current, Throughput requested, String billingMode) {
-    Units warm = requested.warm().orElse(current.warm());
-    if (!warm.atLeast(current.warm()).equals(warm)) {
+  static Throughput update(Throughput current, Throughput requested, String billingMode) {
+    Units reported = effectiveWarm(current);
+    Units warm = requested.warm().orElse(reported);
+    if (!warm.atLeast(reported).equals(warm)) {
       throw ServiceException.validation(
           INVALID
               + "Requested WarmThroughput is lower than current WarmThroughput, decreasing"
               + " WarmThroughput is not supported");
     }
+    return merge(current, requested, billingMode);
+  }
+
+  /**
+   * Merges the values that a request sets into the current settings, and clears the settings that
+   * do not apply to the billing mode.
+   *
+   * @throws ServiceException if the request sets an on-demand maximum in provisioned mode
+   */
+  static Throughput merge(Throughput current, Throughput requested, String billingMode) {
+    Units warm = requested.warm().orElse(current.warm());
     // A requested maximum of -1 removes the limit: atLeast turns it into "unset".
     if (billingMode.equals(TableDefinition.PAY_PER_REQUEST)) {
       Units onDemand = requested.onDemand().orElse(current.onDemand()).atLeast(Units.UNSET);

@@ -122,6 +122,20 @@ class TableOperationsTest {
   }
 
   @Test
+  void rejectsWarmThroughputBelowReportedDefault() {
+    engine.create(json(MUSIC));
+    engine.awaitStatus("Music", "ACTIVE");
+    assertRejected(
+        ErrorType.VALIDATION,
+        "One or more parameter values were invalid: Requested WarmThroughput is lower than current"
+            + " WarmThroughput, decreasing WarmThroughput is not supported",
+        () ->
+            engine.update(
+                json("{'TableName':'Music','WarmThroughput':{'ReadUnitsPerSecond':11999}}")));
+    engine.update(json("{'TableName':'Music','WarmThroughput':{'ReadUnitsPerSecond':12000}}"));
+  }
+
+  @Test
   void rejectsDuplicateTableName() {
     engine.create(table("Twice"));
     assertRejected(
