@@ -8,6 +8,7 @@ import aQute.bnd.osgi.Domain;
 import aQute.bnd.osgi.Jar;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.storage.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ class VendorApiTest {
     assertTrue(StorageException.class.isSealed());
     assertFalse(
         SnapshotEngine.class
-            .getMethod("openTableSnapshot", String.class, String.class)
+            .getMethod("openTableSnapshot", String.class, String.class, Deadline.class)
             .isDefault());
   }
 

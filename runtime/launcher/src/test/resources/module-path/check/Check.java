@@ -4,6 +4,7 @@ import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -20,6 +21,7 @@ import io.stillpoint.engine.settings.SettingsSource;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -94,7 +96,10 @@ public final class Check {
     System.out.println(
         call(engine, "GetItem", "{'TableName':'Music','Key':{'Artist':{'S':'Nina'}}}"));
     try (TableSnapshot snapshot =
-        instance.snapshots().openTableSnapshot(Caller.DEFAULT_ACCOUNT, "Music")) {
+        instance
+            .snapshots()
+            .openTableSnapshot(
+                Caller.DEFAULT_ACCOUNT, "Music", Deadline.after(Duration.ofSeconds(30)))) {
       require(snapshot.items().next() != null, "the snapshot has no item");
       System.out.println("snapshot " + snapshot.table().name());
     }

@@ -1,7 +1,8 @@
 package io.stillpoint.api.backend;
 
 /**
- * An instance's limits and its currently free capacity.
+ * An instance's limits and its currently free capacity. The database must accept a batch that
+ * reaches both batch limits, including any overhead that the backend adds.
  *
  * @param maxBatchEntries the maximum number of changes in a batch
  * @param maxBatchBytes the maximum total size of the keys and values in a batch

@@ -1,5 +1,6 @@
 package io.stillpoint.api.snapshot;
 
+import io.stillpoint.api.storage.Deadline;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -19,14 +20,16 @@ public interface SnapshotEngine {
    * <p>The backend does not parse the table document. The engine reads it from the snapshot and
    * rejects a table that is still CREATING (SNAP-6).
    *
+   * @param deadline bounds this call only; the open snapshot outlives it
    * @throws io.stillpoint.api.error.TableNotFoundException if the table does not exist
    * @throws io.stillpoint.api.error.TableInUseException if the table is DELETING
    * @throws io.stillpoint.api.error.LimitExceededException if no permit is free; the message says
    *     which kinds of operation hold the permits
    * @throws io.stillpoint.api.error.UnsupportedException before any lookup, if the backend does not
    *     support snapshots
-   * @throws io.stillpoint.api.error.TransientException if the instance is unavailable
+   * @throws io.stillpoint.api.error.TransientException if the instance is unavailable or the
+   *     deadline passes
    * @throws io.stillpoint.api.error.InternalException if the catalog record cannot be read
    */
-  TableSnapshot openTableSnapshot(String accountId, String tableName);
+  TableSnapshot openTableSnapshot(String accountId, String tableName, Deadline deadline);
 }

@@ -40,14 +40,15 @@ public record Batch(WriteId writeId, List<TableRevision> tables, List<Change> ch
   public void requireWithin(int maxEntries, long maxBytes) {
     if (changes.size() > maxEntries || bytes() > maxBytes) {
       throw new LimitExceededException(
-          "Batch too large: "
+          "The write needs "
               + changes.size()
               + " entries and "
               + bytes()
-              + " bytes; the limits are "
+              + " bytes in one batch, but the instance's limits are "
               + maxEntries
-              + " and "
-              + maxBytes);
+              + " entries and "
+              + maxBytes
+              + " bytes. Index entries count toward the limits. Write fewer or smaller items at once.");
     }
   }
 

@@ -24,7 +24,10 @@ public record Change(
     PUT,
     /** Removes the entry if it exists. */
     DELETE,
-    /** Checks the expectation without writing. */
+    /**
+     * Checks the expectation without writing. It must still hold when the batch commits, so a check
+     * conflicts with concurrent writes of its key, whether the entry is present or absent.
+     */
     CHECK
   }
 

@@ -1,5 +1,6 @@
 package io.stillpoint.api.storage;
 
+import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
@@ -16,7 +17,9 @@ import java.util.function.Supplier;
 public sealed interface CommitOutcome {
   /**
    * Runs a blocking commit on the calling thread and returns a completed stage, as {@link
-   * StorageEngine#commit} requires.
+   * StorageEngine#commit} requires. A {@link TransientException} becomes {@link Transient}, an
+   * {@link OutcomeUnknownException} becomes {@link Unknown}, and any other {@link StorageException}
+   * fails the stage.
    *
    * @param commit may throw {@code TransientException} only if the batch was not and never will be
    *     applied
@@ -25,10 +28,16 @@ public sealed interface CommitOutcome {
     try {
       return CompletableFuture.completedStage(commit.get());
     } catch (TransientException e) {
-      return CompletableFuture.completedStage(new Transient(e.getMessage()));
+      return CompletableFuture.completedStage(new Transient(reason(e)));
+    } catch (OutcomeUnknownException e) {
+      return CompletableFuture.completedStage(new Unknown(reason(e)));
     } catch (StorageException e) {
       return CompletableFuture.failedStage(e);
     }
+  }
+
+  private static String reason(StorageException failure) {
+    return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
   }
 
   /**

@@ -20,7 +20,6 @@ import io.stillpoint.postgres.storage.SpaceQuery;
 import io.stillpoint.support.concurrent.Permits;
 import io.stillpoint.support.drop.WakeReason;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -37,7 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class PostgresSnapshots implements SnapshotEngine {
   private static final String MARKER_KIND = "pg_current_snapshot";
-  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
   private static final Logger LOG = LoggerFactory.getLogger(PostgresSnapshots.class);
 
   private final String instance;
@@ -67,9 +65,8 @@ public final class PostgresSnapshots implements SnapshotEngine {
   }
 
   @Override
-  public TableSnapshot openTableSnapshot(String accountId, String tableName) {
+  public TableSnapshot openTableSnapshot(String accountId, String tableName, Deadline deadline) {
     Databases databases = current.get();
-    Deadline deadline = Deadline.after(OPEN_TIMEOUT);
     for (int attempt = 1; ; attempt++) {
       try {
         return open(databases, accountId, tableName, deadline);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
@@ -149,7 +150,11 @@ class PollerTest {
     StoredTable table = table("Cities");
     try (RunningInstance other = fixture.startAnotherServer();
         TableSnapshot snapshot =
-            other.instance.snapshots().openTableSnapshot(TableFixture.ACCOUNT, "Cities")) {
+            other
+                .instance
+                .snapshots()
+                .openTableSnapshot(
+                    TableFixture.ACCOUNT, "Cities", Deadline.after(Duration.ofSeconds(30)))) {
       defer(table);
       assertEquals(25, TableFixture.drain(snapshot.items()).size());
       drops.awaitDeleted(

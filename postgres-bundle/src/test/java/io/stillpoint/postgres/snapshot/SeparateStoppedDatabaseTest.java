@@ -7,6 +7,7 @@ import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
@@ -15,6 +16,7 @@ import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.Settings;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.postgres.database.Address;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,7 +54,10 @@ class SeparateStoppedDatabaseTest extends StoppedDatabaseTest {
       StoredTable table = createTableWith100Items(storage);
       int free = storage.limits().freePermits();
       try (EntryCursor items =
-          snapshots.openTableSnapshot(TableFixture.ACCOUNT, "Cities").items()) {
+          snapshots
+              .openTableSnapshot(
+                  TableFixture.ACCOUNT, "Cities", Deadline.after(Duration.ofSeconds(30)))
+              .items()) {
         items.next();
         server.stop();
         assertEquals(
@@ -67,7 +72,9 @@ class SeparateStoppedDatabaseTest extends StoppedDatabaseTest {
           "[DDB-12/no-catalog] items are read and written without the catalog");
       assertThrows(
           TransientException.class,
-          () -> snapshots.openTableSnapshot(TableFixture.ACCOUNT, "Cities"));
+          () ->
+              snapshots.openTableSnapshot(
+                  TableFixture.ACCOUNT, "Cities", Deadline.after(Duration.ofSeconds(30))));
       assertEquals(
           free,
           storage.limits().freePermits(),
@@ -79,7 +86,10 @@ class SeparateStoppedDatabaseTest extends StoppedDatabaseTest {
       server.start();
       running.await(InstanceStatus.SERVING);
       try (EntryCursor items =
-          snapshots.openTableSnapshot(TableFixture.ACCOUNT, "Cities").items()) {
+          snapshots
+              .openTableSnapshot(
+                  TableFixture.ACCOUNT, "Cities", Deadline.after(Duration.ofSeconds(30)))
+              .items()) {
         assertEquals(
             101,
             TableFixture.drain(items).size(),

@@ -9,6 +9,7 @@ import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.postgres.RestartableServer;
@@ -16,6 +17,7 @@ import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.Settings;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.postgres.database.Address;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +56,10 @@ class StoppedDatabaseTest {
       StoredTable unused = createTableWith100Items(storage);
       int free = storage.limits().freePermits();
       try (EntryCursor items =
-          snapshots.openTableSnapshot(TableFixture.ACCOUNT, "Cities").items()) {
+          snapshots
+              .openTableSnapshot(
+                  TableFixture.ACCOUNT, "Cities", Deadline.after(Duration.ofSeconds(30)))
+              .items()) {
         items.next();
         server.stop();
         assertThrows(
@@ -68,7 +73,9 @@ class StoppedDatabaseTest {
       running.await(InstanceStatus.CONNECTING);
       assertThrows(
           TransientException.class,
-          () -> snapshots.openTableSnapshot(TableFixture.ACCOUNT, "Cities"));
+          () ->
+              snapshots.openTableSnapshot(
+                  TableFixture.ACCOUNT, "Cities", Deadline.after(Duration.ofSeconds(30))));
       assertEquals(
           free,
           storage.limits().freePermits(),
@@ -76,7 +83,10 @@ class StoppedDatabaseTest {
       server.start();
       running.await(InstanceStatus.SERVING);
       try (EntryCursor items =
-          snapshots.openTableSnapshot(TableFixture.ACCOUNT, "Cities").items()) {
+          snapshots
+              .openTableSnapshot(
+                  TableFixture.ACCOUNT, "Cities", Deadline.after(Duration.ofSeconds(30)))
+              .items()) {
         assertEquals(
             100,
             TableFixture.drain(items).size(),

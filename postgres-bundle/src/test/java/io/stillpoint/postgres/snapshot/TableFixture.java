@@ -177,7 +177,7 @@ final class TableFixture implements AutoCloseable {
   }
 
   TableSnapshot open(String name) {
-    return TableSnapshots.open(running.instance.snapshots(), ACCOUNT, name);
+    return TableSnapshots.open(running.instance.snapshots(), ACCOUNT, name, defaultDeadline());
   }
 
   /** Returns the size of the data database's pool. */

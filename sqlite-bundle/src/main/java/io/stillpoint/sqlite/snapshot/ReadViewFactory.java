@@ -1,5 +1,6 @@
 package io.stillpoint.sqlite.snapshot;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.sqlite.database.Database;
 import java.sql.SQLException;
 
@@ -16,9 +17,11 @@ public interface ReadViewFactory {
    * Creates a read view and passes it to the callback. The view stays open unless the callback
    * throws.
    *
+   * @param deadline bounds the copying of an in-memory table; a view of a file never waits for
+   *     writers
    * @throws io.stillpoint.api.error.StorageException as specified by {@code openTableSnapshot}
    */
-  <T> T withView(Database database, Callback<T> callback);
+  <T> T withView(Database database, Deadline deadline, Callback<T> callback);
 
   /** Returns the production implementation. */
   static ReadViewFactory standard() {

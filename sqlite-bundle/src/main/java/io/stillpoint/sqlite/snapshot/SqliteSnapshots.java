@@ -2,9 +2,11 @@ package io.stillpoint.sqlite.snapshot;
 
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.SnapshotMarker;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.sqlite.database.Database;
@@ -43,13 +45,19 @@ public final class SqliteSnapshots implements SnapshotEngine {
   }
 
   @Override
-  public TableSnapshot openTableSnapshot(String accountId, String tableName) {
+  public TableSnapshot openTableSnapshot(String accountId, String tableName, Deadline deadline) {
     Database database = current.get();
+    if (deadline.hasPassed()) {
+      throw new TransientException(
+          "Instance '" + instance + "' did not open a snapshot of " + tableName + " in time.");
+    }
     Runnable slot = slots.take(Permits.Kind.SNAPSHOT);
     boolean opened = false;
     try {
       TableSnapshot snapshot =
-          options.views().withView(database, view -> open(view, slot, accountId, tableName));
+          options
+              .views()
+              .withView(database, deadline, view -> open(view, slot, accountId, tableName));
       opened = true;
       return snapshot;
     } finally {

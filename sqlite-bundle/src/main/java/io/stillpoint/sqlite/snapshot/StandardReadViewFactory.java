@@ -6,18 +6,13 @@ import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.database.LongReader;
 import java.sql.SQLException;
-import java.time.Duration;
 
 /** Creates a read transaction for a file database, or a table copy for an in-memory database. */
 final class StandardReadViewFactory implements ReadViewFactory {
-  /** Time allowed for acquiring the in-memory connection and copying the table. */
-  private static final Duration COPY_TIMEOUT = Duration.ofMinutes(2);
-
   @Override
-  public <T> T withView(Database database, Callback<T> callback) {
+  public <T> T withView(Database database, Deadline deadline, Callback<T> callback) {
     if (database.inMemory()) {
-      return database.read(
-          connection -> inMemory(database, connection, callback), Deadline.after(COPY_TIMEOUT));
+      return database.read(connection -> inMemory(database, connection, callback), deadline);
     }
     LongReader reader = database.longReaders().open();
     return run(new FileReadView(reader), reader, callback);

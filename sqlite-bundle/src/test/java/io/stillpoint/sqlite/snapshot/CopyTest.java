@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.sqlite.Settings;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.DriverManager;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -101,7 +103,10 @@ class CopyTest {
       assertEquals("ok", rows.getString(1));
     }
     try (SqliteFixture copy = start("copy.db");
-        TableSnapshot snapshot = copy.instance.snapshots().openTableSnapshot(ACCOUNT, "a")) {
+        TableSnapshot snapshot =
+            copy.instance
+                .snapshots()
+                .openTableSnapshot(ACCOUNT, "a", Deadline.after(Duration.ofSeconds(30)))) {
       List<Entry> entries = TestTables.drain(snapshot.items());
       assertEquals(20_000, TestTables.lengths(entries).size());
       List<Integer> pair =
@@ -139,13 +144,21 @@ class CopyTest {
       LimitExceededException refused =
           assertThrows(
               LimitExceededException.class,
-              () -> started.instance.snapshots().openTableSnapshot(ACCOUNT, "a"));
+              () ->
+                  started
+                      .instance
+                      .snapshots()
+                      .openTableSnapshot(ACCOUNT, "a", Deadline.after(Duration.ofSeconds(30))));
       assertTrue(
           refused.getMessage().contains("the only slot is taken: 1 online copy"),
           refused.getMessage());
       resume.countDown();
       copy.get(30, TimeUnit.SECONDS);
-      try (TableSnapshot snapshot = started.instance.snapshots().openTableSnapshot(ACCOUNT, "a")) {
+      try (TableSnapshot snapshot =
+          started
+              .instance
+              .snapshots()
+              .openTableSnapshot(ACCOUNT, "a", Deadline.after(Duration.ofSeconds(30)))) {
         refused =
             assertThrows(
                 LimitExceededException.class,

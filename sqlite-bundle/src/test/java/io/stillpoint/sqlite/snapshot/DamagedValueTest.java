@@ -10,6 +10,7 @@ import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Fetch;
@@ -22,6 +23,7 @@ import io.stillpoint.sqlite.OpenTest;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteFixture;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +61,11 @@ class DamagedValueTest {
       assertFalse(refused.getMessage().contains("secret"), refused.getMessage());
       assertThrows(InternalException.class, () -> page(started, table));
       try (TableSnapshot snapshot =
-              started.instance.snapshots().openTableSnapshot(TestTables.ACCOUNT, "a");
+              started
+                  .instance
+                  .snapshots()
+                  .openTableSnapshot(
+                      TestTables.ACCOUNT, "a", Deadline.after(Duration.ofSeconds(30)));
           EntryCursor items = snapshot.items()) {
         String message = assertThrows(StorageException.class, items::next).getMessage();
         assertTrue(message.contains("an entry of table 'a' is damaged"), message);

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.sqlite.Settings;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +45,10 @@ class FileSnapshotTest {
   }
 
   private static TableSnapshot open(SqliteFixture started) {
-    return started.instance.snapshots().openTableSnapshot(ACCOUNT, "a");
+    return started
+        .instance
+        .snapshots()
+        .openTableSnapshot(ACCOUNT, "a", Deadline.after(Duration.ofSeconds(30)));
   }
 
   /** Runs SQL on an independent connection, like another program. */

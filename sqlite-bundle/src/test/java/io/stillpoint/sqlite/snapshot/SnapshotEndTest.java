@@ -14,12 +14,14 @@ import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteFixture;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -60,7 +62,10 @@ class SnapshotEndTest {
   }
 
   private static TableSnapshot open(SqliteFixture started) {
-    return started.instance.snapshots().openTableSnapshot(ACCOUNT, "a");
+    return started
+        .instance
+        .snapshots()
+        .openTableSnapshot(ACCOUNT, "a", Deadline.after(Duration.ofSeconds(30)));
   }
 
   private static int free(SqliteFixture started) {

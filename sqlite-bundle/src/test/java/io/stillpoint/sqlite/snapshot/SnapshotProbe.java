@@ -1,5 +1,6 @@
 package io.stillpoint.sqlite.snapshot;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.database.LongReader;
@@ -24,8 +25,8 @@ final class SnapshotProbe implements ReadViewFactory {
   }
 
   @Override
-  public <T> T withView(Database database, Callback<T> open) {
-    return standard.withView(database, view -> open.run(new ProbedView(view)));
+  public <T> T withView(Database database, Deadline deadline, Callback<T> open) {
+    return standard.withView(database, deadline, view -> open.run(new ProbedView(view)));
   }
 
   private final class ProbedView implements ReadView {

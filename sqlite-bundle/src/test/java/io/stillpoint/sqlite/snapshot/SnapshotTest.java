@@ -19,6 +19,7 @@ import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
@@ -56,7 +57,8 @@ class SnapshotTest {
   }
 
   private static TableSnapshot open(SqliteFixture started, String table) {
-    return TableSnapshots.open(started.instance.snapshots(), ACCOUNT, table);
+    return TableSnapshots.open(
+        started.instance.snapshots(), ACCOUNT, table, Deadline.after(Duration.ofSeconds(30)));
   }
 
   @ParameterizedTest

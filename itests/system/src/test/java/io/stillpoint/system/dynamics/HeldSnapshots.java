@@ -68,16 +68,21 @@ final class HeldSnapshots {
                   snapshots, table, folder.resolve("x"), ITEMS_PER_SECOND, shouldContinue);
               return null;
             });
+    ServiceHandle engine =
+        ServiceHandle.of(context, "io.stillpoint.api.snapshot.SnapshotEngine", instance);
+    Object deadline =
+        engine.newRecord(
+            "io.stillpoint.api.storage.Deadline", System.nanoTime() + TimeUnit.SECONDS.toNanos(30));
     HeldSnapshots held =
         new HeldSnapshots(
             folder,
             export,
-            ServiceHandle.of(context, "io.stillpoint.api.snapshot.SnapshotEngine", instance)
-                .callFor(
-                    "io.stillpoint.api.snapshot.TableSnapshot",
-                    "openTableSnapshot",
-                    ACCOUNT,
-                    table),
+            engine.callFor(
+                "io.stillpoint.api.snapshot.TableSnapshot",
+                "openTableSnapshot",
+                ACCOUNT,
+                table,
+                deadline),
             ServiceHandle.of(context, "io.stillpoint.api.storage.StorageEngine", instance));
     assertNotNull(held.items.call("next"), "the table has items");
     held.exporting.start();

@@ -8,6 +8,7 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.LargeEntries;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -133,6 +134,22 @@ public abstract class KeyOrderContract extends SnapshotContractTest {
   @Test
   void streamsBinaryRangeKeys(TestInfo test) {
     assertStreamsAllKeys(test, AttributeValue.Type.S, AttributeValue.Type.B);
+  }
+
+  /** Keeps the backend's own page size, so that pages end at a byte limit. */
+  @Test
+  void streamsAllLargeItems() {
+    List<Entry> loaded = LargeEntries.load(storage(), indexedTable("Large").table().at());
+    for (boolean anyOrder : List.of(false, true)) {
+      try (TableSnapshot snapshot = open("Large")) {
+        EntryCursor items = anyOrder ? snapshot.itemsInAnyOrder() : snapshot.items();
+        LargeEntries.requireAll(
+            "CONF-3/short-page",
+            "a stream continues after a short page and returns every item",
+            loaded,
+            Drain.all(items, "large items"));
+      }
+    }
   }
 
   private void assertStreamsAllKeys(

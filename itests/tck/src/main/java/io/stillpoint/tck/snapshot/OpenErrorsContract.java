@@ -4,7 +4,9 @@ import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.tck.harness.ContractAssertions;
@@ -111,6 +113,42 @@ public abstract class OpenErrorsContract extends SnapshotContractTest {
         thrown instanceof TableNotFoundException
             || (deleting && thrown instanceof TableInUseException),
         () -> thrown);
+  }
+
+  @Test
+  void rejectsOpenAfterDeadline() {
+    indexedTable("Cities");
+    int free = freePermits();
+    ContractAssertions.requireThrows(
+        "SNAP-6/deadline",
+        "opening after the deadline throws TransientException",
+        TransientException.class,
+        () -> open("Cities", Deadline.after(Duration.ZERO)).close());
+    ContractAssertions.requireEqual(
+        "SNAP-8/refused-open-keeps-nothing",
+        "a failed open releases its permit",
+        free,
+        freePermits());
+  }
+
+  @Test
+  void keepsSnapshotOpenPastDeadline() throws InterruptedException {
+    indexedTable("Cities").put(items(0, 400, 0));
+    Deadline deadline = Deadline.after(Duration.ofSeconds(2));
+    try (TableSnapshot snapshot = open("Cities", deadline)) {
+      // Elapsed time is the condition under test. The margin lets a forgotten timer fire.
+      TimeUnit.NANOSECONDS.sleep(deadline.remainingNanos() + TimeUnit.MILLISECONDS.toNanos(700));
+      String rule = "the deadline bounds only the open call";
+      try {
+        ContractAssertions.requireEqual(
+            "SNAP-6/outlives-deadline",
+            rule,
+            400,
+            Drain.all(snapshot.items(), "after the deadline").size());
+      } catch (StorageException e) {
+        throw ContractAssertions.violation("SNAP-6/outlives-deadline", rule, e, e);
+      }
+    }
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.stillpoint.tck.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.format.item.AttributeValue;
@@ -18,6 +19,7 @@ import io.stillpoint.format.table.Throughput;
 import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.SnapshotBehavior;
 import io.stillpoint.tck.harness.SnapshotHooks;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +130,12 @@ public abstract class SnapshotContractTest extends ContractTest {
 
   /** Opens a snapshot the same way as the engine. */
   final TableSnapshot open(String table) {
-    return TableSnapshots.open(instance().snapshots(), ACCOUNT, table);
+    // Long enough for the tests that pause the call.
+    return open(table, Deadline.after(Duration.ofMinutes(2)));
+  }
+
+  final TableSnapshot open(String table, Deadline deadline) {
+    return TableSnapshots.open(instance().snapshots(), ACCOUNT, table, deadline);
   }
 
   final int freePermits() {

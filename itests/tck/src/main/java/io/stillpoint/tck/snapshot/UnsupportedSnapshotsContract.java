@@ -36,7 +36,7 @@ public abstract class UnsupportedSnapshotsContract extends ContractTest {
               "SNAP-6/unsupported",
               "a backend without snapshots throws UnsupportedException before looking up the table",
               UnsupportedException.class,
-              () -> instance().snapshots().openTableSnapshot(ACCOUNT, table));
+              () -> instance().snapshots().openTableSnapshot(ACCOUNT, table, defaultDeadline()));
       ContractAssertions.require(
           "SNAP-6/unsupported",
           "the error names the backend",

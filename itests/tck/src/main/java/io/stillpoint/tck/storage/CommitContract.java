@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.LimitExceededException;
+import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
@@ -19,7 +21,9 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.tck.harness.Commits;
+import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.LargeEntries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -294,13 +298,64 @@ public abstract class CommitContract extends ContractTest {
   }
 
   @Test
-  void acceptsHundredItemsWithIndexEntries() {
-    int entries = Math.min(storage().limits().maxBatchEntries(), 100 * 27);
+  void rejectsBatchOverByteLimit() {
+    Limits limits = storage().limits();
+    Batch batch = batchOf(limits.maxBatchEntries(), limits.maxBatchBytes() + 1);
+    requireObservable(
+        batch.bytes() > limits.maxBatchBytes(),
+        "the entry limit keeps batches below the byte limit");
+    ContractAssertions.requireThrows(
+        "DDB-4/byte-limit",
+        "a batch one byte over maxBatchBytes fails with LimitExceededException",
+        LimitExceededException.class,
+        () -> Commits.commit(storage(), batch, Deadline.after(LargeEntries.TIMEOUT)));
+    assertNull(current(batch.changes().get(0).key()));
+  }
+
+  @Test
+  void acceptsBatchAtDeclaredLimits() {
+    Limits limits = storage().limits();
+    Batch batch = batchOf(limits.maxBatchEntries(), limits.maxBatchBytes());
+    String id = "DDB-4/declared-limits";
+    String rule =
+        "a batch at the declared limits (%s entries, %s bytes) is applied"
+            .formatted(batch.changes().size(), batch.bytes());
+    try {
+      CommitOutcome outcome =
+          Commits.commit(storage(), batch, Deadline.after(LargeEntries.TIMEOUT));
+      ContractAssertions.require(id, rule, outcome instanceof CommitOutcome.Applied, () -> outcome);
+    } catch (StorageException e) {
+      throw ContractAssertions.violation(id, rule, e, e);
+    }
+    for (int index : List.of(0, batch.changes().size() / 2, batch.changes().size() - 1)) {
+      Change change = batch.changes().get(index);
+      Entry expected = new Entry(change.key(), batch.writeId(), change.value());
+      ContractAssertions.require(
+          id,
+          rule,
+          expected.equals(current(change.key())),
+          () -> "change " + index + " is missing");
+    }
+  }
+
+  /**
+   * Builds conditional puts whose values are as large as an item until the batch has the given
+   * size, and empty after that.
+   */
+  private Batch batchOf(int entries, long bytes) {
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i < entries; i++) {
-      changes.add(put(key("p", "s" + i), Expectation.absent(), "x".repeat(1000)));
+      changes.add(put(key("p", "s" + i), Expectation.absent(), ""));
     }
-    apply(table.at(), changes.toArray(Change[]::new));
-    assertEquals("x".repeat(1000), value(table.at(), key("p", "s" + (entries - 1))));
+    Bytes largest = LargeEntries.value(0, 400 * 1024);
+    long remaining = bytes - changes.stream().mapToLong(Change::bytes).sum();
+    for (int i = 0; i < entries && remaining > 0; i++) {
+      Bytes value = remaining < largest.length() ? largest.slice(0, (int) remaining) : largest;
+      changes.set(
+          i,
+          Change.put(table.id(), Spaces.ITEMS, changes.get(i).key(), Expectation.absent(), value));
+      remaining -= value.length();
+    }
+    return new Batch(WriteId.fresh(), List.of(table.at()), changes);
   }
 }

@@ -16,11 +16,14 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -35,6 +38,7 @@ import org.junit.jupiter.api.Test;
 @Tag("DDB-11")
 public abstract class ConcurrencyContract extends ContractTest {
   private static final int THREADS = 8;
+  private static final int SKEW_ROUNDS = 50;
   private static final EntryKey A = key("p", "a");
   private static final EntryKey B = key("q", "b");
 
@@ -83,6 +87,60 @@ public abstract class ConcurrencyContract extends ContractTest {
                         Change.put(table.id(), Spaces.ITEMS, A, Expectation.absent(), text("mine")))
                     instanceof CommitOutcome.Applied);
     assertEquals(1, wins.stream().filter(won -> won).count());
+  }
+
+  @Test
+  void preventsWriteSkewOnAbsentKeys() throws Exception {
+    requireNoWriteSkew("DDB-11/check-absent", Change.Kind.CHECK, /* present= */ false);
+  }
+
+  @Test
+  void preventsWriteSkewOnPresentKeys() throws Exception {
+    requireNoWriteSkew("DDB-11/check-present", Change.Kind.CHECK, /* present= */ true);
+  }
+
+  /** Deleting an absent entry writes nothing either, so a database sees no conflict. */
+  @Test
+  void preventsWriteSkewOnDeletesOfAbsentKeys() throws Exception {
+    requireNoWriteSkew("DDB-11/delete-absent", Change.Kind.DELETE, /* present= */ false);
+  }
+
+  /**
+   * Races [guard A, put B] against [guard B, put A], where a guard expects its entry to be
+   * unchanged. In either serial order the second batch fails. Snapshot isolation alone applies
+   * both.
+   */
+  private void requireNoWriteSkew(String id, Change.Kind guard, boolean present) throws Exception {
+    StoredTable table = createTable("Skew");
+    long totalApplied = 0;
+    for (int round = 0; round < SKEW_ROUNDS; round++) {
+      EntryKey a = key("a" + round, "");
+      EntryKey b = key("b" + round, "");
+      if (present) {
+        put(table.at(), a, "old");
+        put(table.at(), b, "old");
+      }
+      List<CommitOutcome> outcomes =
+          inParallel(List.of(guardedPut(table, guard, a, b), guardedPut(table, guard, b, a)));
+      long applied = outcomes.stream().filter(CommitOutcome.Applied.class::isInstance).count();
+      ContractAssertions.require(
+          id,
+          "at most one of [%s A, PUT B] and [%s B, PUT A] is applied".formatted(guard, guard),
+          applied <= 1,
+          () -> outcomes);
+      totalApplied += applied;
+    }
+    assertTrue(totalApplied > 0, "no batch was applied in any round");
+  }
+
+  private Callable<CommitOutcome> guardedPut(
+      StoredTable table, Change.Kind guard, EntryKey guarded, EntryKey written) {
+    Expectation unchanged = Expectation.unchanged(read(table.at(), Spaces.ITEMS, guarded));
+    return () ->
+        commit(
+            table.at(),
+            new Change(table.id(), Spaces.ITEMS, guarded, unchanged, guard, null, false),
+            Change.put(table.id(), Spaces.ITEMS, written, Expectation.any(), text("new")));
   }
 
   /**
@@ -259,11 +317,15 @@ public abstract class ConcurrencyContract extends ContractTest {
   }
 
   private static <T> List<T> inParallel(int threads, Callable<T> task) throws Exception {
-    ExecutorService pool = Executors.newFixedThreadPool(threads);
-    CountDownLatch start = new CountDownLatch(1);
+    return inParallel(Collections.nCopies(threads, task));
+  }
+
+  private static <T> List<T> inParallel(List<Callable<T>> tasks) throws Exception {
+    ExecutorService pool = Executors.newFixedThreadPool(tasks.size());
+    CyclicBarrier start = new CyclicBarrier(tasks.size());
     try {
       List<Future<T>> futures = new ArrayList<>();
-      for (int i = 0; i < threads; i++) {
+      for (Callable<T> task : tasks) {
         futures.add(
             pool.submit(
                 () -> {
@@ -271,7 +333,6 @@ public abstract class ConcurrencyContract extends ContractTest {
                   return task.call();
                 }));
       }
-      start.countDown();
       List<T> results = new ArrayList<>();
       for (Future<T> future : futures) {
         results.add(awaitResult(future, "every call returns by its deadline"));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
@@ -16,6 +17,7 @@ import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
@@ -23,10 +25,12 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.LargeEntries;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -206,6 +210,26 @@ public abstract class RangeContract extends ContractTest {
           withSeed("[DDB-3/page-bytes] a page ends after the entry that reaches " + maxBytes));
       assertEquals(entries < all.size(), page.more(), withSeed(maxBytes + " bytes"));
     }
+  }
+
+  @Test
+  void readsMoreThanOneDatabaseResponse() {
+    table = createTable("Large");
+    List<Entry> loaded = LargeEntries.load(storage(), table.at());
+    LargeEntries.requireAll(
+        "DDB-3/short-page",
+        "a page ends only at the request's limits or the end of the range",
+        loaded,
+        range(new KeyRange.OfSpace(null, null), 1000, 32 << 20, Fetch.VALUES).entries());
+    List<ReadKey> keys =
+        loaded.stream().map(entry -> new ReadKey(table.id(), Spaces.ITEMS, entry.key())).toList();
+    List<Entry> read =
+        storage().read(List.of(table.at()), keys, true, Deadline.after(LargeEntries.TIMEOUT));
+    LargeEntries.requireAll(
+        "DDB-3/short-read",
+        "a read by key finds every entry",
+        loaded,
+        read.stream().filter(Objects::nonNull).toList());
   }
 
   @Test

@@ -26,6 +26,7 @@ class MutantsTest {
           BatchMutants.all(),
           LockTimeMutants.all(),
           OwnerMutants.all(),
+          VendorMutants.all(),
           CoordinationMutants.all(),
           PostgresBatchMutants.all(),
           PostgresCoordinationMutants.all(),

@@ -165,7 +165,7 @@ final class SnapshotMutants {
                 "snapshot/StandardReadViewFactory.java",
                 "return run(new FileReadView(reader), reader, callback);",
                 "return database.write(c -> run(new FileReadView(reader), reader, callback),"
-                    + " Deadline.after(COPY_TIMEOUT));"),
+                    + " deadline);"),
         Mutant.of(
                 "definition has the wrong billing mode",
                 FILE + "Descriptions#reportsDefinitionFromCatalog",
@@ -197,7 +197,7 @@ final class SnapshotMutants {
             .edit(
                 "snapshot/StandardReadViewFactory.java",
                 "LongReader reader = database.longReaders().open();",
-                "Object turn = database.write(c -> 0, Deadline.after(COPY_TIMEOUT));\n"
+                "Object turn = database.write(c -> 0, deadline);\n"
                     + "    LongReader reader = database.longReaders().open();"));
   }
 

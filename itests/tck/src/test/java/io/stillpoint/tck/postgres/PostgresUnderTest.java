@@ -10,7 +10,6 @@ import io.stillpoint.postgres.TestServer;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.PausePoint;
 import io.stillpoint.tck.harness.SnapshotBehavior;
-import io.stillpoint.tck.harness.SnapshotBehavior.Ending;
 import io.stillpoint.tck.harness.SnapshotHooks;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +18,6 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -27,22 +25,18 @@ import java.util.concurrent.TimeUnit;
 final class PostgresUnderTest implements BackendUnderTest {
   /** In the shared layout, opening a snapshot locks no row and blocks no other operation. */
   private static final SnapshotBehavior SHARED =
-      new SnapshotBehavior(
-          true, true, true, Set.of(), Ending.COMPLETE, Ending.COMPLETE, Ending.ONE_ERROR);
+      SnapshotBehavior.builder().withHooks().keyOrdered().build();
 
   /**
    * In the separate layout, a definition change waits for an opening snapshot that has read the
    * definition.
    */
   private static final SnapshotBehavior SEPARATE =
-      new SnapshotBehavior(
-          true,
-          true,
-          true,
-          Set.of(PausePoint.AFTER_DEFINITION),
-          Ending.COMPLETE,
-          Ending.COMPLETE,
-          Ending.ONE_ERROR);
+      SnapshotBehavior.builder()
+          .withHooks()
+          .keyOrdered()
+          .writersWaitAt(PausePoint.AFTER_DEFINITION)
+          .build();
 
   private final String database = TestServer.createDatabase();
 

@@ -1,5 +1,6 @@
 package io.stillpoint.tck.sqlite;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.database.LongReader;
 import io.stillpoint.sqlite.snapshot.PageBounds;
@@ -40,8 +41,8 @@ final class SqliteHooks {
     }
 
     @Override
-    public <T> T withView(Database database, Callback<T> open) {
-      return standard.withView(database, view -> open.run(new HookedView(view)));
+    public <T> T withView(Database database, Deadline deadline, Callback<T> open) {
+      return standard.withView(database, deadline, view -> open.run(new HookedView(view)));
     }
   }
 

@@ -9,7 +9,6 @@ import io.stillpoint.sqlite.SqliteInstance;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.PausePoint;
 import io.stillpoint.tck.harness.SnapshotBehavior;
-import io.stillpoint.tck.harness.SnapshotBehavior.Ending;
 import io.stillpoint.tck.harness.SnapshotHooks;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +17,6 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -28,19 +26,15 @@ import org.sqlite.SQLiteJDBCLoader;
 final class SqliteUnderTest implements BackendUnderTest {
   /** Snapshots of a file database block no writers and survive table and index deletion. */
   private static final SnapshotBehavior IN_A_FILE =
-      new SnapshotBehavior(
-          true, true, true, Set.of(), Ending.COMPLETE, Ending.COMPLETE, Ending.ONE_ERROR);
+      SnapshotBehavior.builder().withHooks().keyOrdered().build();
 
   /** In memory, opening a snapshot blocks writers until the table is copied. */
   private static final SnapshotBehavior IN_MEMORY =
-      new SnapshotBehavior(
-          true,
-          true,
-          true,
-          Set.of(PausePoint.AFTER_DEFINITION, PausePoint.BEFORE_ITEMS),
-          Ending.COMPLETE,
-          Ending.COMPLETE,
-          Ending.ONE_ERROR);
+      SnapshotBehavior.builder()
+          .withHooks()
+          .keyOrdered()
+          .writersWaitAt(PausePoint.AFTER_DEFINITION, PausePoint.BEFORE_ITEMS)
+          .build();
 
   private final Path folder;
 

@@ -7,6 +7,7 @@ import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.guard.GuardedSnapshots;
 import io.stillpoint.engine.error.ServiceException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +22,9 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = SnapshotDirectory.class)
 public final class SnapshotDirectory {
+  /** Time allowed for opening a snapshot, during which an in-memory backend may copy the table. */
+  public static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
+
   private final BackendDirectory backends;
   private final OptionalServices<SnapshotEngine> snapshots = new OptionalServices<>();
 

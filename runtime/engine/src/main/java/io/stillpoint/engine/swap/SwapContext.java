@@ -56,7 +56,10 @@ public record SwapContext(
   TableSnapshot openSnapshot(LocatedTable copy) {
     TableDefinition table = copy.definition();
     TableSnapshot snapshot =
-        snapshots.snapshots(copy.instance()).openTableSnapshot(table.account(), table.name());
+        snapshots
+            .snapshots(copy.instance())
+            .openTableSnapshot(
+                table.account(), table.name(), Deadline.after(SnapshotDirectory.OPEN_TIMEOUT));
     if (!snapshot.table().id().equals(table.id())) {
       snapshot.close();
       throw new TransientException(

@@ -4,6 +4,7 @@ import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 
 /** Applies the snapshot rules that depend on the table document, which backends do not parse. */
@@ -18,8 +19,9 @@ public final class TableSnapshots {
    * @throws TableInUseException if the table is CREATING or DELETING
    * @throws InternalException if the table document is corrupt
    */
-  public static TableSnapshot open(SnapshotEngine engine, String account, String name) {
-    TableSnapshot snapshot = engine.openTableSnapshot(account, name);
+  public static TableSnapshot open(
+      SnapshotEngine engine, String account, String name, Deadline deadline) {
+    TableSnapshot snapshot = engine.openTableSnapshot(account, name, deadline);
     try {
       TableStatus status = definition(snapshot.table()).status();
       if (status == TableStatus.CREATING || status == TableStatus.DELETING) {

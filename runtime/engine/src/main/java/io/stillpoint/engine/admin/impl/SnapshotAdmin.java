@@ -145,7 +145,8 @@ public final class SnapshotAdmin implements Snapshots {
     while (true) {
       String instance = servingInstance(row);
       SnapshotEngine engine = directory.snapshots(instance);
-      TableSnapshot opened = engine.openTableSnapshot(account, table);
+      TableSnapshot opened =
+          engine.openTableSnapshot(account, table, Deadline.after(SnapshotDirectory.OPEN_TIMEOUT));
       if (isServing(TableSnapshots.definition(opened.table()).swap())) {
         long id = ids.incrementAndGet();
         OpenSnapshot snapshot = new OpenSnapshot(engine, opened, anyOrder, () -> open.remove(id));

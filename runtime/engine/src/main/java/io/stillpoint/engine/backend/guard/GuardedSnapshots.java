@@ -8,6 +8,7 @@ import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.SnapshotMarker;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.StoredTable;
@@ -57,11 +58,12 @@ public final class GuardedSnapshots implements SnapshotEngine {
   }
 
   @Override
-  public TableSnapshot openTableSnapshot(String account, String table) {
+  public TableSnapshot openTableSnapshot(String account, String table, Deadline deadline) {
     openCount.incrementAndGet();
     try {
       return new Snapshot(
-          guarded("openTableSnapshot", () -> TableSnapshots.open(snapshots, account, table)));
+          guarded(
+              "openTableSnapshot", () -> TableSnapshots.open(snapshots, account, table, deadline)));
     } catch (RuntimeException e) {
       openCount.decrementAndGet();
       throw e;

@@ -7,6 +7,7 @@ import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
@@ -19,6 +20,7 @@ import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +92,10 @@ class GuardedSnapshotsTest {
   }
 
   private List<TableSnapshot> open(int count) {
-    return Stream.generate(() -> snapshots.openTableSnapshot("a", "t")).limit(count).toList();
+    return Stream.generate(
+            () -> snapshots.openTableSnapshot("a", "t", Deadline.after(Duration.ofSeconds(30))))
+        .limit(count)
+        .toList();
   }
 
   /** As in an export, each permit is released at the last page, before the snapshot is closed. */
