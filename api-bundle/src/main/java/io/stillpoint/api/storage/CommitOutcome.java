@@ -28,16 +28,12 @@ public sealed interface CommitOutcome {
     try {
       return CompletableFuture.completedStage(commit.get());
     } catch (TransientException e) {
-      return CompletableFuture.completedStage(new Transient(reason(e)));
+      return CompletableFuture.completedStage(new Transient(e.getMessage()));
     } catch (OutcomeUnknownException e) {
-      return CompletableFuture.completedStage(new Unknown(reason(e)));
+      return CompletableFuture.completedStage(new Unknown(e.getMessage()));
     } catch (StorageException e) {
       return CompletableFuture.failedStage(e);
     }
-  }
-
-  private static String reason(StorageException failure) {
-    return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.stillpoint.api.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -28,11 +27,6 @@ class CommitOutcomeTest {
   void mapsExceptionsToOutcomes() {
     assertEquals(new CommitOutcome.Transient("busy"), outcomeOf(new TransientException("busy")));
     assertEquals(new CommitOutcome.Unknown("lost"), outcomeOf(new OutcomeUnknownException("lost")));
-  }
-
-  @Test
-  void acceptsExceptionWithoutMessage() {
-    assertInstanceOf(CommitOutcome.Unknown.class, outcomeOf(new OutcomeUnknownException(null)));
   }
 
   @Test

@@ -97,7 +97,7 @@ public final class BackendDiag extends ReadOnlyCommand {
     }
     return componentProblems.isEmpty()
         ? "The bundle is running but did not register the instance. See log/stillpoint.log."
-        : "Provide the missing service or fix the configuration.";
+        : "Fix the configuration, or fix the bundle and run backend:update. See log/stillpoint.log for details.";
   }
 
   private CommandException unknownInstance(BackendBundles bundles) {

@@ -24,6 +24,6 @@ public final class BackendInstall extends ShellCommand {
 
   @Override
   protected String execute(Shell shell) {
-    return output.render(shell.service(Plugins.class).install(jar), PluginChangeFormatter::format);
+    return PluginChangeFormatter.renderOrFail(shell.service(Plugins.class).install(jar), output);
   }
 }

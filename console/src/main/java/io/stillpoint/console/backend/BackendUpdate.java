@@ -37,6 +37,6 @@ public final class BackendUpdate extends ShellCommand {
         backendOrJar.contains("/")
             ? plugins.update(Path.of(backendOrJar), discard)
             : plugins.updateInPlace(backendOrJar, discard);
-    return output.render(change, PluginChangeFormatter::format);
+    return PluginChangeFormatter.renderOrFail(change, output);
   }
 }

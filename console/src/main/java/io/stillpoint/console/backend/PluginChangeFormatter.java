@@ -1,12 +1,30 @@
 package io.stillpoint.console.backend;
 
+import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.plugins.PluginChange;
 import java.util.StringJoiner;
 
 /** Formats the result of installing, updating or uninstalling a backend bundle. */
 final class PluginChangeFormatter {
   private PluginChangeFormatter() {}
+
+  /** Renders an install or update, and fails the command if an instance is not serving. */
+  static String renderOrFail(PluginChange change, OutputFormat output) {
+    String report = output.render(change, PluginChangeFormatter::format);
+    if (!change.notServing().isEmpty()) {
+      throw CommandException.failedWithOutput(
+          report,
+          "%s %s remains installed, but these instances are not serving: %s. Run backend:diag %s."
+              .formatted(
+                  change.bundle(),
+                  change.after(),
+                  Formats.names(change.notServing()),
+                  change.notServing().get(0)));
+    }
+    return report;
+  }
 
   static String format(PluginChange change) {
     StringJoiner lines = new StringJoiner("\n").add(headline(change));

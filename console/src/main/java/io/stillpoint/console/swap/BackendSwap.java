@@ -6,6 +6,7 @@ import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.SwapPlan;
+import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.admin.Tables;
@@ -67,10 +68,12 @@ public final class BackendSwap extends ShellCommand {
     List<String> tables = selectTables(shell);
     Swaps swaps = shell.service(Swaps.class);
     if (!dryRun) {
-      return output.render(
-          swaps.begin(account.id(), tables, target, allowVolatile), SwapFormatter::formatSwaps);
+      List<SwapSummary> started = swaps.begin(account.id(), tables, target, allowVolatile);
+      BatchLimitWarning.print(shell, started.stream().map(SwapSummary::servingInstance), target);
+      return output.render(started, SwapFormatter::formatSwaps);
     }
     List<SwapPlan> plans = swaps.plan(account.id(), tables, target, allowVolatile);
+    BatchLimitWarning.print(shell, plans.stream().map(SwapPlan::source), target);
     String report = output.render(plans, SwapFormatter::formatPlans);
     if (plans.stream().anyMatch(plan -> !plan.blockers().isEmpty())) {
       throw CommandException.failedWithOutput(report, "The swap would be rejected.");

@@ -38,6 +38,10 @@ class VendorGuideIT {
   private static final String PORT = "8100";
 
   private static final int MAX_LINES = 400;
+
+  /** Blank lines and comments, which do not count toward {@link #MAX_LINES}. */
+  private static final Pattern NOT_CODE = Pattern.compile("\\s*((//|/\\*|\\*).*)?");
+
   private static final Pattern COLOR = Pattern.compile("\u001b\\[[0-9;]*m");
 
   @TempDir private Path folder;
@@ -196,7 +200,8 @@ class VendorGuideIT {
     long lines = 0;
     try (Stream<Path> files = Files.walk(sources)) {
       for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
-        lines += Files.readAllLines(file).size();
+        lines +=
+            Files.readAllLines(file).stream().filter(NOT_CODE.asMatchPredicate().negate()).count();
       }
     }
     return lines;

@@ -91,6 +91,20 @@ class PluginsIT {
   }
 
   @Test
+  @Tag("VEND-1")
+  void reportsFailedActivationUntilUpdateFixesIt() throws Exception {
+    Path withoutLibraries = jar.resolveSibling("broken.jar");
+    ModifiedSqliteJar.write(
+        withoutLibraries, Map.of("Bundle-Version", "0.1.6", "Bundle-ClassPath", "."));
+    serve();
+    String cause = ".* failed: java\\.lang\\.ClassNotFoundException: .* Embed the jar .*";
+    assertShows(
+        shell(1, "backend:uninstall sqlite --yes", "backend:install " + withoutLibraries), cause);
+    assertShows(shell(0, "backend:diag local"), cause);
+    assertShows(shell(0, "backend:update " + jar), "Updated .* Serving: local\\.");
+  }
+
+  @Test
   void acceptsOnlyPinnedJars() throws Exception {
     serve();
     Path settings = folder.resolve("d/etc/stillpoint.cfg");

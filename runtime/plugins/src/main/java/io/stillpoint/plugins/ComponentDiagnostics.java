@@ -2,11 +2,18 @@ package io.stillpoint.plugins;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
 
 /** Explains why a Declarative Services component is inactive. */
 final class ComponentDiagnostics {
+  private static final String CAUSED_BY = "Caused by: ";
+
+  /** Drivers often quote a connection string in their errors. */
+  private static final Pattern CREDENTIALS =
+      Pattern.compile("(?<=://)\\S+(?=@)|(?<=password=)[^\\s&;]+", Pattern.CASE_INSENSITIVE);
+
   private ComponentDiagnostics() {}
 
   static boolean usesConfiguration(ComponentConfigurationDTO component, String pid) {
@@ -32,12 +39,26 @@ final class ComponentDiagnostics {
       }
     } else if (component.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
       // The full stack trace is in the log.
-      problems.add(
-          "The component "
-              + name
-              + " failed: "
-              + component.failure.lines().findFirst().orElse("?"));
+      problems.add("The component " + name + " failed: " + rootCause(component.failure));
     }
     return problems;
+  }
+
+  /**
+   * Describes the innermost cause in a printed stack trace, which is all that the runtime keeps.
+   */
+  static String rootCause(String stackTrace) {
+    String cause =
+        stackTrace
+            .lines()
+            .reduce(
+                (outer, line) ->
+                    line.startsWith(CAUSED_BY) ? line.substring(CAUSED_BY.length()) : outer)
+            .orElse("unknown cause");
+    String advice =
+        cause.startsWith(ClassNotFoundException.class.getName())
+            ? ". Embed the jar that contains this class in the bundle."
+            : "";
+    return CREDENTIALS.matcher(cause).replaceAll("***") + advice;
   }
 }

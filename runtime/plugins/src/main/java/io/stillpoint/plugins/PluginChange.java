@@ -12,6 +12,8 @@ import java.util.Objects;
  * @param before the previous version; empty after an install
  * @param after the current version; empty after an uninstall
  * @param serving the bundle's instances that are serving now
+ * @param notServing the instances that did not serve in time after an install or update; the note
+ *     says why
  * @param callsInFlight calls in flight when requests were suspended
  * @param callsAborted calls still in flight when the drain timed out and the bundle was stopped
  * @param callsParked requests that arrived during the suspension and waited
@@ -24,6 +26,7 @@ public record PluginChange(
     String before,
     String after,
     List<String> serving,
+    List<String> notServing,
     int callsInFlight,
     int callsAborted,
     int callsParked,
@@ -35,6 +38,7 @@ public record PluginChange(
     Objects.requireNonNull(before, "before");
     Objects.requireNonNull(after, "after");
     serving = List.copyOf(serving);
+    notServing = List.copyOf(notServing);
     Objects.requireNonNull(pause, "pause");
     Objects.requireNonNull(note, "note");
   }
@@ -47,10 +51,27 @@ public record PluginChange(
         before,
         after,
         serving,
+        notServing,
         callsInFlight,
         callsAborted,
         callsParked,
         pause,
         (note + " " + addition).strip());
+  }
+
+  /** Returns a copy with the given instance names. */
+  public PluginChange withInstances(List<String> nowServing, List<String> nowNotServing) {
+    return new PluginChange(
+        bundle,
+        backend,
+        before,
+        after,
+        nowServing,
+        nowNotServing,
+        callsInFlight,
+        callsAborted,
+        callsParked,
+        pause,
+        note);
   }
 }

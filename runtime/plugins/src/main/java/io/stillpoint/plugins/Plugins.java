@@ -18,7 +18,7 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface Plugins {
   /**
    * Installs and starts a bundle, and persists it across restarts. No other bundle is restarted.
-   * Waits up to 10 seconds for its instances; the result's note lists those that are not serving.
+   * Waits up to 10 seconds for its instances; the result lists those that are not serving.
    */
   PluginChange install(Path jar);
 

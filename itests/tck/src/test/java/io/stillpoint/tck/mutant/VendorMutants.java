@@ -66,7 +66,7 @@ final class VendorMutants {
             .edit("snapshot/SqliteSnapshots.java", "deadline.hasPassed()", "false"),
         Mutant.ofPostgres(
                 "snapshot ends at the open deadline",
-                "PostgresSnapshotTest$OpenErrors#keepsSnapshotOpenPastDeadline",
+                "PostgresSnapshotTest$Refusals#keepsSnapshotOpenPastDeadline",
                 "SNAP-6/outlives-deadline")
             .edit("snapshot/PostgresSnapshots.java", "connection.clearDeadline();", ""));
   }

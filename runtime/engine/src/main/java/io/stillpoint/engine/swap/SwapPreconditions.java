@@ -84,10 +84,6 @@ public final class SwapPreconditions {
   }
 
   private void checkTarget(SwapRecord record, LocatedTable sourceTable, List<String> violations) {
-    int sourceBatch;
-    try (Lease<StorageEngine> lease = context.backends().lease(record.source())) {
-      sourceBatch = lease.service().limits().maxBatchEntries();
-    }
     try (Lease<StorageEngine> lease = context.backends().lease(record.target())) {
       InstanceProperties target = lease.properties();
       if (!target.durable() && !record.allowVolatile()) {
@@ -95,14 +91,6 @@ public final class SwapPreconditions {
             "'"
                 + record.target()
                 + "' loses its tables when it stops. Add --volatile to use it anyway.");
-      }
-      if (lease.service().limits().maxBatchEntries() < sourceBatch) {
-        violations.add(
-            "'"
-                + record.target()
-                + "' has a lower batch size limit than '"
-                + record.source()
-                + "'.");
       }
       checkNameConflict(record, sourceTable, lease.service().tables(defaultDeadline()), violations);
     }

@@ -72,6 +72,22 @@ class OutcomesTest {
   }
 
   @Test
+  void namesEntryLimitOfOversizedTransaction() {
+    storage.onCommit =
+        (real, batch, deadline) -> {
+          batch.requireWithin(1, 1000);
+          return Commits.commit(real, batch, deadline);
+        };
+    String error =
+        server.fails(
+            "TransactWriteItems",
+            "{'TransactItems':[{'Put':" + PUT + "},{'Put':" + PUT.replace("'a'", "'b'") + "}]}");
+    assertTrue(
+        error.matches("ValidationException: .* limits are 1 entries and 1000 bytes.*"), error);
+    assertEquals("{}", server.ok("GetItem", GET));
+  }
+
+  @Test
   void succeedsWhenUnknownOutcomeIsProvedApplied() {
     storage.onCommit =
         (real, batch, deadline) -> {

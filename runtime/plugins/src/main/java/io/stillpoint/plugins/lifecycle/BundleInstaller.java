@@ -75,6 +75,12 @@ final class BundleInstaller {
               + " It was uninstalled.");
     }
     jars.setInstalled(bundle, jar);
+    return awaitInstances(bundle, change(jar, "", List.of(), ""));
+  }
+
+  /** Waits for all instances of a started bundle, and adds their states to the report. */
+  private PluginChange awaitInstances(Bundle bundle, PluginChange change)
+      throws InterruptedException {
     String pid = BackendBundle.declaredBy(bundle).get(0).pid();
     // Also wait for configuration files that Config Admin has not picked up yet.
     List<String> instances =
@@ -83,16 +89,15 @@ final class BundleInstaller {
                 jars.folders().configuredInstances(pid).stream())
             .distinct()
             .toList();
-    String notServing = lifecycle.awaitServing(bundle, instances);
-    return change(
-        jar,
-        "",
-        lifecycle.serving(bundle),
-        instances.isEmpty()
-            ? "It has no instance yet. To add one, create etc/"
-                + pid
-                + "-<label>.cfg (docs/operating/README.md)."
-            : notServing);
+    List<String> notServing = lifecycle.awaitServing(bundle, instances);
+    return change
+        .withInstances(lifecycle.serving(bundle), notServing)
+        .withNote(
+            instances.isEmpty()
+                ? "It has no instance yet. To add one, create etc/"
+                    + pid
+                    + "-<label>.cfg (docs/operating/README.md)."
+                : lifecycle.describeProblems(bundle, notServing));
   }
 
   /**
@@ -316,7 +321,10 @@ final class BundleInstaller {
                       + result.rollbackProblem()));
     }
     jars.setInstalled(bundle, jar);
-    return result.toChange(jar.symbolicName(), jar.backend(), before, jar.version().toString());
+    // The update may fix instances that were not serving. Requests have already resumed.
+    return awaitInstances(
+        bundle,
+        result.toChange(jar.symbolicName(), jar.backend(), before, jar.version().toString()));
   }
 
   /**
@@ -401,6 +409,7 @@ final class BundleInstaller {
         before,
         jar.version().toString(),
         serving,
+        List.of(),
         0,
         0,
         0,

@@ -4,6 +4,8 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.engine.admin.InstanceControl.Instance;
 import io.stillpoint.engine.admin.InstanceControl.Suspension;
+import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.BackendBundles;
 import io.stillpoint.plugins.PluginChange;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.osgi.framework.Bundle;
@@ -33,8 +36,10 @@ final class BundleLifecycle {
 
   private final FrameworkOperations framework;
   private final InstanceControl engine;
+  private final BackendBundles bundles;
 
-  BundleLifecycle(FrameworkOperations framework, InstanceControl engine) {
+  BundleLifecycle(FrameworkOperations framework, InstanceControl engine, BackendBundles bundles) {
+    this.bundles = bundles;
     this.framework = framework;
     this.engine = engine;
   }
@@ -42,13 +47,11 @@ final class BundleLifecycle {
   /**
    * The outcome of a stop or replacement; {@link PluginChange} explains the counters.
    *
-   * @param serving the instances that were serving beforehand
    * @param problem why the change failed; empty on success
    * @param rollbackProblem why the rollback failed too; otherwise empty
    * @param threads the threads still running the bundle's code right after it stopped
    */
   record Result(
-      List<String> serving,
       int inFlight,
       int aborted,
       int parked,
@@ -64,7 +67,8 @@ final class BundleLifecycle {
           backend,
           before,
           after,
-          after.isEmpty() ? List.of() : serving,
+          List.of(),
+          List.of(),
           inFlight,
           aborted,
           parked,
@@ -137,7 +141,7 @@ final class BundleLifecycle {
     } catch (BundleException e) {
       return subject + " failed to start: " + FrameworkOperations.reason(e);
     }
-    return awaitServing(bundle, suspended.instances);
+    return describeProblems(bundle, awaitServing(bundle, suspended.instances));
   }
 
   private void stop(Bundle bundle, SuspendedBundle suspended) throws BundleException {
@@ -145,20 +149,34 @@ final class BundleLifecycle {
     suspended.threads.addAll(ThreadLeakDetector.threadsRunning(suspended.classes));
   }
 
-  /** Waits for instances to serve. Returns why some did not, or an empty string if all do. */
-  String awaitServing(Bundle bundle, List<String> instances) throws InterruptedException {
+  /** Waits for instances to serve, and returns those that did not in time. */
+  List<String> awaitServing(Bundle bundle, List<String> instances) throws InterruptedException {
+    return engine.awaitServing(bundle.getBundleId(), instances, START_TIMEOUT);
+  }
+
+  /** Explains why instances are not serving. Returns an empty string for an empty list. */
+  String describeProblems(Bundle bundle, List<String> notServing) {
     List<String> problems = new ArrayList<>();
-    for (String name : engine.awaitServing(bundle.getBundleId(), instances, START_TIMEOUT)) {
+    for (String name : notServing) {
       String reason =
           engine.instances(bundle.getBundleId()).stream()
               .filter(instance -> instance.name().equals(name) && !instance.isServing())
               .map(Instance::problem)
               .findFirst()
+              .or(() -> componentProblem(bundle, name))
               .orElse("It has registered no services; see the server log.");
       problems.add(
           "'" + name + "' did not serve within " + START_TIMEOUT.toSeconds() + " s: " + reason);
     }
     return String.join(" ", problems);
+  }
+
+  private Optional<String> componentProblem(Bundle bundle, String instance) {
+    BackendBundle backend = BackendBundle.declaredBy(bundle).get(0);
+    return bundles.configured(backend).stream()
+        .filter(configured -> configured.instance().equals(instance))
+        .flatMap(configured -> bundles.unsatisfied(backend, configured.pid()).stream())
+        .findFirst();
   }
 
   /**
@@ -209,8 +227,7 @@ final class BundleLifecycle {
       int parked = suspensions.values().stream().mapToInt(Suspension::parked).sum();
       Duration pause =
           suspensions.isEmpty() ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - startNanos);
-      return new Result(
-          instances, inFlight, aborted, parked, pause, problem, rollbackProblem, threads);
+      return new Result(inFlight, aborted, parked, pause, problem, rollbackProblem, threads);
     }
 
     @Override

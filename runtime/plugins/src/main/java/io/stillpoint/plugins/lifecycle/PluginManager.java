@@ -63,7 +63,7 @@ public final class PluginManager implements Plugins {
     installer =
         new BundleInstaller(
             framework,
-            new BundleLifecycle(framework, engine),
+            new BundleLifecycle(framework, engine, bundles),
             new RequirementChecker(context),
             jars);
     try {

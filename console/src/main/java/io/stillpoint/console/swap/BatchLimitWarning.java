@@ -1,0 +1,51 @@
+package io.stillpoint.console.swap;
+
+import io.stillpoint.console.command.ProgressReporter;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.BackendDetails;
+import io.stillpoint.engine.admin.Backends;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** Warns that a swap's target accepts smaller transactions than its source. */
+final class BatchLimitWarning {
+  private BatchLimitWarning() {}
+
+  /**
+   * Prints a line to the session's error stream for each source with a higher limit than the
+   * target.
+   */
+  static void print(Shell shell, Stream<String> sources, String target) {
+    shell
+        .findService(Backends.class)
+        .ifPresent(
+            backends -> sources.distinct().forEach(source -> compare(backends, source, target)));
+  }
+
+  private static void compare(Backends backends, String source, String target) {
+    try {
+      BackendDetails from = backends.describe(source);
+      BackendDetails to = backends.describe(target);
+      if (isLower(to.maxBatchEntries(), from.maxBatchEntries())
+          || isLower(to.maxBatchBytes(), from.maxBatchBytes())) {
+        ProgressReporter.printToSession(
+            "Warning: '%s' has lower batch limits (%s) than '%s' (%s). After the swap, a larger write fails with ValidationException."
+                .formatted(target, limits(to), source, limits(from)));
+      }
+    } catch (AdminException e) {
+      // The swap itself reports an instance that is not running.
+    }
+  }
+
+  private static boolean isLower(OptionalLong limit, OptionalLong other) {
+    return limit.isPresent() && other.isPresent() && limit.getAsLong() < other.getAsLong();
+  }
+
+  private static String limits(BackendDetails instance) {
+    return Formats.count(instance.maxBatchEntries())
+        + " entries, "
+        + Formats.bytes(instance.maxBatchBytes());
+  }
+}

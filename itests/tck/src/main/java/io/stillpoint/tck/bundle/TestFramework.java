@@ -1,0 +1,167 @@
+package io.stillpoint.tck.bundle;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.tck.harness.ContractAssertions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
+import org.apache.felix.framework.FrameworkFactory;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkEvent;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceReference;
+import org.osgi.framework.launch.Framework;
+import org.osgi.framework.wiring.BundleRevision;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+
+/**
+ * Runs one instance of a backend bundle in Apache Felix, with Declarative Services and Config
+ * Admin. The bundle shares only the SPI, SLF4J and the OSGi API with the test, so it cannot load a
+ * library that it does not embed. Not thread-safe.
+ */
+public final class TestFramework {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final long POLL_INTERVAL_MILLIS = 20;
+  private static final String INSTANCE = "test";
+
+  private final Framework framework;
+  private Bundle backend;
+
+  TestFramework(Path folder) throws IOException {
+    framework =
+        new FrameworkFactory()
+            .newFramework(
+                Map.ofEntries(
+                    Map.entry(Constants.FRAMEWORK_STORAGE, folder.resolve("cache").toString()),
+                    Map.entry(Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, sharedPackages()),
+                    // Felix would otherwise find some missing classes on the test class path.
+                    Map.entry("felix.bootdelegation.implicit", "false"),
+                    Map.entry("stillpoint.data", folder.toString())));
+  }
+
+  private static String sharedPackages() throws IOException {
+    StringJoiner packages =
+        new StringJoiner(",")
+            .add("org.slf4j;org.slf4j.event;org.slf4j.helpers;org.slf4j.spi;version=2.0")
+            .add("org.osgi.service.cm;version=1.6");
+    for (String bundle :
+        List.of(
+            "io.stillpoint.api",
+            "org.osgi.service.component",
+            "org.osgi.util.promise",
+            "org.osgi.util.function")) {
+      packages.add(ClassPathBundle.find(bundle).exports());
+    }
+    return packages.toString();
+  }
+
+  void start(Path jar) throws BundleException, IOException {
+    framework.start();
+    for (String bundle : List.of("org.apache.felix.configadmin", "org.apache.felix.scr")) {
+      context().installBundle(ClassPathBundle.find(bundle).location()).start();
+    }
+    backend = context().installBundle(jar.toUri().toString());
+    backend.start();
+  }
+
+  private BundleContext context() {
+    return framework.getBundleContext();
+  }
+
+  Bundle backend() {
+    return backend;
+  }
+
+  /**
+   * Configures the instance as a file in {@code etc/} would. The instance starts asynchronously.
+   *
+   * @param settings the keys and values, except {@code instance}
+   */
+  public void configure(Map<String, String> settings) throws IOException {
+    var capabilities =
+        backend.adapt(BundleRevision.class).getDeclaredCapabilities(BackendProperties.CAPABILITY);
+    ContractAssertions.require(
+        "VEND-4/capability",
+        "the manifest provides the capability " + BackendProperties.CAPABILITY,
+        !capabilities.isEmpty(),
+        () -> "no such capability");
+    Object pid =
+        capabilities
+            .get(0)
+            .getAttributes()
+            .getOrDefault(BackendProperties.CAPABILITY_PID, backend.getSymbolicName());
+    Map<String, String> values = new HashMap<>(settings);
+    values.put("instance", INSTANCE);
+    service(ConfigurationAdmin.class)
+        .getFactoryConfiguration(pid.toString(), INSTANCE, "?")
+        .update(FrameworkUtil.asDictionary(values));
+  }
+
+  /**
+   * Waits up to 30 seconds for the instance to have a status, and fails the test otherwise.
+   *
+   * @return the reason that an operator would see; empty if there is none
+   */
+  public String awaitStatus(InstanceStatus expected) throws InterruptedException {
+    Deadline deadline = Deadline.after(TIMEOUT);
+    String observed = "no StorageEngine service; check the pid in bnd.bnd";
+    while (!deadline.hasPassed()) {
+      requireNoFailedComponent();
+      ServiceReference<?> storage = context().getServiceReference(StorageEngine.class);
+      if (storage != null) {
+        String status =
+            Objects.toString(
+                storage.getProperty(BackendProperties.STATUS), InstanceStatus.SERVING.name());
+        String reason = Objects.toString(storage.getProperty(BackendProperties.STATUS_REASON), "");
+        if (status.equals(expected.name())) {
+          return reason;
+        }
+        observed = status + " " + reason;
+      }
+      // A failed activation raises no prompt event, so poll.
+      Thread.sleep(POLL_INTERVAL_MILLIS);
+    }
+    throw ContractAssertions.violation(
+        "VEND-1/status", "the instance becomes " + expected, observed, null);
+  }
+
+  private void requireNoFailedComponent() {
+    ServiceComponentRuntime runtime = service(ServiceComponentRuntime.class);
+    for (var description : runtime.getComponentDescriptionDTOs(backend)) {
+      for (var component : runtime.getComponentConfigurationDTOs(description)) {
+        ContractAssertions.require(
+            "VEND-1/activates",
+            description.name + " activates",
+            component.failure == null,
+            () -> component.failure);
+      }
+    }
+  }
+
+  /** Returns a registered service, or null if there is none. */
+  public <S> S service(Class<S> type) {
+    ServiceReference<S> reference = context().getServiceReference(type);
+    return reference == null ? null : context().getService(reference);
+  }
+
+  void stop() throws BundleException, InterruptedException {
+    framework.stop();
+    ContractAssertions.require(
+        "VEND-1/stops",
+        "the bundle stops",
+        framework.waitForStop(TIMEOUT.toMillis()).getType() != FrameworkEvent.WAIT_TIMEDOUT,
+        () -> "still stopping after " + TIMEOUT.toSeconds() + " s");
+  }
+}
