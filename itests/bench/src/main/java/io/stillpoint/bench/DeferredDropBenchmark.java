@@ -63,7 +63,10 @@ final class DeferredDropBenchmark {
     for (int trial = 0; trial < SNAPSHOT_TRIALS; trial++) {
       StoredTable table = create(instance.storage(), "deleted" + trial);
       TableSnapshot snapshot =
-          instance.snapshots().openTableSnapshot(table.account(), table.name());
+          instance
+              .snapshots()
+              .openTableSnapshot(
+                  table.account(), table.name(), Deadline.after(Duration.ofSeconds(30)));
       try {
         delete(instance.storage(), table);
       } finally {

@@ -2,6 +2,7 @@ package io.stillpoint.bench;
 
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.bench.baseline.SqliteFiles;
 import io.stillpoint.bench.load.BulkLoader;
@@ -21,6 +22,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import org.sqlite.jdbc4.JDBC4Connection;
 
 /** Compares the read rate of a snapshot with direct scans of the same data. */
@@ -105,7 +107,10 @@ final class SnapshotBenchmark {
   private static long readSnapshot(BackendInstance instance, StoredTable table, boolean byKey) {
     long items = 0;
     try (TableSnapshot snapshot =
-            instance.snapshots().openTableSnapshot(table.account(), table.name());
+            instance
+                .snapshots()
+                .openTableSnapshot(
+                    table.account(), table.name(), Deadline.after(Duration.ofSeconds(30)));
         EntryCursor cursor = byKey ? snapshot.items() : snapshot.itemsInAnyOrder()) {
       while (cursor.next() != null) {
         items++;

@@ -39,8 +39,8 @@ class VendorGuideIT {
 
   private static final int MAX_LINES = 400;
 
-  /** Blank lines and comments, which do not count toward {@link #MAX_LINES}. */
-  private static final Pattern NOT_CODE = Pattern.compile("\\s*((//|/\\*|\\*).*)?");
+  /** Imports, comments and blank lines, which do not count toward {@link #MAX_LINES}. */
+  private static final Pattern NOT_CODE = Pattern.compile("\\s*((import |//|/\\*|\\*).*)?");
 
   private static final Pattern COLOR = Pattern.compile("\u001b\\[[0-9;]*m");
 

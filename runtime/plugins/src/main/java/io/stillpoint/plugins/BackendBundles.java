@@ -138,11 +138,14 @@ public final class BackendBundles {
    */
   public List<String> unsatisfied(BackendBundle backend, String pid) {
     List<String> problems = new ArrayList<>();
-    components.getComponentDescriptionDTOs(backend.bundle()).stream()
-        .filter(component -> Arrays.asList(component.configurationPid).contains(backend.pid()))
-        .flatMap(component -> components.getComponentConfigurationDTOs(component).stream())
-        .filter(candidate -> ComponentDiagnostics.usesConfiguration(candidate, pid))
-        .forEach(candidate -> problems.addAll(ComponentDiagnostics.problems(candidate)));
+    for (var component : components.getComponentDescriptionDTOs(backend.bundle())) {
+      if (Arrays.asList(component.configurationPid).contains(backend.pid())) {
+        ComponentDiagnostics.linkageProblem(backend.bundle(), component).ifPresent(problems::add);
+        components.getComponentConfigurationDTOs(component).stream()
+            .filter(candidate -> ComponentDiagnostics.usesConfiguration(candidate, pid))
+            .forEach(candidate -> problems.addAll(ComponentDiagnostics.problems(candidate)));
+      }
+    }
     return problems;
   }
 }
