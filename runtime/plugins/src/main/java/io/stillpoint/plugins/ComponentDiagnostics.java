@@ -1,9 +1,14 @@
 package io.stillpoint.plugins;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import org.osgi.framework.Bundle;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
 
 /** Explains why a Declarative Services component is inactive. */
@@ -42,6 +47,20 @@ final class ComponentDiagnostics {
       problems.add("The component " + name + " failed: " + rootCause(component.failure));
     }
     return problems;
+  }
+
+  /** Checks that a component's class can be linked. The runtime does not record that failure. */
+  static Optional<String> linkageProblem(Bundle bundle, ComponentDescriptionDTO component) {
+    try {
+      // Resolves the types that the class refers to, without running its code.
+      var unused = bundle.loadClass(component.implementationClass).getDeclaredMethods();
+      return Optional.empty();
+    } catch (ClassNotFoundException | LinkageError e) {
+      StringWriter trace = new StringWriter();
+      e.printStackTrace(new PrintWriter(trace));
+      return Optional.of(
+          "The component " + component.name + " failed: " + rootCause(trace.toString()));
+    }
   }
 
   /**
