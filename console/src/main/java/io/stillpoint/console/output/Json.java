@@ -1,6 +1,7 @@
 package io.stillpoint.console.output;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -68,6 +69,7 @@ public final class Json {
     BackendSummary summary();
   }
 
+  @JsonPropertyOrder({"done", "total", "elapsed", "perSecond", "secondsLeft"})
   interface ProgressEstimates {
     @JsonProperty
     long perSecond();
