@@ -6,6 +6,7 @@ import io.stillpoint.console.backend.BackendInfo;
 import io.stillpoint.console.backend.BackendInstall;
 import io.stillpoint.console.backend.BackendList;
 import io.stillpoint.console.backend.BackendQuarantine;
+import io.stillpoint.console.backend.BackendRecover;
 import io.stillpoint.console.backend.BackendStart;
 import io.stillpoint.console.backend.BackendStop;
 import io.stillpoint.console.backend.BackendUninstall;
@@ -26,7 +27,6 @@ import io.stillpoint.console.swap.BackendSwap;
 import io.stillpoint.console.swap.SwapAbort;
 import io.stillpoint.console.swap.SwapBack;
 import io.stillpoint.console.swap.SwapFinish;
-import io.stillpoint.console.swap.SwapRecover;
 import io.stillpoint.console.swap.SwapStatus;
 import io.stillpoint.console.table.TableDescribe;
 import io.stillpoint.console.table.TableList;
@@ -57,6 +57,7 @@ public final class GogoCommands {
           BackendInstall.class,
           BackendList.class,
           BackendQuarantine.class,
+          BackendRecover.class,
           BackendStart.class,
           BackendStop.class,
           BackendSwap.class,
@@ -75,7 +76,6 @@ public final class GogoCommands {
           SwapAbort.class,
           SwapBack.class,
           SwapFinish.class,
-          SwapRecover.class,
           SwapStatus.class,
           TableDescribe.class,
           TableList.class,

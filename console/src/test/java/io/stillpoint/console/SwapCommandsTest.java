@@ -44,7 +44,7 @@ class SwapCommandsTest {
         1000,
         90_000,
         7,
-        0,
+        OptionalLong.of(42),
         1,
         12,
         Instant.EPOCH,
@@ -69,8 +69,8 @@ class SwapCommandsTest {
         "swap:status Music",
         """
         TABLE SERVED BY STATE PROGRESS COPIED WRITE PAUSE
-        Music local moving to pg copying, 50%, 250 entries/s, 4 s left \
-        1,000 entries (87.9 KiB) + 7 changes 12 ms
+        Music local moving to pg copying, 50%, 250 items/s, 4 s left \
+        1,000 items (87.9 KiB) + 7 changes 12 ms
 
         Run swap:status Music --wait to follow the progress.""");
     shell.assertPrints(
@@ -80,6 +80,8 @@ class SwapCommandsTest {
         or swap:back Music to catch it up and move the table back.""");
     shell.assertPrints("swap:status Music --json", "\"done\":1000,\"total\":2000");
     shell.assertPrints("swap:status Music --json", "\"perSecond\":250,\"secondsLeft\":4");
+    shell.assertPrints("swap:status Music --wait", "WRITE PAUSE CHANGED SINCE CUTOVER");
+    shell.assertPrints("swap:status Music --wait", "12 ms 42");
     shell.assertUsageError("swap:status --wait");
   }
 
@@ -92,7 +94,7 @@ class SwapCommandsTest {
   @Test
   void selectsTablesByNameOrGroup() {
     Map<String, Object> results = new HashMap<>(Map.of("group", List.of("Customers", "Orders")));
-    for (String method : List.of("begin", "abort", "back", "finish", "recover")) {
+    for (String method : List.of("begin", "abort", "back", "finish")) {
       TestShell.Answer recordRequest =
           arguments -> {
             requests.add(
@@ -110,15 +112,14 @@ class SwapCommandsTest {
     shell.run("swap:abort Music");
     shell.run("swap:back --group shop");
     shell.run("swap:finish Music Cities");
-    shell.run("swap:recover Music");
+
     assertEquals(
         List.of(
             "begin [Music] pg true",
             "begin [Customers, Orders] pg false",
             "abort [Music]",
             "back [Customers, Orders]",
-            "finish [Music, Cities]",
-            "recover [Music]"),
+            "finish [Music, Cities]"),
         requests);
     shell.assertUsageError("backend:swap Music");
     shell.assertUsageError("backend:swap --to pg");

@@ -3,6 +3,7 @@ package io.stillpoint.postgres;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.DeferredDrop;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
@@ -39,6 +40,14 @@ public final class PostgresInstance extends ReconnectingInstance<Databases> {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(5);
+
+  /**
+   * The number of checks after which a missing schema is recreated. The delay lets a restore that
+   * follows CREATE DATABASE create the schema first.
+   */
+  private static final int MAX_CHECKS_WITHOUT_SCHEMA = 5;
 
   private final Settings settings;
   private final StepListener steps;
@@ -140,6 +149,7 @@ public final class PostgresInstance extends ReconnectingInstance<Databases> {
   }
 
   private void serve(Databases databases) {
+    storage.rejoin(databases, Deadline.after(JOIN_TIMEOUT));
     setSession(databases);
     poller.start(databases.layout());
     try {
@@ -152,15 +162,16 @@ public final class PostgresInstance extends ReconnectingInstance<Databases> {
   }
 
   /**
-   * Reports outages and relays notifications until the instance is closed. Calls are still
-   * attempted during an outage.
+   * Reports outages and relays notifications until the instance is closed or must recreate its
+   * schema. Calls are still attempted during an outage.
    */
   private void monitor(Databases databases) {
     boolean wasUnavailable = false;
+    int checksWithoutSchema = 0;
     String reportedFailure = null;
     Set<TableId> announced = Set.of();
     awaitWakeup(CHECK_INTERVAL);
-    while (!isClosing()) {
+    while (!isClosing() && checksWithoutSchema < MAX_CHECKS_WITHOUT_SCHEMA) {
       Set<TableId> deferred =
           poller.state().deferred().stream().map(DeferredDrop::table).collect(Collectors.toSet());
       if (!announced.containsAll(deferred)) {
@@ -179,6 +190,8 @@ public final class PostgresInstance extends ReconnectingInstance<Databases> {
         reportedFailure = writeFailure;
       }
       wasUnavailable = outage != null;
+      checksWithoutSchema =
+          outage != null && outage.isSchemaMissing() ? checksWithoutSchema + 1 : 0;
       if (databases.catalog().membership().pollNotification()) {
         poller.wake(WakeReason.OTHER_SERVER);
         listener.coordinationChanged();

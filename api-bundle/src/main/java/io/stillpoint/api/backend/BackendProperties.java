@@ -53,6 +53,12 @@ public final class BackendProperties {
   public static final String CONTROL_PLANE_DELAY = "stillpoint.controlPlaneDelay";
 
   /**
+   * Long: the longest write pause of a swap to or from this instance, in milliseconds (RT-5). A
+   * pause includes two {@code alter} calls on each instance. From 250, the default, to 2,000.
+   */
+  public static final String PAUSE_BUDGET = "stillpoint.pauseBudget";
+
+  /**
    * Long: an optional property of the coordination store. Change it when another server leaves work
    * there that this server could resume. The engine then checks for work immediately instead of at
    * its next poll.

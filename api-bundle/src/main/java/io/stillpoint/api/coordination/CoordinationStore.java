@@ -8,8 +8,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * COORD-10).
  *
  * <p>This service is optional; register it with the same properties as the instance's storage
- * engine. A backend without it can hold tables but cannot be the home instance. On other instances
- * the engine reads only the {@link #epoch}, to detect a restore during an index backfill.
+ * engine. A backend without it can hold tables but cannot be the home instance.
  *
  * <p>All stores must be thread-safe. Each call blocks no longer than its deadline, and each change
  * is one short transaction. Any call may throw {@code TransientException} (not applied), {@code

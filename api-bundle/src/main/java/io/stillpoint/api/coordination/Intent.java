@@ -6,7 +6,7 @@ import java.util.Objects;
 /**
  * The durable record of a multi-step operation, from which any server can finish it after a crash.
  *
- * @param key the idempotency key, which permanently identifies the operation
+ * @param key the idempotency key, which identifies the operation
  * @param scope the resource it holds exclusively while active, such as {@code
  *     table/000000000000/Music}
  * @param kind the operation type, such as {@code CreateTable}

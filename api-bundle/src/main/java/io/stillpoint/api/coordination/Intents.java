@@ -16,7 +16,8 @@ public interface Intents {
   BeginResult begin(String key, String scope, String kind, Bytes payload, Deadline deadline);
 
   /**
-   * Completes an active intent. Has no effect on a completed one.
+   * Completes an active intent. Has no effect on a completed one. The store may delete a completed
+   * intent, and so free its key, once 10,000 later intents have been attempted.
    *
    * @return whether this call completed the intent
    */

@@ -22,8 +22,8 @@ public final class Spaces {
   /** Client request tokens of TransactWriteItems. */
   public static final int TOKENS = 4;
 
-  /** Reserved for statistics. */
-  public static final int STATS = 5;
+  /** Counters by which background jobs detect that the database has lost commits. */
+  public static final int WATERMARKS = 5;
 
   /** Reserved for sequenced stream records. */
   public static final int STREAM = 6;
@@ -33,7 +33,7 @@ public final class Spaces {
 
   /** The spaces that every table has. */
   public static final Set<Integer> FIXED =
-      Set.of(ITEMS, TTL, DIRTY, PENDING, TOKENS, STATS, STREAM);
+      Set.of(ITEMS, TTL, DIRTY, PENDING, TOKENS, WATERMARKS, STREAM);
 
   private Spaces() {}
 

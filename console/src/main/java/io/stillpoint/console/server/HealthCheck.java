@@ -9,8 +9,10 @@ import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.Disagreement;
 import io.stillpoint.engine.admin.Poller;
 import io.stillpoint.engine.admin.PollerStatus;
+import io.stillpoint.engine.admin.Recovery;
 import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.plugins.Plugins;
@@ -30,7 +32,7 @@ import picocli.CommandLine.Mixin;
     name = "health:check",
     header = "Checks the server's health.",
     description =
-        "Checks the backend instances, deploy/, the tables, the HTTP endpoint, background work and disk space. Exits with status 1 if a check fails.",
+        "Checks the backend instances, deploy/, the tables, the name registry, the HTTP endpoint, background work and disk space. Exits with status 1 if a check fails.",
     footer = "  health:check --json")
 public final class HealthCheck extends ReadOnlyCommand {
   /** The HTTP bundle's service, referenced by name to avoid a dependency on that bundle. */
@@ -52,6 +54,8 @@ public final class HealthCheck extends ReadOnlyCommand {
       results.add(new Result("deploy/" + file.name(), false, file.reason()));
     }
     results.add(run("tables", () -> checkTables(shell.service(Tables.class).list())));
+    results.add(
+        run("name registry", () -> checkRegistry(shell.service(Recovery.class).disagreements())));
     results.add(
         run(
             "endpoint",
@@ -110,11 +114,26 @@ public final class HealthCheck extends ReadOnlyCommand {
     if (!unavailable.isEmpty()) {
       TableSummary first = unavailable.get(0);
       throw CommandException.failed(
-          "%s unavailable (see table:list). '%s': %s"
+          "%s unavailable (see table:list). '%s' is %s: %s"
               .formatted(
-                  Formats.count(unavailable.size(), "table"), first.name(), first.problem()));
+                  Formats.count(unavailable.size(), "table"),
+                  first.name(),
+                  first.status(),
+                  first.problem()));
     }
     return Formats.count(tables.size(), "table") + " available";
+  }
+
+  private static String checkRegistry(List<Disagreement> found) {
+    if (!found.isEmpty()) {
+      throw CommandException.failed(
+          "%s (see backend:recover --dry-run). '%s': %s"
+              .formatted(
+                  Formats.count(found.size(), "disagreement"),
+                  found.get(0).table(),
+                  found.get(0).problem()));
+    }
+    return "Agrees with the reachable instances";
   }
 
   private static String checkEndpoint(ServiceReference<?> endpoint) {

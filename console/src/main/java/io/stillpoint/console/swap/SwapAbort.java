@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
     name = "swap:abort",
     header = "Cancels a swap before cutover.",
     description =
-        "The table stays where it is and the partial copy is deleted. For a table that is moving back, only that move is canceled. If some of the selected tables have already cut over, they move back.")
+        "The table stays where it is and the partial copy is deleted. For a table that is moving back, only that move is canceled. Tables of the swap that have already cut over move back.")
 public final class SwapAbort extends SwapControlCommand {
   @Override
   List<SwapSummary> apply(Swaps swaps, String accountId, List<String> tableNames) {

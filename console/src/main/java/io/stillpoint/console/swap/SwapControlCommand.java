@@ -15,7 +15,9 @@ import picocli.CommandLine.Parameters;
 /** Base class of commands that change the state of existing swaps, selected by table or group. */
 @Command(footer = {"  ${COMMAND-NAME} Music", "  ${COMMAND-NAME} --group shop"})
 abstract class SwapControlCommand extends ShellCommand {
-  @Parameters(paramLabel = "TABLE", description = "The tables to act on.")
+  @Parameters(
+      paramLabel = "TABLE",
+      description = "The tables to act on, each with all other tables of its swap.")
   List<String> tables;
 
   @Option(

@@ -36,7 +36,14 @@ final class SwapFormatter {
   static String formatSwaps(List<SwapSummary> swaps) {
     TextTable table =
         new TextTable(
-            "TABLE", "SERVED BY", "STATE", "PROGRESS", "COPIED", "#WRITE PAUSE", "PROBLEM");
+            "TABLE",
+            "SERVED BY",
+            "STATE",
+            "PROGRESS",
+            "COPIED",
+            "#WRITE PAUSE",
+            "#CHANGED SINCE CUTOVER",
+            "PROBLEM");
     for (SwapSummary swap : swaps) {
       String pause =
           swap.pauses() == 0 ? "" : Formats.duration(Duration.ofMillis(swap.pauseMillis()));
@@ -47,6 +54,7 @@ final class SwapFormatter {
           phase(swap),
           copied(swap),
           pause,
+          swap.state().equals("CUT_OVER") ? Formats.count(swap.changedKeys()) : "",
           swap.problem());
     }
     return swaps.isEmpty() ? "No swaps." : table + nextSteps(swaps);
@@ -77,7 +85,9 @@ final class SwapFormatter {
       text.add(Math.min(100, 100 * progress.done() / progress.total()) + "%");
     }
     if (progress.perSecond() > 0) {
-      text.add(Formats.count(progress.perSecond()) + " entries/s");
+      text.add(
+          Formats.count(progress.perSecond())
+              + (swap.phase().equals("COPYING") ? " items/s" : " entries/s"));
     }
     if (progress.secondsLeft().isPresent()) {
       text.add(Formats.seconds(progress.secondsLeft()) + " left");
@@ -87,12 +97,8 @@ final class SwapFormatter {
 
   private static String copied(SwapSummary swap) {
     StringJoiner text = new StringJoiner(" + ");
-    if (swap.entries() > 0) {
-      text.add(
-          Formats.count(swap.entries())
-              + (swap.entries() == 1 ? " entry (" : " entries (")
-              + Formats.bytes(swap.bytes())
-              + ")");
+    if (swap.items() > 0) {
+      text.add(Formats.count(swap.items(), "item") + " (" + Formats.bytes(swap.bytes()) + ")");
     }
     if (swap.replicatedKeys() > 0) {
       text.add(Formats.count(swap.replicatedKeys(), "change"));

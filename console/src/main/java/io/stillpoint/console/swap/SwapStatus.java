@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
       "  aborting   The move is being canceled.",
       "  finishing  The old copy is being deleted.",
       "  ended      Only the serving instance has the table.",
-      "Entry counts include index entries as well as items."
+      "CHANGED SINCE CUTOVER counts the keys under which the old copy is out of date."
     },
     footer = {"  swap:status", "  swap:status Music --wait"})
 public final class SwapStatus extends ReadOnlyCommand {

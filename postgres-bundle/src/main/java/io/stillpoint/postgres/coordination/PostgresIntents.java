@@ -6,6 +6,7 @@ import io.stillpoint.api.coordination.Intents;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Session;
+import io.stillpoint.support.coordination.Retention;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -20,6 +21,14 @@ import java.util.function.Supplier;
  */
 final class PostgresIntents implements Intents {
   private static final String COLUMNS = "SELECT key, scope, kind, payload, active, result";
+
+  private static final String PURGE =
+      "DELETE FROM intents WHERE sequence = ANY (ARRAY(SELECT sequence FROM intents"
+          + " WHERE NOT active AND sequence <= (SELECT max(sequence) FROM intents) - "
+          + Retention.KEPT_ROWS
+          + " LIMIT "
+          + Retention.PURGE_LIMIT
+          + " FOR UPDATE SKIP LOCKED))";
 
   private final Supplier<Database> database;
 
@@ -76,6 +85,7 @@ final class PostgresIntents implements Intents {
         .get()
         .write(
             session -> {
+              session.execute(PURGE);
               try (PreparedStatement update =
                   session.prepare(
                       "UPDATE intents SET active = false, result = ? WHERE key = ? AND active")) {

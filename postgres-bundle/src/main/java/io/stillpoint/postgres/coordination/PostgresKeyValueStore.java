@@ -7,6 +7,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Session;
+import io.stillpoint.support.coordination.Retention;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -36,6 +37,14 @@ final class PostgresKeyValueStore implements VersionedKeyValueStore {
 
   private static final String DELETE =
       "DELETE FROM revisions WHERE collection = ? AND key = ? AND revision = ?";
+
+  private static final String PURGE =
+      "DELETE FROM revision_ledger WHERE revision = ANY (ARRAY(SELECT revision FROM revision_ledger"
+          + " WHERE revision <= (SELECT max(revision) FROM revision_ledger) - "
+          + Retention.KEPT_ROWS
+          + " LIMIT "
+          + Retention.PURGE_LIMIT
+          + " FOR UPDATE SKIP LOCKED))";
 
   private final Supplier<Database> database;
 
@@ -156,10 +165,15 @@ final class PostgresKeyValueStore implements VersionedKeyValueStore {
       insert.setString(1, collection);
       insert.setString(2, key);
       insert.setString(3, action);
+      long revision;
       try (ResultSet result = insert.executeQuery()) {
         result.next();
-        return result.getLong(1);
+        revision = result.getLong(1);
       }
+      if (revision % Retention.LEDGER_PURGE_INTERVAL == 0) {
+        session.execute(PURGE);
+      }
+      return revision;
     }
   }
 

@@ -400,6 +400,9 @@ public final class Database implements AutoCloseable {
       membership.refresh();
     } catch (DatabaseException e) {
       outage = e;
+      if (e.isSchemaMissing()) {
+        return e;
+      }
     }
     if (outage != null && isPoolUsable(outage)) {
       outage = null;

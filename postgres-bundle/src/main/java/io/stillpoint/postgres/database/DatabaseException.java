@@ -1,5 +1,6 @@
 package io.stillpoint.postgres.database;
 
+import java.sql.SQLException;
 import java.util.Objects;
 
 /** Signals that a database is unreachable or unusable. The message is shown to operators. */
@@ -22,5 +23,10 @@ public final class DatabaseException extends Exception {
 
   public boolean isUnavailable() {
     return unavailable;
+  }
+
+  /** Returns whether the database is reachable but no longer has Stillpoint's schema. */
+  public boolean isSchemaMissing() {
+    return getCause() instanceof SQLException cause && SqlErrors.isUndefinedRelation(cause);
   }
 }

@@ -49,6 +49,9 @@ public final class MembershipLock implements AutoCloseable {
   private volatile boolean hasStandbys;
   private Connection connection;
 
+  /** The OID in the key of the held lock. It changes when the schema is dropped or restored. */
+  private String lockedRelation;
+
   /** Whether the lock has been held before, so that the next connection is a reconnect. */
   private boolean hasJoined;
 
@@ -106,7 +109,9 @@ public final class MembershipLock implements AutoCloseable {
       if (closed) {
         return;
       }
-      if (connection == null || !connection.isValid(VALIDATION_TIMEOUT_SECONDS)) {
+      if (connection == null
+          || !connection.isValid(VALIDATION_TIMEOUT_SECONDS)
+          || !lockedRelation.equals(lockRelation(connection))) {
         disconnect();
         connection = connectAndLock();
         if (hasJoined) {
@@ -157,6 +162,7 @@ public final class MembershipLock implements AutoCloseable {
       String identity = DatabaseIdentity.of(candidate);
       candidate.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
       statement.execute("SET lock_timeout = 3000");
+      lockedRelation = lockRelation(candidate);
       boolean alone = isTrue(statement, "SELECT pg_try_advisory_lock" + LOCK);
       // Blocks while another server holds the exclusive lock to raise the epoch.
       statement.execute("SELECT pg_advisory_lock_shared" + LOCK);
@@ -179,6 +185,15 @@ public final class MembershipLock implements AutoCloseable {
     try (ResultSet row = statement.executeQuery(sql)) {
       row.next();
       return row.getBoolean(1);
+    }
+  }
+
+  /** Returns the OID of the relation that identifies the lock. Fails if the schema is missing. */
+  private static String lockRelation(Connection session) throws SQLException {
+    try (Statement statement = session.createStatement();
+        ResultSet row = statement.executeQuery("SELECT 'recovery_epoch'::text::regclass::oid")) {
+      row.next();
+      return row.getString(1);
     }
   }
 

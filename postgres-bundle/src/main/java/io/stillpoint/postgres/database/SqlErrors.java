@@ -156,6 +156,15 @@ public final class SqlErrors {
           false,
           e);
     }
+    if (isUndefinedRelation(e)) {
+      return new DatabaseException(
+          "The "
+              + address.location()
+              + " has lost Stillpoint's tables: it was recreated or is being restored."
+              + " The instance reconnects automatically; then run backend:recover.",
+          true,
+          e);
+    }
     if (state.equals("42501")) {
       return new DatabaseException(
           "Role '"

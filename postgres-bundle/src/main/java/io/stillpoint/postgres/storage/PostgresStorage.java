@@ -2,6 +2,7 @@ package io.stillpoint.postgres.storage;
 
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
@@ -66,6 +67,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   private final Duration controlPlaneDelay;
   private final DropPoller poller;
   private final Runnable onAbort;
+  private volatile String joinedCluster;
   private final ThreadPoolExecutor executor;
   private final Committer committer;
   private final GroupedReads reads;
@@ -108,7 +110,18 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
 
   @Override
   public String join(String cluster, Deadline deadline) {
-    return current.get().layout().join(cluster, deadline);
+    String joined = current.get().layout().join(cluster, deadline);
+    joinedCluster = joined;
+    return joined;
+  }
+
+  /** Binds reopened databases, which may have been recreated, to the cluster joined earlier. */
+  public void rejoin(Databases databases, Deadline deadline) {
+    String cluster = joinedCluster;
+    if (cluster != null && !databases.layout().join(cluster, deadline).equals(cluster)) {
+      throw new InternalException(
+          "The database now belongs to another cluster. Restore the right backup.");
+    }
   }
 
   @Override

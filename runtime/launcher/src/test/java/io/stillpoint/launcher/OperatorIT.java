@@ -76,7 +76,7 @@ class OperatorIT {
     assertShows(stopped, "home instance +FAILED .*");
     assertShows(stopped, "instance local +FAILED .*");
     assertShows(stopped, "tables +FAILED .*");
-    assertEquals("4 checks failed.", stopped.err().get(0));
+    assertEquals("5 checks failed.", stopped.err().get(0));
 
     StillpointProcess started =
         shell(

@@ -6,6 +6,7 @@ import io.stillpoint.api.coordination.Intents;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
+import io.stillpoint.support.coordination.Retention;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -16,6 +17,14 @@ import java.util.function.Supplier;
 /** Stores intents (COORD-3). A partial unique index allows one active intent per scope. */
 final class SqliteIntents implements Intents {
   private static final String COLUMNS = "SELECT key, scope, kind, payload, active, result";
+
+  private static final String PURGE =
+      "DELETE FROM intents WHERE sequence IN (SELECT sequence FROM intents"
+          + " WHERE active = 0 AND sequence <= (SELECT max(sequence) FROM intents) - "
+          + Retention.KEPT_ROWS
+          + " LIMIT "
+          + Retention.PURGE_LIMIT
+          + ")";
 
   private final Supplier<Database> database;
 
@@ -58,6 +67,7 @@ final class SqliteIntents implements Intents {
         .get()
         .write(
             connection -> {
+              connection.prepare(PURGE).executeUpdate();
               PreparedStatement update =
                   connection.prepare(
                       "UPDATE intents SET active = 0, result = ? WHERE key = ? AND active = 1");

@@ -7,6 +7,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
+import io.stillpoint.support.coordination.Retention;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -22,6 +23,14 @@ import java.util.function.Supplier;
 final class SqliteKeyValueStore implements VersionedKeyValueStore {
   /** The result of a write. {@code row} is null after a rejection or a delete. */
   private record WriteResult(VersionedRow row, boolean accepted, long current) {}
+
+  private static final String PURGE =
+      "DELETE FROM revision_ledger WHERE revision IN (SELECT revision FROM revision_ledger"
+          + " WHERE revision <= (SELECT max(revision) FROM revision_ledger) - "
+          + Retention.KEPT_ROWS
+          + " LIMIT "
+          + Retention.PURGE_LIMIT
+          + ")";
 
   private final Supplier<Database> database;
 
@@ -147,10 +156,15 @@ final class SqliteKeyValueStore implements VersionedKeyValueStore {
     insert.setString(1, collection);
     insert.setString(2, key);
     insert.setString(3, action);
+    long revision;
     try (ResultSet result = insert.executeQuery()) {
       result.next();
-      return result.getLong(1);
+      revision = result.getLong(1);
     }
+    if (revision % Retention.LEDGER_PURGE_INTERVAL == 0) {
+      connection.prepare(PURGE).executeUpdate();
+    }
+    return revision;
   }
 
   private static VersionedRow select(Connection connection, String collection, String key)

@@ -199,8 +199,9 @@ class FaultyBackendIT {
     changing.inject("");
     call.get(20, TimeUnit.SECONDS);
     assertEquals(List.of("changing"), command.get(20, TimeUnit.SECONDS));
-    // A 400 proves that the new bundle is serving: its in-memory storage has no such table.
-    assertEquals(400, status(changing));
+    // This proves that the new bundle is serving: it claims durability but has lost the table.
+    String error = assertThrows(DynamoDbException.class, changing::get).getMessage();
+    assertTrue(error.contains("needs recovery"), error);
   }
 
   @Test

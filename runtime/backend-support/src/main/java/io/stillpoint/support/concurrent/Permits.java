@@ -63,7 +63,7 @@ public final class Permits {
           String.format(
               Locale.ROOT,
               "Instance '%s': %s taken: %s. Wait for one to finish, or cancel one"
-                  + " (snapshot:list shows exports; swap:status shows swaps).",
+                  + " (snapshot:list shows exports).",
               instance,
               total == 1 ? "the only " + noun + " is" : "all " + total + " " + noun + "s are",
               describeUsage()));

@@ -2,9 +2,10 @@ package io.stillpoint.engine.admin;
 
 import java.time.Instant;
 import java.util.Objects;
+import java.util.OptionalLong;
 
 /**
- * Reports the state and progress of a swap.
+ * Reports the state and progress of one table in a swap.
  *
  * @param servingInstance the instance that currently serves the table
  * @param otherInstance the target before cutover; the instance with the old copy after cutover
@@ -14,10 +15,11 @@ import java.util.Objects;
  *     an operator
  * @param progress the progress of the current phase
  * @param cutovers the number of cutovers, including those of {@link Swaps#back}
- * @param entries the number of items, index entries and idempotency tokens in the initial copy
- * @param bytes the size of those entries
+ * @param items the number of items that the bulk copy has transferred
+ * @param bytes the DynamoDB size of those items
  * @param replicatedKeys the number of dirty keys copied during catch-up
- * @param dirtyKeys the number of dirty keys remaining at the last count
+ * @param changedKeys the approximate number of keys under which the old copy is out of date; empty
+ *     unless the state is {@code CUT_OVER} and the keys could be counted
  * @param pauses the number of write pauses
  * @param pauseMillis the duration of the latest write pause
  * @param problem the reason why the swap is waiting or was aborted, or empty
@@ -32,10 +34,10 @@ public record SwapSummary(
     String phase,
     Progress progress,
     long cutovers,
-    long entries,
+    long items,
     long bytes,
     long replicatedKeys,
-    long dirtyKeys,
+    OptionalLong changedKeys,
     long pauses,
     long pauseMillis,
     Instant startedAt,

@@ -7,10 +7,10 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * Moves tables between backend instances while they keep serving requests.
  *
- * <p>A call that names several tables validates all of them before it changes any. A call is
- * rejected if it would separate tables that a transaction wrote together within the last seven
- * days. Methods block on database access but, except for {@link #await}, do not wait for the swap
- * itself. Implementations are thread-safe.
+ * <p>The tables passed to {@link #begin} form one swap, and a later call that names any of them
+ * applies to all. A call is rejected if it would separate tables that a transaction wrote together
+ * within the last seven days. Methods block on database access but, except for {@link #await}, do
+ * not wait for the swap itself. Implementations are thread-safe.
  */
 @ProviderType
 public interface Swaps {
@@ -33,9 +33,9 @@ public interface Swaps {
   List<SwapPlan> plan(String account, List<String> tables, String target, boolean allowVolatile);
 
   /**
-   * Starts a background swap for each table. Any server in the cluster may run it.
+   * Starts one background swap of the tables. Any server in the cluster may run it.
    *
-   * @throws AdminException if any swap is rejected, in which case none is started
+   * @throws AdminException if any table cannot be moved
    */
   List<SwapSummary> begin(
       String account, List<String> tables, String target, boolean allowVolatile);
@@ -54,7 +54,7 @@ public interface Swaps {
   SwapSummary await(String account, String table, Predicate<SwapSummary> progress);
 
   /**
-   * Aborts swaps before cutover, leaving each table where it is. For a table that is moving back,
+   * Aborts moving swaps, so that each table ends up where it was. For a table that is moving back,
    * aborts only that move.
    *
    * @throws AdminException if there is nothing to abort
@@ -74,13 +74,4 @@ public interface Swaps {
    * @throws AdminException if a table has no swap or has not been cut over
    */
   List<SwapSummary> finish(String account, List<String> tables);
-
-  /**
-   * Serves tables from their old copies after the target has lost them, and ends their swaps.
-   * Writes made since cutover are lost.
-   *
-   * @throws AdminException if a table is not lost or has no old copy; tables earlier in the list
-   *     remain recovered
-   */
-  List<SwapSummary> recover(String account, List<String> tables);
 }

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -106,10 +108,6 @@ public final class BackendDirectory {
     return acquire(instance, store);
   }
 
-  public boolean hasCoordinationStore(String instance) {
-    return services.coordination(instance) != null;
-  }
-
   private static <S> Lease<S> acquire(String instance, Registration<S> registration) {
     if (registration == null) {
       throw notRunning(instance);
@@ -152,6 +150,16 @@ public final class BackendDirectory {
     return current == null
         ? InstanceProperties.DEFAULT_CONTROL_PLANE_DELAY
         : current.properties().controlPlaneDelay();
+  }
+
+  /** Returns the longest write pause of a swap between two instances (RT-5). */
+  public Duration pauseBudget(String source, String target) {
+    return Stream.of(source, target)
+        .map(services::storage)
+        .filter(Objects::nonNull)
+        .map(current -> current.properties().pauseBudget())
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ofMillis(InstanceProperties.MIN_PAUSE_MILLIS));
   }
 
   /** Returns whether other servers may be using the instance's database. */

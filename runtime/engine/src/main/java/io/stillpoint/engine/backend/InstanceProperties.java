@@ -33,7 +33,13 @@ public record InstanceProperties(
     UpdateMode updateMode,
     boolean durable,
     ScanOrder scanOrder,
-    Duration controlPlaneDelay) {
+    Duration controlPlaneDelay,
+    Duration pauseBudget) {
+  static final long MIN_PAUSE_MILLIS = 250;
+
+  /** Leaves a paused write most of its five seconds. */
+  private static final long MAX_PAUSE_MILLIS = 2_000;
+
   /** Default minimum duration of a table state transition (DROP-10). */
   public static final Duration DEFAULT_CONTROL_PLANE_DELAY = Duration.ofMillis(250);
 
@@ -73,7 +79,12 @@ public record InstanceProperties(
                 number(
                     properties,
                     BackendProperties.CONTROL_PLANE_DELAY,
-                    DEFAULT_CONTROL_PLANE_DELAY.toMillis()))));
+                    DEFAULT_CONTROL_PLANE_DELAY.toMillis()))),
+        Duration.ofMillis(
+            Math.max(
+                MIN_PAUSE_MILLIS,
+                Math.min(
+                    MAX_PAUSE_MILLIS, number(properties, BackendProperties.PAUSE_BUDGET, 0)))));
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.stillpoint.engine.backfill;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.EntryKey;
@@ -14,6 +13,7 @@ import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.transfer.Watermark;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.table.IndexDefinition;
@@ -29,8 +29,8 @@ import java.util.Optional;
  * Backfills one index page by page, then marks it ACTIVE.
  *
  * <p>The checkpoint lives in the metadata store, so it survives if the table's database is restored
- * from a backup or fails over to a lagging standby. It therefore includes the recovery epoch of the
- * table's instance, and the backfill restarts when that epoch changes.
+ * from a backup or fails over to a lagging standby. It therefore includes a {@link Watermark}, and
+ * the backfill restarts if the table's data is behind it.
  */
 final class BackfillJobHandler implements JobHandler {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -39,11 +39,8 @@ final class BackfillJobHandler implements JobHandler {
   private final BackendDirectory backends;
   private final TableDirectory tables;
   private final Payload payload;
-  private final boolean checkEpoch;
-  private final IndexBackfill backfill;
 
-  /** The recovery epoch in which the entries were written, or empty if it is not tracked. */
-  private String epoch;
+  private final IndexBackfill backfill;
 
   private volatile boolean complete;
 
@@ -74,29 +71,27 @@ final class BackfillJobHandler implements JobHandler {
   /**
    * Creates a handler that resumes from a checkpoint.
    *
-   * @param checkEpoch whether the table's instance can lose commits independently of the metadata
-   *     store
    * @param progress the value from {@link #checkpoint}, or empty for a new job
    */
   BackfillJobHandler(
-      BackendDirectory backends,
-      TableDirectory tables,
-      Payload payload,
-      boolean checkEpoch,
-      Bytes progress) {
+      BackendDirectory backends, TableDirectory tables, Payload payload, Bytes progress) {
+
     this.backends = backends;
     this.tables = tables;
     this.payload = payload;
-    this.checkEpoch = checkEpoch;
+
     EntryKey from = null;
-    epoch = "";
+    long watermark = 0;
     if (!progress.isEmpty()) {
       Map<String, AttributeValue> item = CanonicalJson.decodeItem(progress);
-      from = new EntryKey(bytes(item, "partition"), bytes(item, "sort"));
-      epoch = item.get("epoch") instanceof AttributeValue.S text ? text.value() : "";
+      // A checkpoint of version 0.1 has no watermark and cannot be validated.
+      if (item.get("watermark") instanceof AttributeValue.N number) {
+        from = new EntryKey(bytes(item, "partition"), bytes(item, "sort"));
+        watermark = number.value().longValueExact();
+      }
     }
-    backfill =
-        new IndexBackfill(backends, payload.instance(), payload.table(), payload.space(), from);
+    backfill = new IndexBackfill(backends, payload.instance(), payload.table(), payload.space());
+    backfill.resumeAt(from, watermark);
   }
 
   private static Bytes bytes(Map<String, AttributeValue> item, String name) {
@@ -112,7 +107,7 @@ final class BackfillJobHandler implements JobHandler {
                 Map.of(
                     "partition", AttributeValue.b(from.partition()),
                     "sort", AttributeValue.b(from.sort()),
-                    "epoch", AttributeValue.s(epoch))));
+                    "watermark", AttributeValue.n(backfill.watermark()))));
   }
 
   /**
@@ -138,12 +133,7 @@ final class BackfillJobHandler implements JobHandler {
       return new Step.Throttled(THROTTLE_DELAY);
     }
     try {
-      String currentEpoch = readEpoch();
-      if (!currentEpoch.equals(epoch)) {
-        backfill.restart();
-        complete = false;
-        epoch = currentEpoch;
-      }
+
       if (complete) {
         return activate();
       }
@@ -159,16 +149,6 @@ final class BackfillJobHandler implements JobHandler {
     }
   }
 
-  /** Returns a value that changes whenever the instance may have lost commits. */
-  private String readEpoch() {
-    if (!checkEpoch || !backends.hasCoordinationStore(payload.instance())) {
-      return "";
-    }
-    try (Lease<CoordinationStore> lease = backends.leaseCoordination(payload.instance())) {
-      return lease.service().epoch(defaultDeadline()).incarnation();
-    }
-  }
-
   /** Marks the index ACTIVE. If the definition changes concurrently, the next step retries. */
   private Step activate() {
     try (Lease<StorageEngine> lease = backends.lease(payload.instance())) {
@@ -177,6 +157,10 @@ final class BackfillJobHandler implements JobHandler {
         TableDefinition definition = TableDocument.decode(stored.get().document());
         TableDefinition next = activated(definition);
         if (!next.equals(definition)) {
+          if (backfill.checkWatermark(lease.service(), stored.get()).isEmpty()) {
+            complete = false;
+            return checkpoint();
+          }
           StoredTable updated =
               lease
                   .service()

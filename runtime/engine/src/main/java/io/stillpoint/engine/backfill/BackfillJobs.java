@@ -24,7 +24,7 @@ public final class BackfillJobs implements JobKind<BackfillJobHandler>, AutoClos
 
   private final BackendDirectory backends;
   private final TableDirectory tables;
-  private final NameRegistry registry;
+
   private final JobRunner<BackfillJobHandler> runner;
 
   public BackfillJobs(
@@ -35,7 +35,7 @@ public final class BackfillJobs implements JobKind<BackfillJobHandler>, AutoClos
       Duration lease) {
     this.backends = backends;
     this.tables = tables;
-    this.registry = registry;
+
     this.runner = new JobRunner<>(registry, this, executor, lease);
   }
 
@@ -68,9 +68,8 @@ public final class BackfillJobs implements JobKind<BackfillJobHandler>, AutoClos
   @Override
   public BackfillJobHandler resume(Job job) {
     BackfillJobHandler.Payload payload = BackfillJobHandler.Payload.decode(job.payload());
-    // If the home instance keeps catalog and data together, a restore also rewinds the checkpoint.
-    boolean checkEpoch = !registry.isHome(payload.instance());
-    return new BackfillJobHandler(backends, tables, payload, checkEpoch, job.progress());
+
+    return new BackfillJobHandler(backends, tables, payload, job.progress());
   }
 
   /** Releases this server's backfills to other servers. Blocks for a few seconds at most. */

@@ -24,6 +24,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.index.IndexEntries;
 import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.engine.transfer.Watermark;
 import io.stillpoint.engine.write.Commits;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
@@ -44,8 +45,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * is retried with the current item. A batch covers at most {@value #ITEMS_PER_BATCH} items.
  *
  * <p>Each step processes one page and is idempotent. The scan position only saves work: restarting,
- * or running two backfills at once, gives the same result. The caller must {@link #restart} if the
- * database has lost commits.
+ * or running two backfills at once, gives the same result. Every batch raises a {@link Watermark},
+ * and the scan restarts if the database has lost one of them.
  *
  * <p>Not thread-safe, except where noted.
  */
@@ -62,6 +63,7 @@ final class IndexBackfill {
   private final int space;
   private final int pageEntries;
   private EntryKey nextKey;
+  private long watermark;
   private volatile Names names;
   private final AtomicLong scanned = new AtomicLong();
 
@@ -78,35 +80,42 @@ final class IndexBackfill {
     OBSOLETE
   }
 
-  /**
-   * Creates a backfill of the index stored in {@code space}.
-   *
-   * @param nextKey the item key at which to resume, or null to start at the first item
-   */
-  IndexBackfill(
-      BackendDirectory backends, String instance, TableId table, int space, EntryKey nextKey) {
-    this(backends, instance, table, space, nextKey, PAGE_ENTRIES);
+  /** Creates a backfill of the index stored in {@code space}. */
+  IndexBackfill(BackendDirectory backends, String instance, TableId table, int space) {
+    this(backends, instance, table, space, PAGE_ENTRIES);
   }
 
   IndexBackfill(
-      BackendDirectory backends,
-      String instance,
-      TableId table,
-      int space,
-      EntryKey nextKey,
-      int pageEntries) {
+      BackendDirectory backends, String instance, TableId table, int space, int pageEntries) {
     this.backends = backends;
     this.instance = instance;
     this.table = table;
     this.space = space;
-    this.nextKey = nextKey;
+
     this.pageEntries = pageEntries;
   }
 
-  /** Resets the scan to the first item. */
-  void restart() {
-    nextKey = null;
+  /** Continues from saved values of {@link #nextKey()} and {@link #watermark()}. */
+  void resumeAt(EntryKey key, long reached) {
+    nextKey = key;
+    watermark = reached;
+  }
+
+  long watermark() {
+    return watermark;
+  }
+
+  /**
+   * Returns the stored watermark. If that shows lost commits, restarts the scan and returns empty.
+   */
+  Optional<Watermark> checkWatermark(StorageEngine storage, StoredTable stored) {
+    Watermark found = Watermark.read(storage, stored.at(), "backfill/" + space, "", deadline());
+    if (found.value() >= watermark) {
+      return Optional.of(found);
+    }
+    resumeAt(null, 0);
     scanned.set(0);
+    return Optional.empty();
   }
 
   /** Returns the item key at which the scan resumes, or null at the start. */
@@ -186,11 +195,11 @@ final class IndexBackfill {
   /**
    * Writes the index entries of the given items in one conditional batch.
    *
-   * @return false if the table definition changed and the page must be read again
+   * @return false if the table definition changed or the scan was restarted
    */
-  private static boolean putEntries(Target target, List<Entry> items) {
+  private boolean putEntries(Target target, List<Entry> items) {
     List<Entry> remaining = items;
-    while (!remaining.isEmpty()) {
+    while (true) {
       List<Entry> planned = new ArrayList<>();
       List<Change> changes = new ArrayList<>();
       for (Entry item : remaining) {
@@ -206,15 +215,20 @@ final class IndexBackfill {
           changes.add(entry);
         }
       }
-      if (changes.isEmpty()) {
-        return true;
+      // Commit even without entries: a restore could bring back versions that need one.
+      Optional<Watermark> stored = checkWatermark(target.storage(), target.stored());
+      if (stored.isEmpty()) {
+        return false;
       }
+      long raised = stored.get().value() + 1;
+      changes.add(stored.get().raiseTo(raised));
       CommitOutcome outcome =
           Commits.commit(
               target.storage(),
               new Batch(WriteId.fresh(), List.of(target.stored().at()), changes),
               deadline());
       if (outcome instanceof CommitOutcome.Applied) {
+        watermark = raised;
         return true;
       } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
         remaining = currentItems(planned, mismatch);
@@ -227,7 +241,6 @@ final class IndexBackfill {
         throw new OutcomeUnknownException(unknown.reason());
       }
     }
-    return true;
   }
 
   /**

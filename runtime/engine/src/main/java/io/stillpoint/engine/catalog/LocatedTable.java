@@ -6,6 +6,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.format.table.TableSwap.Role;
 
 /**
  * A table as one instance stores it, with the decoded definition. During a swap, the source and the
@@ -25,10 +26,48 @@ public record LocatedTable(String instance, StoredTable stored, TableDefinition 
     return stored.state() == TableState.LIVE;
   }
 
-  /** Returns whether this copy serves item requests. */
+  public long generation() {
+    return definition.lineage().generation();
+  }
+
+  public boolean hasRole(Role role) {
+    return swap() != null && swap().role() == role;
+  }
+
+  /** Returns whether this copy is neither the target of a swap nor retired by one. */
+  public boolean isActive() {
+    return swap() == null || swap().serves();
+  }
+
+  /** Returns whether this copy accepts item requests, provided that the name registry agrees. */
   public boolean serves() {
-    return stored.state() == TableState.LIVE
-        && definition.status() != TableStatus.CREATING
-        && (definition.swap() == null || definition.swap().serves());
+    return isLive() && isActive() && definition.status() != TableStatus.CREATING;
+  }
+
+  /** Returns whether this copy has ever held the whole table. */
+  public boolean isComplete() {
+    return !hasRole(Role.COPY) || swap().generation() > 0;
+  }
+
+  /**
+   * Returns whether {@code old} has committed a cutover to this copy. The generations must match,
+   * because a restore can bring back a target that lacks some of the data.
+   */
+  public boolean succeeds(LocatedTable old) {
+    if (!isLive() || !old.hasRole(Role.MOVED) || !old.swap().peer().equals(instance)) {
+      return false;
+    }
+    long cutover = old.swap().generation();
+    return isActive()
+        ? generation() >= cutover
+        : hasRole(Role.COPY)
+            && swap().id().equals(old.swap().id())
+            && swap().generation() == cutover;
+  }
+
+  /** Returns whether this copy may hold writes that the serving copy does not supersede. */
+  public boolean rivals(LocatedTable serving) {
+    return generation() > serving.generation()
+        || (isActive() && generation() == serving.generation());
   }
 }

@@ -137,30 +137,13 @@ public final class NameRegistry {
   }
 
   /**
-   * Returns the registration of a table that is expected to exist.
-   *
-   * @throws StaleRevisionException if the name is unregistered or belongs to a different table
-   */
-  public TableRegistration get(String account, String name, TableId table, Deadline deadline) {
-    return find(account, name, deadline)
-        .filter(existing -> existing.table().equals(table))
-        .orElseThrow(
-            () ->
-                new StaleRevisionException(
-                    "The name registry no longer contains table " + name, 0));
-  }
-
-  /**
-   * Points a registration at another instance. Does nothing if it already points there.
+   * Points a registration at an instance, and rules out copies below a generation.
    *
    * @param row the registration, read before the caller confirmed that the instance serves the
    *     table
    * @throws StaleRevisionException if the registration has changed since it was read
    */
-  public void move(TableRegistration row, String instance, Deadline deadline) {
-    if (row.instance().equals(instance)) {
-      return;
-    }
+  public void move(TableRegistration row, String instance, long generation, Deadline deadline) {
     try (Lease<CoordinationStore> lease = lease()) {
       lease
           .service()
@@ -170,7 +153,7 @@ public final class NameRegistry {
               key(row.account(), row.name()),
               row.revision(),
               new TableRegistration(
-                      row.account(), row.name(), row.table(), instance, row.revision())
+                      row.account(), row.name(), row.table(), instance, generation, row.revision())
                   .encode(),
               deadline);
     }

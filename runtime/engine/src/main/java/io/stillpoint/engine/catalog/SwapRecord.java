@@ -6,41 +6,38 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 
 /**
- * The durable state of a table's swap. The metadata store holds one record per table name.
- * Operators' commands set the state, and the swap job carries it out.
+ * The durable state of a swap of one table or a group. Operators' commands set the state. The swap
+ * job carries it out and saves its checkpoints here.
  *
- * @param id the swap ID
- * @param source the instance last recorded as serving; each cutover exchanges source and target
- * @param target the instance with the inactive copy
- * @param cutovers the number of cutovers in this swap, including those of {@code swap:back}
- * @param allowVolatile whether the operator accepted a non-durable target
- * @param readyRound 0 unless the table is ready for cutover; otherwise the round number that
- *     synchronizes it with tables written in the same transactions
+ * @param members the tables, at least one; the set never changes
+ * @param cutovers the number of completed moves, including those of {@code swap:back}
  * @param changedAt when the state last changed
- * @param problem why the swap was aborted or needs attention, or empty
+ * @param problem why the move was aborted or started again, or empty
+ * @param waitReason what is delaying the job, or empty
  * @param revision the revision of this record, or 0 if not yet stored
  */
 public record SwapRecord(
     String id,
     String account,
-    String name,
-    TableId table,
-    String source,
-    String target,
+    List<Member> members,
     State state,
     long cutovers,
-    boolean allowVolatile,
-    long readyRound,
     Instant startedAt,
     Instant changedAt,
     String problem,
+    String waitReason,
     long revision) {
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
+
+  /** Version 0.1 stored one table per record, with the member's attributes at the top level. */
+  private static final int SINGLE_TABLE_FORMAT = 1;
 
   /** The state of a swap. Operators see the constant names; the stored names are fixed. */
   public enum State {
@@ -51,7 +48,7 @@ public record SwapRecord(
      * keys so that {@code swap:back} can catch the old copy up.
      */
     CUT_OVER("HOLD"),
-    /** The move is being canceled, unless its cutover has already committed. */
+    /** The move is being canceled. Tables that have already cut over move back. */
     ABORTING("ABORT"),
     /** The old copy is being deleted. */
     FINISHING("FINISH"),
@@ -62,10 +59,6 @@ public record SwapRecord(
 
     State(String storedName) {
       this.storedName = storedName;
-    }
-
-    public String storedName() {
-      return storedName;
     }
 
     /** Returns whether a swap in this state needs no job. */
@@ -81,79 +74,135 @@ public record SwapRecord(
     }
   }
 
+  /**
+   * One table of a swap.
+   *
+   * @param source the instance that held the table before the current move; a completed move
+   *     exchanges source and target
+   * @param progress the job's checkpoint, initially empty
+   */
+  public record Member(
+      String name, TableId table, String source, String target, SwapPhase phase, Bytes progress) {
+    public Member with(SwapPhase newPhase, Bytes newProgress) {
+      return new Member(name, table, source, target, newPhase, newProgress);
+    }
+
+    /** Returns whether an instance is the source or the target. */
+    public boolean uses(String instance) {
+      return source.equals(instance) || target.equals(instance);
+    }
+
+    /** Returns the source if given the target, and otherwise the target. */
+    public String peerOf(String instance) {
+      return target.equals(instance) ? source : target;
+    }
+
+    private Member reversed() {
+      return new Member(name, table, target, source, phase, progress);
+    }
+
+    private AttributeValue encode() {
+      return new AttributeValue.M(
+          Map.of(
+              "name",
+              AttributeValue.s(name),
+              "table",
+              AttributeValue.s(table.toString()),
+              "from",
+              AttributeValue.s(source),
+              "to",
+              AttributeValue.s(target),
+              "phase",
+              AttributeValue.s(phase.name()),
+              "progress",
+              AttributeValue.b(progress)));
+    }
+
+    private static Member decode(AttributeValue value) {
+      Map<String, AttributeValue> item = ((AttributeValue.M) value).values();
+      return new Member(
+          text(item, "name"),
+          TableId.of(text(item, "table")),
+          text(item, "from"),
+          text(item, "to"),
+          item.containsKey("phase") ? SwapPhase.valueOf(text(item, "phase")) : SwapPhase.PENDING,
+          item.get("progress") instanceof AttributeValue.B b ? b.value() : Bytes.EMPTY);
+    }
+  }
+
   public SwapRecord {
-    Objects.requireNonNull(id, "id");
-    Objects.requireNonNull(account, "account");
-    Objects.requireNonNull(name, "name");
-    Objects.requireNonNull(table, "table");
-    Objects.requireNonNull(source, "from");
-    Objects.requireNonNull(target, "to");
-    Objects.requireNonNull(state, "wish");
-    Objects.requireNonNull(startedAt, "began");
-    Objects.requireNonNull(changedAt, "changed");
-    Objects.requireNonNull(problem, "problem");
+    members = List.copyOf(members);
   }
 
-  public SwapRecord withState(State newState, String newProblem) {
-    return with(source, target, newState, cutovers, 0, Instant.now(), newProblem);
+  /** Returns the record's key. A later swap with the same first table replaces the record. */
+  public String key() {
+    return account + "/" + members.get(0).name();
   }
 
-  /** Returns this record in the state CUT_OVER, with source and target exchanged. */
-  public SwapRecord afterCutover() {
-    return with(target, source, State.CUT_OVER, cutovers + 1, 0, Instant.now(), "");
+  public Optional<Member> member(String name) {
+    return members.stream().filter(member -> member.name().equals(name)).findFirst();
   }
 
-  public SwapRecord withReadyRound(long round) {
-    return with(source, target, state, cutovers, round, changedAt, problem);
+  /** Returns the table that the job works on: the first one in the earliest phase. */
+  public Member currentMember() {
+    return Collections.min(members, Comparator.comparing(Member::phase));
   }
 
-  private SwapRecord with(
-      String newSource,
-      String newTarget,
-      State newState,
-      long newCutovers,
-      long round,
-      Instant newChangedAt,
-      String newProblem) {
+  /** Returns this record in another state, with every table PENDING. */
+  public SwapRecord withState(State next, String reason) {
+    List<Member> reset =
+        members.stream().map(member -> member.with(SwapPhase.PENDING, member.progress())).toList();
     return new SwapRecord(
-        id,
-        account,
-        name,
-        table,
-        newSource,
-        newTarget,
-        newState,
-        newCutovers,
-        allowVolatile,
-        round,
-        startedAt,
-        newChangedAt,
-        newProblem,
-        revision);
+        id, account, reset, next, cutovers, startedAt, Instant.now(), reason, "", revision);
   }
 
-  /** Returns the instance that will serve the table once the job has finished its work. */
-  public String finalInstance() {
-    return state == State.MOVING ? target : source;
+  /** Returns this record with one member replaced. */
+  public SwapRecord with(Member changed, String newProblem, String wait) {
+    List<Member> all =
+        members.stream().map(old -> old.table().equals(changed.table()) ? changed : old).toList();
+    return new SwapRecord(
+        id, account, all, state, cutovers, startedAt, changedAt, newProblem, wait, revision);
+  }
+
+  /** Returns whether this aborts a {@code swap:back}, which returns the swap to CUT_OVER. */
+  public boolean keepsBothCopies() {
+    return state == State.ABORTING && cutovers > 0;
+  }
+
+  /** Returns the record that follows once every table is DONE. */
+  public SwapRecord settled() {
+    if (state != State.MOVING) {
+      return withState(keepsBothCopies() ? State.CUT_OVER : State.ENDED, problem);
+    }
+    List<Member> moved = members.stream().map(Member::reversed).toList();
+    Instant now = Instant.now();
+    return new SwapRecord(
+        id, account, moved, State.CUT_OVER, cutovers + 1, startedAt, now, "", "", revision);
   }
 
   Bytes encode() {
-    Map<String, AttributeValue> item = new LinkedHashMap<>();
-    item.put("format", AttributeValue.n(FORMAT));
-    item.put("id", AttributeValue.s(id));
-    item.put("account", AttributeValue.s(account));
-    item.put("name", AttributeValue.s(name));
-    item.put("table", AttributeValue.s(table.toString()));
-    item.put("from", AttributeValue.s(source));
-    item.put("to", AttributeValue.s(target));
-    item.put("wish", AttributeValue.s(state.storedName));
-    item.put("switches", AttributeValue.n(cutovers));
-    item.put("volatile", AttributeValue.bool(allowVolatile));
-    item.put("ready", AttributeValue.n(readyRound));
-    item.put("began", AttributeValue.n(startedAt.toEpochMilli()));
-    item.put("changed", AttributeValue.n(changedAt.toEpochMilli()));
-    item.put("problem", AttributeValue.s(problem));
-    return CanonicalJson.encode(item);
+    return CanonicalJson.encode(
+        Map.of(
+            "format",
+            AttributeValue.n(FORMAT),
+            "id",
+            AttributeValue.s(id),
+            "account",
+            AttributeValue.s(account),
+            "members",
+            new AttributeValue.L(members.stream().map(Member::encode).toList()),
+            "wish",
+            AttributeValue.s(state.storedName),
+            "switches",
+            AttributeValue.n(cutovers),
+            "began",
+            AttributeValue.n(startedAt.toEpochMilli()),
+            "changed",
+            AttributeValue.n(changedAt.toEpochMilli()),
+            "problem",
+            AttributeValue.s(problem),
+            "waitReason",
+            AttributeValue.s(waitReason)));
   }
 
   /**
@@ -163,28 +212,25 @@ public record SwapRecord(
    */
   static SwapRecord decode(Bytes value, long revision) {
     Map<String, AttributeValue> item = CanonicalJson.decodeItem(value);
-    if (!AttributeValue.n(FORMAT).equals(item.get("format"))) {
+    long format = number(item, "format");
+    if (format > FORMAT) {
       throw new IllegalArgumentException(
-          "Cannot read a swap record in format "
-              + item.get("format")
-              + "; this version reads "
-              + FORMAT);
+          "Cannot read a swap record in format " + format + "; this version reads " + FORMAT);
     }
+    List<AttributeValue> members =
+        format == SINGLE_TABLE_FORMAT
+            ? List.of(new AttributeValue.M(item))
+            : ((AttributeValue.L) item.get("members")).values();
     return new SwapRecord(
         text(item, "id"),
         text(item, "account"),
-        text(item, "name"),
-        TableId.of(text(item, "table")),
-        text(item, "from"),
-        text(item, "to"),
+        members.stream().map(Member::decode).toList(),
         State.decode(text(item, "wish")),
         number(item, "switches"),
-        ((AttributeValue.Bool) item.get("volatile")).value(),
-        // Earlier versions did not store a round number.
-        item.get("ready") instanceof AttributeValue.N ? number(item, "ready") : 0,
         Instant.ofEpochMilli(number(item, "began")),
         Instant.ofEpochMilli(number(item, "changed")),
         text(item, "problem"),
+        format == SINGLE_TABLE_FORMAT ? "" : text(item, "waitReason"),
         revision);
   }
 

@@ -1,22 +1,27 @@
 package io.stillpoint.engine.catalog;
 
 import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.SwapRecord.State;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
- * Stores swap records in the metadata store. Methods block and fail like those of {@link
- * NameRegistry}. Writes throw {@link StaleRevisionException} after a concurrent change.
- * Thread-safe.
+ * Stores swap records in the metadata store. Methods block for up to five seconds and fail like
+ * those of {@link NameRegistry}. Writes throw {@link StaleRevisionException} after a concurrent
+ * change. Thread-safe.
  */
 public final class SwapRecords {
   private static final String COLLECTION = "swap";
   private static final int PAGE_SIZE = 1000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final NameRegistry registry;
 
@@ -24,14 +29,9 @@ public final class SwapRecords {
     this.registry = registry;
   }
 
-  public Optional<SwapRecord> find(String account, String name, Deadline deadline) {
-    try (Lease<CoordinationStore> lease = registry.lease()) {
-      return lease
-          .service()
-          .keyValues()
-          .get(COLLECTION, key(account, name), deadline)
-          .map(SwapRecords::decode);
-    }
+  /** Returns the record with the given {@link SwapRecord#key}. */
+  public Optional<SwapRecord> find(String key) {
+    return call((rows, deadline) -> rows.get(COLLECTION, key, deadline)).map(SwapRecords::decode);
   }
 
   /**
@@ -39,80 +39,60 @@ public final class SwapRecords {
    *
    * @throws StaleRevisionException if the record has changed
    */
-  public void requireUnchanged(SwapRecord row, Deadline deadline) {
-    long current = find(row.account(), row.name(), deadline).map(SwapRecord::revision).orElse(0L);
-    if (current != row.revision()) {
-      throw new StaleRevisionException(
-          "The swap record of " + row.name() + " changed concurrently", current);
+  public void requireUnchanged(SwapRecord record) {
+    if (!find(record.key()).equals(Optional.of(record))) {
+      throw new StaleRevisionException("The swap of " + record.key() + " changed concurrently", 0);
     }
   }
 
-  /**
-   * Returns whether the swap with this ID exists and has not ended. A table restored from a backup
-   * may still refer to an ended swap.
-   */
-  public boolean isActive(String account, String name, String id, Deadline deadline) {
-    return find(account, name, deadline)
-        .filter(row -> row.id().equals(id) && row.state() != SwapRecord.State.ENDED)
-        .isPresent();
-  }
-
-  /** Returns whether the table is in a swap that has not ended. */
-  public boolean isActive(TableRegistration table, Deadline deadline) {
-    return find(table.account(), table.name(), deadline)
-        .filter(row -> row.table().equals(table.table()) && row.state() != SwapRecord.State.ENDED)
-        .isPresent();
-  }
-
-  /** Lists all records, including ended ones, ordered by account and table name. */
-  public List<SwapRecord> listAll(Deadline deadline) {
-    List<SwapRecord> rows = new ArrayList<>();
-    String after = "";
-    try (Lease<CoordinationStore> lease = registry.lease()) {
-      while (true) {
-        List<VersionedRow> page =
-            lease.service().keyValues().list(COLLECTION, after, PAGE_SIZE, deadline);
-        page.forEach(row -> rows.add(decode(row)));
-        if (page.size() < PAGE_SIZE) {
-          return rows;
-        }
-        after = page.get(page.size() - 1).key();
+  /** Lists all records, including ended ones. */
+  public List<SwapRecord> listAll() {
+    List<SwapRecord> all = new ArrayList<>();
+    while (true) {
+      String after = all.isEmpty() ? "" : all.get(all.size() - 1).key();
+      List<VersionedRow> page =
+          call((rows, deadline) -> rows.list(COLLECTION, after, PAGE_SIZE, deadline));
+      page.forEach(row -> all.add(decode(row)));
+      if (page.size() < PAGE_SIZE) {
+        return all;
       }
     }
   }
 
-  /** Stores the record of a new swap, overwriting {@code replaced} if present. */
-  public SwapRecord create(SwapRecord row, Optional<SwapRecord> replaced, Deadline deadline) {
-    if (replaced.isPresent()) {
-      return update(row, replaced.get().revision(), deadline);
-    }
-    try (Lease<CoordinationStore> lease = registry.lease()) {
-      return decode(
-          lease
-              .service()
-              .keyValues()
-              .create(COLLECTION, key(row.account(), row.name()), row.encode(), deadline));
-    }
+  /** Lists the swaps that have not ended. */
+  public List<SwapRecord> listOpen() {
+    return listAll().stream().filter(record -> record.state() != State.ENDED).toList();
+  }
+
+  /** Stores the record of a new swap, replacing an ended one with the same key. */
+  public SwapRecord create(SwapRecord record) {
+    find(record.key()).filter(old -> old.state() == State.ENDED).ifPresent(this::delete);
+    return decode(
+        call((rows, deadline) -> rows.create(COLLECTION, record.key(), record.encode(), deadline)));
   }
 
   /** Stores a modified record if its revision is still current, and returns the stored version. */
-  public SwapRecord update(SwapRecord row, Deadline deadline) {
-    return update(row, row.revision(), deadline);
+  public SwapRecord update(SwapRecord record) {
+    return decode(
+        call(
+            (rows, deadline) ->
+                rows.update(
+                    COLLECTION, record.key(), record.revision(), record.encode(), deadline)));
   }
 
-  private SwapRecord update(SwapRecord row, long expected, Deadline deadline) {
+  public void delete(SwapRecord record) {
     try (Lease<CoordinationStore> lease = registry.lease()) {
-      return decode(
-          lease
-              .service()
-              .keyValues()
-              .update(
-                  COLLECTION, key(row.account(), row.name()), expected, row.encode(), deadline));
+      lease
+          .service()
+          .keyValues()
+          .delete(COLLECTION, record.key(), record.revision(), Deadline.after(TIMEOUT));
     }
   }
 
-  private static String key(String account, String name) {
-    return account + "/" + name;
+  private <T> T call(BiFunction<VersionedKeyValueStore, Deadline, T> call) {
+    try (Lease<CoordinationStore> lease = registry.lease()) {
+      return call.apply(lease.service().keyValues(), Deadline.after(TIMEOUT));
+    }
   }
 
   private static SwapRecord decode(VersionedRow row) {

@@ -8,52 +8,128 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.format.table.TableDefinition;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /**
- * Resolves table names to handles and caches the result.
+ * Resolves table names to handles and caches these routes.
  *
- * <p>Most requests therefore need no lookup, and cached tables stay available during an outage of
- * the metadata store. Handles never expire: the backend rejects a stale revision, and the caller
- * then uses {@link #reopen}. Lookups propagate {@code StorageException}. Thread-safe.
+ * <p>The name registry is the authority. A route expires five seconds after the registry last
+ * confirmed it, however often it is used. While the metadata store is unavailable, each failed
+ * attempt to confirm a route renews it instead. A route's definition is checked separately: the
+ * backend rejects a stale revision, and the caller then uses {@link #reopen}.
+ *
+ * <p>Lookups propagate {@code StorageException}. Thread-safe.
  */
 @Component(service = TableDirectory.class)
 public final class TableDirectory {
   private static final String NOT_FOUND = "Requested resource not found";
+  private static final Duration MAX_ROUTE_AGE = Duration.ofSeconds(5);
+
+  /** How long to wait for the metadata store before a route is renewed without it. */
+  private static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(2);
 
   private final NameRegistry registry;
   private final TableLocator locator;
   private final WriteBarrier writeBarrier;
-  private final Map<Name, TableHandle> handles = new ConcurrentHashMap<>();
+  private final Duration maxRouteAge;
+  private final Map<Name, Route> routes = new ConcurrentHashMap<>();
 
-  private record Name(String account, String table) {}
+  private record Name(String account, String table) {
+    static Name of(TableDefinition table) {
+      return new Name(table.account(), table.name());
+    }
+  }
+
+  private record Route(TableHandle handle, Deadline expiry) {}
 
   @Activate
   public TableDirectory(@Reference BackendDirectory backends, @Reference NameRegistry registry) {
-    this.registry = registry;
-    this.locator = new TableLocator(backends);
-    this.writeBarrier = new WriteBarrier(backends, this);
+    this(backends, registry, MAX_ROUTE_AGE);
   }
 
-  /** Returns the cached handle, or null if the caller must use {@link #open}. Never blocks. */
-  public TableHandle cached(String account, String name) {
-    return handles.get(new Name(account, name));
+  private TableDirectory(BackendDirectory backends, NameRegistry registry, Duration maxRouteAge) {
+    this.registry = registry;
+    this.locator = new TableLocator(backends, registry);
+    this.writeBarrier = new WriteBarrier(backends, this);
+    this.maxRouteAge = maxRouteAge;
+  }
+
+  /** Creates a directory outside the OSGi framework, with another lifetime for its routes. */
+  public static TableDirectory of(
+      BackendDirectory backends, NameRegistry registry, Duration maxRouteAge) {
+    return new TableDirectory(backends, registry, maxRouteAge);
+  }
+
+  public Duration maxRouteAge() {
+    return maxRouteAge;
+  }
+
+  public TableLocator locator() {
+    return locator;
   }
 
   /**
-   * Returns a handle for the table. Blocks unless the handle is cached.
+   * Returns the handle of an unexpired route, or null if the caller must use {@link #open}. Never
+   * blocks.
+   */
+  public TableHandle cached(String account, String name) {
+    Route route = routes.get(new Name(account, name));
+    return route == null || route.expiry().hasPassed() ? null : route.handle();
+  }
+
+  /**
+   * Returns the cached handle, revalidating its route if that has expired. Returns null if there is
+   * no valid route.
+   */
+  public TableHandle validated(String account, String table) {
+    Name name = new Name(account, table);
+    Route route = routes.get(name);
+    if (route != null && route.expiry().hasPassed()) {
+      route = revalidate(name);
+    }
+    return route == null ? null : route.handle();
+  }
+
+  /**
+   * Returns a handle for the table. Blocks unless its route is cached and unexpired.
    *
-   * @throws ServiceException RESOURCE_NOT_FOUND if the table does not exist or does not serve
-   *     requests; SERVICE_UNAVAILABLE if the metadata store or the table's instance is unavailable
+   * @throws ServiceException RESOURCE_NOT_FOUND if the table does not exist or is being created or
+   *     deleted; SERVICE_UNAVAILABLE if it needs recovery, or if the metadata store or its instance
+   *     is unavailable
    */
   public TableHandle open(String account, String name, Deadline deadline) {
-    TableHandle cached = cached(account, name);
-    return cached != null ? cached : lookUp(account, name, deadline);
+    TableHandle known = validated(account, name);
+    if (known != null) {
+      return known;
+    }
+    Deadline expiry = Deadline.after(maxRouteAge);
+    LocatedTable located =
+        registry
+            .find(account, name, deadline)
+            .flatMap(row -> locator.locate(row, deadline))
+            .filter(LocatedTable::serves)
+            .orElseThrow(TableDirectory::notFound);
+    cache(located, expiry);
+    return toHandle(located);
+  }
+
+  /**
+   * Caches the route to a serving copy.
+   *
+   * @param expiry {@link #maxRouteAge} after the start of the registry read that led to the copy
+   */
+  public void cache(LocatedTable located, Deadline expiry) {
+    routes.put(Name.of(located.definition()), new Route(toHandle(located), expiry));
   }
 
   /**
@@ -62,22 +138,18 @@ public final class TableDirectory {
    * @throws ServiceException as for {@link #open}
    */
   public TableHandle reopen(TableHandle stale, Deadline deadline) {
-    TableDefinition definition = stale.definition();
-    Name name = new Name(definition.account(), definition.name());
-    TableHandle current = handles.get(name);
-    if (current != null && !current.equals(stale)) {
-      // Another thread has already refreshed the handle.
-      return current;
-    }
-    // Definitions are stored on the instances, so this works without the metadata store.
-    Optional<LocatedTable> located = locator.find(stale.instance(), definition.id(), deadline);
-    if (located.isPresent() && located.get().serves()) {
+    Name name = Name.of(stale.definition());
+    if (stale.equals(validated(name.account(), name.table()))) {
       // Accept even a lower revision: the database may have been restored from a backup.
-      TableHandle fresh = toHandle(located.get());
-      return handles.replace(name, stale, fresh) ? fresh : cache(located.get());
+      Optional<LocatedTable> fresh = locator.follow(stale, deadline).filter(LocatedTable::serves);
+      routes.computeIfPresent(
+          name,
+          (key, route) ->
+              route.handle().equals(stale)
+                  ? fresh.map(copy -> new Route(toHandle(copy), route.expiry())).orElse(null)
+                  : route);
     }
-    handles.remove(name, stale);
-    return lookUp(definition.account(), definition.name(), deadline);
+    return open(name.account(), name.table(), deadline);
   }
 
   /**
@@ -86,19 +158,55 @@ public final class TableDirectory {
    * @return the new handle, or empty if the table has not moved or the lookup fails
    */
   public Optional<TableHandle> findRelocated(TableHandle table, Deadline deadline) {
-    TableDefinition definition = table.definition();
+    Name name = Name.of(table.definition());
+    revalidate(name);
     try {
-      return registry
-          .find(definition.account(), definition.name(), deadline)
-          .filter(row -> !row.instance().equals(table.instance()))
-          .map(
-              row -> {
-                handles.remove(new Name(definition.account(), definition.name()), table);
-                return open(definition.account(), definition.name(), deadline);
-              });
+      return Optional.of(open(name.account(), name.table(), deadline))
+          .filter(found -> !found.instance().equals(table.instance()));
     } catch (StorageException | ServiceException e) {
       return Optional.empty();
     }
+  }
+
+  /** Revalidates all routes, so that requests rarely find one expired. Blocks. */
+  public void revalidateAll() {
+    if (!routes.isEmpty()) {
+      revalidate(List.copyOf(routes.keySet()), registry::listAll);
+    }
+  }
+
+  private Route revalidate(Name name) {
+    revalidate(
+        List.of(name),
+        deadline -> registry.find(name.account(), name.table(), deadline).stream().toList());
+    return routes.get(name);
+  }
+
+  private void revalidate(List<Name> names, Function<Deadline, List<TableRegistration>> read) {
+    // Start the clock first, so that a process pause during the read counts toward the age.
+    Deadline expiry = Deadline.after(maxRouteAge);
+    Predicate<TableHandle> isValid = readValidator(read);
+    for (Name name : names) {
+      routes.computeIfPresent(
+          name,
+          (key, route) -> isValid.test(route.handle()) ? new Route(route.handle(), expiry) : null);
+    }
+  }
+
+  private static Predicate<TableHandle> readValidator(
+      Function<Deadline, List<TableRegistration>> read) {
+    Map<TableId, TableRegistration> rows = new HashMap<>();
+    try {
+      read.apply(Deadline.after(REGISTRY_TIMEOUT)).forEach(row -> rows.put(row.table(), row));
+    } catch (StorageException | ServiceException e) {
+      return handle -> true;
+    }
+    return handle -> {
+      TableRegistration row = rows.get(handle.id());
+      return row != null
+          && row.instance().equals(handle.instance())
+          && row.generation() <= handle.generation();
+    };
   }
 
   /**
@@ -112,53 +220,36 @@ public final class TableDirectory {
     return writeBarrier.await(paused, deadline);
   }
 
-  /** Caches a changed table definition, or invalidates the handle if this copy does not serve. */
+  /**
+   * Updates a cached route after a copy's definition has changed or a cutover has promoted it.
+   * Never creates or renews a route, because the copy may be one that the registry rules out.
+   */
   public void update(StoredTable table, String instance) {
     LocatedTable located = LocatedTable.of(instance, table);
-    if (located.serves()) {
-      cache(located);
-    } else {
-      invalidate(table.account(), table.name());
-    }
+    TableHandle fresh = toHandle(located);
+    routes.computeIfPresent(
+        Name.of(located.definition()),
+        (key, route) ->
+            located.serves() && replaces(fresh, route.handle())
+                ? new Route(fresh, route.expiry())
+                : route);
   }
 
-  /** Discards the cached handle, so that the next {@link #open} performs a lookup. */
+  private static boolean replaces(TableHandle fresh, TableHandle old) {
+    return fresh.id().equals(old.id())
+        && fresh.generation() >= old.generation()
+        && (fresh.instance().equals(old.instance())
+            ? fresh.revision() >= old.revision()
+            : old.definition().isPaused() && fresh.generation() > old.generation());
+  }
+
+  /** Discards the cached route, so that the next {@link #open} performs a lookup. */
   public void invalidate(String account, String name) {
-    handles.remove(new Name(account, name));
-  }
-
-  /** Reads a table in any status, bypassing the cache. See {@link TableLocator#find}. */
-  public Optional<LocatedTable> find(String instance, TableId table, Deadline deadline) {
-    return locator.find(instance, table, deadline);
-  }
-
-  private TableHandle lookUp(String account, String name, Deadline deadline) {
-    TableRegistration row =
-        registry.find(account, name, deadline).orElseThrow(TableDirectory::notFound);
-    return cache(
-        locator
-            .find(row.instance(), row.table(), deadline)
-            .filter(LocatedTable::serves)
-            .orElseThrow(TableDirectory::notFound));
+    routes.remove(new Name(account, name));
   }
 
   private static TableHandle toHandle(LocatedTable located) {
     return new TableHandle(located.definition(), located.stored().revision(), located.instance());
-  }
-
-  private TableHandle cache(LocatedTable located) {
-    TableHandle found = toHandle(located);
-    // A slow lookup must not overwrite a newer handle. Revisions from different instances are not
-    // comparable; if the wrong handle wins, the backend rejects it on first use.
-    return handles.merge(
-        new Name(found.definition().account(), found.definition().name()),
-        found,
-        (old, fresh) ->
-            old.id().equals(fresh.id())
-                    && old.instance().equals(fresh.instance())
-                    && old.revision() > fresh.revision()
-                ? old
-                : fresh);
   }
 
   /** Returns DynamoDB's error for an item operation on a missing table. */

@@ -31,7 +31,8 @@ public final class TableErrors {
         ErrorType.RESOURCE_IN_USE,
         "Attempt to change a resource which is still in use: Table is in a swap between backends: "
             + table
-            + ". End the swap with swap:finish or swap:abort in the server's shell");
+            + ". End the swap with swap:finish or swap:abort in the server's shell."
+            + " If swap:status shows no open swap, run backend:recover");
   }
 
   /** Reports an operation that may have taken effect and that the poller will resolve. */

@@ -18,6 +18,10 @@ public record TableHandle(TableDefinition definition, long revision, String inst
     Objects.requireNonNull(instance, "instance");
   }
 
+  long generation() {
+    return definition.lineage().generation();
+  }
+
   public TableId id() {
     return definition.id();
   }

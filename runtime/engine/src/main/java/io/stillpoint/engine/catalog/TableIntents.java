@@ -4,6 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Intents;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.Lease;
 import java.util.List;
 import java.util.Objects;
@@ -59,5 +60,10 @@ public final class TableIntents {
           .filter(Objects::nonNull)
           .toList();
     }
+  }
+
+  /** Returns whether a table is being created or deleted. */
+  public boolean isActive(TableId table, Deadline deadline) {
+    return active(deadline).stream().anyMatch(intent -> intent.table().equals(table));
   }
 }

@@ -1,94 +1,111 @@
 package io.stillpoint.engine.catalog;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
-import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.format.table.TableLineage;
+import io.stillpoint.format.table.TableSwap.Role;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * Finds the copy of a table that serves requests, following a swap from source to target.
+ * Finds the copy of a table that may serve requests, and changes the roles of copies.
  *
- * <p>A cutover commits when the source takes the role MOVED. If the target has not been promoted
- * yet, the locator promotes it. The table therefore stays available if the server running the swap
- * crashes between those two steps. Methods block. Thread-safe.
+ * <p>The registered copy serves if it is active and has at least the registered generation. The
+ * registry lags behind a cutover, so a copy in the role MOVED leads to its successor. The locator
+ * promotes that successor if necessary, which keeps the table available when a server crashes
+ * during cutover. Any other state needs an operator. Methods block. Thread-safe.
  */
 public final class TableLocator {
   private final BackendDirectory backends;
+  private final NameRegistry registry;
 
-  public TableLocator(BackendDirectory backends) {
+  public TableLocator(BackendDirectory backends, NameRegistry registry) {
     this.backends = backends;
+    this.registry = registry;
   }
 
   /**
-   * Looks up a table on an instance, or on its swap peer if the instance's copy is inactive.
+   * Applies the rule of this class without changing anything.
    *
-   * @return the copy found, which does not necessarily serve; empty if the instance has no such
-   *     table
+   * @param copies returns the table's copy on an instance
+   * @return the copy that serves or awaits promotion; empty if none may serve
    */
-  public Optional<LocatedTable> find(String instance, TableId table, Deadline deadline) {
-    Optional<LocatedTable> local = describe(instance, table, deadline);
-    if (local.isEmpty() || !isInactiveCopy(local.get())) {
-      return local;
+  public static Optional<LocatedTable> resolve(
+      String instance, long generation, Function<String, Optional<LocatedTable>> copies) {
+    Optional<LocatedTable> registered =
+        copies.apply(instance).filter(copy -> copy.generation() >= generation);
+    if (registered.isPresent() && registered.get().hasRole(Role.MOVED)) {
+      return copies
+          .apply(registered.get().swap().peer())
+          .filter(peer -> peer.succeeds(registered.get()));
     }
-    String peer = local.get().swap().peer();
-    Optional<LocatedTable> remote = describe(peer, table, deadline);
-    if (remote.isEmpty() || remote.get().stored().state() != TableState.LIVE) {
-      return local;
-    }
-    if (awaitsPromotion(remote.get(), local.get())) {
-      return Optional.of(promote(remote.get(), local.get(), deadline));
-    }
-    if (awaitsPromotion(local.get(), remote.get())) {
-      return Optional.of(promote(local.get(), remote.get(), deadline));
-    }
-    return remote;
-  }
-
-  private static boolean isInactiveCopy(LocatedTable table) {
-    TableSwap swap = table.swap();
-    return table.stored().state() == TableState.LIVE && swap != null && !swap.serves();
+    return registered.filter(LocatedTable::isActive);
   }
 
   /**
-   * Returns whether the source has committed a cutover to this target. The generations must match:
-   * a restore can bring back a partially loaded target, which has an older generation.
-   */
-  private static boolean awaitsPromotion(LocatedTable target, LocatedTable source) {
-    TableSwap targetSwap = target.swap();
-    TableSwap sourceSwap = source.swap();
-    return targetSwap != null
-        && sourceSwap != null
-        && targetSwap.id().equals(sourceSwap.id())
-        && targetSwap.role() == TableSwap.Role.COPY
-        && sourceSwap.role() == TableSwap.Role.MOVED
-        && sourceSwap.generation() == targetSwap.generation();
-  }
-
-  /**
-   * Makes the target serve the table after cutover. Idempotent, and safe on any server.
+   * Returns a registered table in any status, or empty if DeleteTable has dropped it.
    *
-   * @return the current state of the target
+   * @throws NeedsRecoveryException if no copy may serve the table
    */
-  public LocatedTable promote(LocatedTable target, LocatedTable source, Deadline deadline) {
-    try {
-      return alter(
-          target, target.swap().with(TableSwap.Role.SERVES, source.swap().generation()), deadline);
-    } catch (StaleRevisionException | TableNotFoundException | TableInUseException e) {
-      // Another server changed the target first.
-      return describe(target.instance(), target.stored().id(), deadline).orElse(target);
+  public Optional<LocatedTable> locate(TableRegistration row, Deadline deadline) {
+    Optional<LocatedTable> found = find(row.table(), row.instance(), row.generation(), deadline);
+    if (found.isPresent() || new TableIntents(registry).isActive(row.table(), deadline)) {
+      return found;
+    }
+    // A deletion or a swap may have completed since the caller read the registration.
+    Optional<TableRegistration> current = registry.find(row.account(), row.name(), deadline);
+    if (current.equals(Optional.of(row))) {
+      throw new NeedsRecoveryException(row);
+    }
+    return current.flatMap(changed -> locate(changed, deadline));
+  }
+
+  /** Follows a cached route without the metadata store. Returns empty if the route is outdated. */
+  public Optional<LocatedTable> follow(TableHandle route, Deadline deadline) {
+    return find(route.id(), route.instance(), route.generation(), deadline);
+  }
+
+  private Optional<LocatedTable> find(
+      TableId table, String instance, long generation, Deadline deadline) {
+    while (true) {
+      try {
+        return resolve(instance, generation, name -> describe(name, table, deadline))
+            .map(copy -> promote(copy, deadline));
+      } catch (StaleRevisionException e) {
+        // Another server changed the successor first.
+        if (deadline.hasPassed()) {
+          throw e;
+        }
+      }
     }
   }
 
-  /** Reads a table from one instance, without following a swap. */
+  /**
+   * Activates the target of a committed cutover, unless it is active already.
+   *
+   * @throws StaleRevisionException if the target has changed since it was read
+   */
+  public LocatedTable promote(LocatedTable target, Deadline deadline) {
+    if (target.isActive()) {
+      return target;
+    }
+    TableLineage lineage =
+        new TableLineage(
+            target.swap().generation(), target.definition().lineage().scanOrderSince());
+    return alter(
+        target, target.definition().withSwap(target.swap().with(Role.SERVES), lineage), deadline);
+  }
+
+  /** Reads a table from one instance, whether or not that copy may serve. */
   public Optional<LocatedTable> describe(String instance, TableId table, Deadline deadline) {
     try (Lease<StorageEngine> lease = backends.lease(instance, deadline)) {
       return lease
@@ -99,25 +116,35 @@ public final class TableLocator {
   }
 
   /**
-   * Replaces a copy's swap metadata. This advances the revision, which fences off all calls that
+   * Replaces a copy's definition. This advances the revision, which fences off all calls that
    * expect an earlier one.
    *
-   * @param swap the new metadata, or null to remove it
-   * @throws StaleRevisionException if the table has changed since it was read
+   * @throws StaleRevisionException if the copy was changed or deleted since it was read
    */
-  public LocatedTable alter(LocatedTable table, TableSwap swap, Deadline deadline) {
-    TableDefinition definition = table.definition().withSwap(swap);
-    try (Lease<StorageEngine> lease = backends.lease(table.instance(), deadline)) {
+  public LocatedTable alter(LocatedTable copy, TableDefinition definition, Deadline deadline) {
+    try (Lease<StorageEngine> lease = backends.lease(copy.instance(), deadline)) {
+      Bytes document = TableDocument.encode(definition);
+      long revision = copy.stored().revision();
       return LocatedTable.of(
-          table.instance(),
+          copy.instance(),
           lease
               .service()
-              .alter(
-                  table.stored().id(),
-                  table.stored().revision(),
-                  TableDocument.encode(definition),
-                  definition.spaces(),
-                  deadline));
+              .alter(definition.id(), revision, document, definition.spaces(), deadline));
+    } catch (TableNotFoundException | TableInUseException e) {
+      throw new StaleRevisionException(e.getMessage(), 0);
+    }
+  }
+
+  /**
+   * Deletes a copy. The backend may defer the drop.
+   *
+   * @throws StaleRevisionException if the copy has changed since it was read, and so may serve
+   */
+  public void delete(LocatedTable copy, Deadline deadline) {
+    try (Lease<StorageEngine> lease = backends.lease(copy.instance(), deadline)) {
+      lease.service().delete(copy.stored().at(), deadline);
+    } catch (TableNotFoundException e) {
+      // Already deleted.
     }
   }
 }

@@ -13,10 +13,11 @@ import java.util.Objects;
  *
  * @param table the table ID
  * @param instance the backend instance that holds the table
+ * @param generation the lowest generation of a copy that may serve the table
  * @param revision the revision of this row (not of the table definition), or 0 if not yet stored
  */
 public record TableRegistration(
-    String account, String name, TableId table, String instance, long revision) {
+    String account, String name, TableId table, String instance, long generation, long revision) {
   private static final int FORMAT = 1;
 
   public TableRegistration {
@@ -26,6 +27,11 @@ public record TableRegistration(
     Objects.requireNonNull(instance, "instance");
   }
 
+  /** Creates the registration of a table that has never moved. */
+  public TableRegistration(String account, String name, TableId table, String instance) {
+    this(account, name, table, instance, 0, 0);
+  }
+
   Bytes encode() {
     Map<String, AttributeValue> item = new LinkedHashMap<>();
     item.put("format", AttributeValue.n(FORMAT));
@@ -33,6 +39,7 @@ public record TableRegistration(
     item.put("name", AttributeValue.s(name));
     item.put("table", AttributeValue.s(table.toString()));
     item.put("instance", AttributeValue.s(instance));
+    item.put("generation", AttributeValue.n(generation));
     return CanonicalJson.encode(item);
   }
 
@@ -55,6 +62,7 @@ public record TableRegistration(
         text(item, "name"),
         TableId.of(text(item, "table")),
         text(item, "instance"),
+        item.get("generation") instanceof AttributeValue.N n ? n.value().longValueExact() : 0,
         revision);
   }
 

@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
 import java.util.HashMap;
@@ -62,7 +63,7 @@ public final class TableSizes {
   }
 
   /** A cached result. {@code sizes} is null if no measurement has succeeded yet. */
-  private record Measurement(Sizes sizes, long staleAtNanos) {}
+  private record Measurement(Sizes sizes, TableLineage lineage, long staleAtNanos) {}
 
   public TableSizes(BackendDirectory backends, Executor executor) {
     this(backends, executor, TIMEOUT);
@@ -82,14 +83,18 @@ public final class TableSizes {
   /** Returns the latest sizes, waiting no longer than a deadline that several lookups can share. */
   public Optional<Sizes> of(TableInfo table, Deadline waitDeadline) {
     TableId id = table.definition().id();
-    Measurement last = measurements.get(id);
+    // A size from before a cutover describes another copy, and may be arbitrarily old.
+    Measurement last =
+        measurements.computeIfPresent(
+            id,
+            (key, known) -> known.lineage().equals(table.definition().lineage()) ? known : null);
     if (table.status() == TableStatus.DELETING
         || (last != null && last.staleAtNanos() - System.nanoTime() > 0)) {
       return Optional.ofNullable(last).map(Measurement::sizes);
     }
     try {
       FutureTask<Measurement> measurement = startOrJoin(table);
-      long wait = Math.max(0, Math.min(MAX_WAIT.toNanos(), waitDeadline.remainingNanos()));
+      long wait = Math.max(0, waitDeadline.remainingNanos());
       return Optional.of(measurement.get(wait, TimeUnit.NANOSECONDS).sizes());
     } catch (TimeoutException | RejectedExecutionException e) {
       return Optional.ofNullable(last).map(Measurement::sizes);
@@ -132,7 +137,7 @@ public final class TableSizes {
       long now = System.nanoTime();
       long ttlNanos =
           Math.max(MIN_TTL.toNanos(), Math.min(MAX_TTL.toNanos(), COST_FACTOR * (now - start)));
-      Measurement result = new Measurement(sizes, now + ttlNanos);
+      Measurement result = new Measurement(sizes, table.definition().lineage(), now + ttlNanos);
       measurements.put(id, result);
       return result;
     } catch (StorageException e) {
@@ -142,6 +147,7 @@ public final class TableSizes {
             id,
             new Measurement(
                 last == null ? null : last.sizes(),
+                table.definition().lineage(),
                 System.nanoTime() + TIMEOUT_COOLDOWN.toNanos()));
       }
       throw e;

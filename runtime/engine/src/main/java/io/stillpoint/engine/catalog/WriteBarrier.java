@@ -25,13 +25,11 @@ import java.util.concurrent.locks.LockSupport;
  * Blocks writers during a swap's write pause.
  *
  * <p>One writer per table polls for the end of the pause, and the others wait for its result. If
- * the pause exceeds {@link #MAX_PAUSE}, because the server running the swap crashed or is slow, the
- * polling writer ends it. That advances the table's revision, so the pending cutover can no longer
- * commit. Thread-safe.
+ * the pause exceeds the instances' budget, because the server running the swap crashed or is slow,
+ * the polling writer ends it. That advances the table's revision, so the pending cutover can no
+ * longer commit. Thread-safe.
  */
 final class WriteBarrier {
-  /** The longest pause that writers tolerate (RT-5). */
-  static final Duration MAX_PAUSE = Duration.ofMillis(250);
 
   /** Interval between checks of the cached handle. Every few checks also query the instance. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
@@ -88,7 +86,8 @@ final class WriteBarrier {
 
   private TableHandle poll(TableHandle paused, Deadline deadline) {
     TableDefinition definition = paused.definition();
-    Deadline limit = Deadline.after(MAX_PAUSE);
+    Deadline limit =
+        Deadline.after(backends.pauseBudget(paused.instance(), definition.swap().peer()));
     for (int polls = 1; ; polls++) {
       TableHandle current = tables.cached(definition.account(), definition.name());
       if (current == null || current.equals(paused)) {

@@ -12,6 +12,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.recovery.RestoreMonitor;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Clock;
 import java.time.Duration;
@@ -72,6 +73,7 @@ public final class ControlPlane implements AutoCloseable {
   private final BackfillJobs backfills;
   private final TransitionScheduler transitions;
   private final TableSizes sizes;
+  private final RestoreMonitor restores;
   private final Consumer<String> listener = this::onInstanceChanged;
   private final ReconcilerStats stats = new ReconcilerStats();
   private final AtomicBoolean passRequested = new AtomicBoolean();
@@ -115,6 +117,7 @@ public final class ControlPlane implements AutoCloseable {
             backends, tables, registry, Threads.scheduler("stillpoint-index-build", 2), lease);
     this.transitions = new TransitionScheduler(backends, tables, backfills, clock, workers);
     this.sizes = new TableSizes(backends, sizeExecutor);
+    this.restores = new RestoreMonitor(backends, registry, tables);
     lifecycle.onDeferred(() -> wake("table"));
     lifecycle.onCreated(transitions::watch);
     backends.services().addListener(listener);
@@ -151,6 +154,7 @@ public final class ControlPlane implements AutoCloseable {
     passExecutor.shutdownNow();
     workers.shutdownNow();
     sizeExecutor.shutdownNow();
+    restores.close();
     backfills.close();
   }
 
@@ -158,6 +162,7 @@ public final class ControlPlane implements AutoCloseable {
     LOG.debug("Instance '{}' was added, changed or removed", instance);
     wake("instance");
     backfills.wake();
+    restores.wake();
   }
 
   public BackfillJobs backfills() {

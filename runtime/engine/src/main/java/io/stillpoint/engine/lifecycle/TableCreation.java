@@ -12,7 +12,6 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableRegistration;
@@ -33,7 +32,7 @@ final class TableCreation {
 
   private final BackendDirectory backends;
   private final NameRegistry registry;
-  private final TableDirectory tables;
+
   private final IntentTracker intents;
   private final TableDeletion deletion;
   private volatile BiConsumer<String, StoredTable> creationListener = (instance, table) -> {};
@@ -41,12 +40,11 @@ final class TableCreation {
   TableCreation(
       BackendDirectory backends,
       NameRegistry registry,
-      TableDirectory tables,
       IntentTracker intents,
       TableDeletion deletion) {
     this.backends = backends;
     this.registry = registry;
-    this.tables = tables;
+
     this.intents = intents;
     this.deletion = deletion;
   }
@@ -153,7 +151,7 @@ final class TableCreation {
     try {
       registry.add(
           new TableRegistration(
-              definition.account(), definition.name(), definition.id(), intent.instance(), 0),
+              definition.account(), definition.name(), definition.id(), intent.instance()),
           deadline);
     } catch (StorageException | ServiceException e) {
       intents.deferToPoller();
@@ -177,7 +175,7 @@ final class TableCreation {
         return;
       }
       register(intent, deadline);
-      tables.update(stored, intent.instance());
+
       creationListener.accept(intent.instance(), stored);
     } catch (TableInUseException e) {
       // An unrelated table has this name on the instance and must not be registered.

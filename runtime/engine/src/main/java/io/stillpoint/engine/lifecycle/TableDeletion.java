@@ -56,7 +56,7 @@ final class TableDeletion {
     this.tables = tables;
     this.intents = intents;
     this.clock = clock;
-    locator = new TableLocator(backends);
+    locator = tables.locator();
   }
 
   /**
@@ -244,8 +244,8 @@ final class TableDeletion {
             .filter(row -> row.table().equals(intent.table()))
             .filter(row -> !row.instance().equals(intent.instance()))
             .isPresent()
-        || tables
-            .find(intent.instance(), intent.table(), deadline)
+        || locator
+            .describe(intent.instance(), intent.table(), deadline)
             .filter(LocatedTable::isLive)
             .filter(current -> current.swap() != null || current.definition().deletionProtection())
             .isPresent();

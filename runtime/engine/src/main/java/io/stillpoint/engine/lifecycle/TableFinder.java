@@ -1,17 +1,17 @@
 package io.stillpoint.engine.lifecycle;
 
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.storage.TableId;
-import io.stillpoint.api.storage.TableState;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.NeedsRecoveryException;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.format.table.TableStatus;
-import io.stillpoint.format.table.TableSwap;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Finds tables in any status for the operations that describe or change them. Unlike {@link
@@ -28,34 +28,45 @@ public final class TableFinder {
     this.lifecycle = lifecycle;
   }
 
-  /** Returns false for an inactive copy. Only the registry knows where that table is now. */
-  private static boolean serves(TableInfo table) {
-    TableSwap swap = table.definition().swap();
-    return swap == null || swap.serves();
-  }
-
   /** Returns the named table, or empty if the account has no such table. */
   public Optional<TableInfo> find(String account, TableRef ref, Deadline deadline) {
     if (ref.account() != null && !ref.account().equals(account)) {
       return Optional.empty();
     }
-    TableHandle cached = tables.cached(account, ref.name());
+    TableHandle cached = tables.validated(account, ref.name());
     if (cached != null) {
       // The cached route saves a registry read and works while the metadata store is unavailable.
       Optional<TableInfo> live =
-          describe(cached.instance(), cached.id(), deadline)
-              .filter(found -> found.status() != TableStatus.DELETING)
-              .filter(TableFinder::serves);
+          tables
+              .locator()
+              .follow(cached, deadline)
+              .filter(LocatedTable::isLive)
+              .map(TableFinder::toInfo);
       if (live.isPresent()) {
         return live;
       }
     }
-    return registry.find(account, ref.name(), deadline).flatMap(row -> find(row, deadline));
+    Deadline expiry = Deadline.after(tables.maxRouteAge());
+    return registry
+        .find(account, ref.name(), deadline)
+        .flatMap(row -> find(row, copy -> tables.cache(copy, expiry), deadline));
   }
 
-  /** Returns a registered table, or empty if it no longer exists. */
+  /**
+   * Returns a registered table, or empty if it has been deleted.
+   *
+   * @throws NeedsRecoveryException if no copy may serve the table
+   */
   public Optional<TableInfo> find(TableRegistration row, Deadline deadline) {
-    return describe(row.instance(), row.table(), deadline)
+    return find(row, copy -> {}, deadline);
+  }
+
+  private Optional<TableInfo> find(
+      TableRegistration row, Consumer<LocatedTable> onServing, Deadline deadline) {
+    Optional<LocatedTable> located = tables.locator().locate(row, deadline);
+    located.filter(LocatedTable::serves).ifPresent(onServing);
+    return located
+        .map(TableFinder::toInfo)
         .or(
             () ->
                 // A table that the backend has dropped stays DELETING until the deletion is due.
@@ -70,17 +81,8 @@ public final class TableFinder {
                                 deletion.instance())));
   }
 
-  private Optional<TableInfo> describe(String instance, TableId table, Deadline deadline) {
-    return tables
-        .find(instance, table, deadline)
-        .map(
-            located ->
-                new TableInfo(
-                    located.definition(),
-                    located.stored().state() == TableState.DELETING
-                        ? TableStatus.DELETING
-                        : located.definition().status(),
-                    located.stored().revision(),
-                    located.instance()));
+  private static TableInfo toInfo(LocatedTable table) {
+    TableStatus status = table.isLive() ? table.definition().status() : TableStatus.DELETING;
+    return new TableInfo(table.definition(), status, table.stored().revision(), table.instance());
   }
 }

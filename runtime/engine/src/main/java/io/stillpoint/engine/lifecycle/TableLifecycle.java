@@ -11,7 +11,6 @@ import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.recovery.DanglingRegistrations;
 import io.stillpoint.format.table.TableDefinition;
 import java.time.Clock;
 import java.time.Duration;
@@ -49,8 +48,7 @@ public final class TableLifecycle {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final NameRegistry registry;
-  private final TableDirectory tables;
-  private final DanglingRegistrations dangling;
+
   private final Clock clock;
   private final IntentTracker intents;
   private final TableDeletion deletion;
@@ -75,12 +73,11 @@ public final class TableLifecycle {
       Consumer<Step> onStep,
       Duration takeoverDelay) {
     this.registry = registry;
-    this.tables = tables;
-    this.dangling = new DanglingRegistrations(backends, registry);
+
     this.clock = clock;
     this.intents = new IntentTracker(registry, onStep, takeoverDelay);
     this.deletion = new TableDeletion(backends, registry, tables, intents, clock);
-    this.creation = new TableCreation(backends, registry, tables, intents, deletion);
+    this.creation = new TableCreation(backends, registry, intents, deletion);
   }
 
   /** Sets the listener to notify when an intent is left for {@link #resume(Deadline)}. */
@@ -100,40 +97,10 @@ public final class TableLifecycle {
    * @throws ServiceException RESOURCE_IN_USE if the name is taken
    */
   public StoredTable create(TableDefinition definition, String instance, Deadline deadline) {
-    Optional<TableRegistration> existing =
-        registry.find(definition.account(), definition.name(), deadline);
-    if (existing.isPresent()
-        && !(dangling.isPermanentlyLost(existing.get(), deadline)
-            && unregister(existing.get(), deadline))) {
+    if (registry.find(definition.account(), definition.name(), deadline).isPresent()) {
       throw TableErrors.exists(definition.name());
     }
     return creation.create(definition, instance, deadline);
-  }
-
-  /** Removes a dangling registration. Returns false if a deletion is already in progress. */
-  private boolean unregister(TableRegistration row, Deadline deadline) {
-    if (findDeletion(row, deadline).isPresent()) {
-      return false;
-    }
-    dangling.remove(row, deadline);
-    tables.invalidate(row.account(), row.name());
-    return true;
-  }
-
-  /**
-   * Frees a name if no instance has its table. If a restore later brings the table back, it is
-   * reported as an orphan.
-   */
-  public void unregisterIfMissing(String account, String name, Deadline deadline) {
-    Optional<TableRegistration> row = registry.find(account, name, deadline);
-    if (row.isPresent() && dangling.isMissingEverywhere(row.get(), deadline)) {
-      unregister(row.get(), deadline);
-    }
-  }
-
-  /** Returns whether a missing table was lost with a non-durable instance. */
-  public boolean isPermanentlyLost(TableRegistration row, Deadline deadline) {
-    return dangling.isPermanentlyLost(row, deadline);
   }
 
   /**

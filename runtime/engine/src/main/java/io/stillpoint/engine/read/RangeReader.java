@@ -76,9 +76,12 @@ public final class RangeReader {
         deadline,
         (table, storage) -> {
           ReadSource source = ReadSource.of(table, spec.indexName(), spec.consistent());
-          KeyRange range =
-              scanRange(PaginationKeys.toEntryKey(source, spec.startKey(), false), segment);
-          return new PageReader(source, spec, storage).read(range, memory, deadline);
+          ScanOrderMarker marker =
+              new ScanOrderMarker(
+                  table.definition().lineage().scanOrderSince(), System.currentTimeMillis());
+          EntryKey start = PaginationKeys.toEntryKey(source, marker.strip(spec.startKey()), false);
+          KeyRange range = scanRange(start, segment);
+          return marker.mark(new PageReader(source, spec, storage).read(range, memory, deadline));
         });
   }
 

@@ -1,5 +1,5 @@
 /**
- * Detects and resolves disagreements between the name registry and the instances after a restore or
- * data loss: names without a table, and tables without a name.
+ * Detects disagreements between the name registry and the instances after a restore or data loss,
+ * and resolves them on request. See docs/operating/restore.md.
  */
 package io.stillpoint.engine.recovery;

@@ -4,7 +4,8 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
-import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.transfer.EntryLoader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +24,6 @@ final class CatchUpPass {
 
   /** Above this count, replicated keys are cleared from the source to keep passes short. */
   private static final int MAX_TRACKED_KEYS = 1_000;
-
-  private final ChangeApplier applier;
-  private final SwapProgress progress;
 
   /**
    * Dirty keys that have been replicated but not cleared. Clearing each key immediately would
@@ -49,20 +47,15 @@ final class CatchUpPass {
     FALLING_BEHIND
   }
 
-  CatchUpPass(ChangeApplier applier, SwapProgress progress) {
-    this.applier = applier;
-    this.progress = progress;
-  }
-
   /** Replicates dirty keys until the trend is clear or the time slice ends. */
-  Result run(LocatedTable source, LocatedTable target, Deadline until) {
+  Result run(SwappedTable table, Deadline until) {
     do {
-      nextKey = replicateFrom(source, target, nextKey, KEYS_PER_BATCH, until);
+      nextKey = replicateFrom(table, nextKey, KEYS_PER_BATCH, until);
       if (keysInPass > Math.max(SMALL_BACKLOG, keysInPreviousPass / 2)) {
         return reset(Result.FALLING_BEHIND);
       }
       if (nextKey == null) {
-        progress.passes++;
+
         if (keysInPass <= SMALL_BACKLOG) {
           return reset(Result.CONVERGED);
         }
@@ -82,8 +75,8 @@ final class CatchUpPass {
   }
 
   /** Replicates all remaining keys during a write pause. Returns false if time ran out. */
-  boolean drain(LocatedTable paused, LocatedTable target, Deadline until) {
-    return reset(replicateFrom(paused, target, null, SMALL_BACKLOG, until) == null);
+  boolean drain(SwappedTable table, Deadline until) {
+    return reset(replicateFrom(table, null, SMALL_BACKLOG, until) == null);
   }
 
   /**
@@ -92,24 +85,26 @@ final class CatchUpPass {
    * @return the key at which to resume, or null if the scan reached the end
    */
   private EntryKey replicateFrom(
-      LocatedTable source, LocatedTable target, EntryKey first, int batchSize, Deadline until) {
+      SwappedTable table, EntryKey first, int batchSize, Deadline until) {
     EntryKey from = first;
     while (true) {
-      Page page = applier.readDirtyKeys(source, from, PAGE_SIZE);
+      Page page = table.sourceData().page(Spaces.DIRTY, from, PAGE_SIZE);
       List<Entry> changed = page.entries().stream().filter(this::needsReplication).toList();
       for (int i = 0; i < changed.size(); i += batchSize) {
         if (i > 0 && until.hasPassed()) {
           return changed.get(i).key();
         }
         List<Entry> batch = changed.subList(i, Math.min(changed.size(), i + batchSize));
-        applier.replicate(source, target, batch);
+        EntryLoader.replicate(
+            table.sourceData(), table.targetData(), batch.stream().map(Entry::key).toList());
         batch.forEach(entry -> replicated.put(entry.key(), entry));
         keysInPass += batch.size();
-        progress.replicated += batch.size();
-        progress.dirty = keysInPass;
+        table.progress.replicated += batch.size();
       }
       if (replicated.size() > MAX_TRACKED_KEYS) {
-        applier.clearDirtyKeys(source, List.copyOf(replicated.values()));
+        // Once the keys are cleared, only the checkpoint can reveal that the target lost them.
+        table.checkpoint();
+        table.sourceData().deleteUnchanged(Spaces.DIRTY, replicated.values());
         replicated.clear();
       }
       if (!page.more() || page.entries().isEmpty()) {

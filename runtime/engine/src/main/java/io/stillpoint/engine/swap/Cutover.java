@@ -1,153 +1,201 @@
 package io.stillpoint.engine.swap;
 
-import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
+import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
 
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.format.table.TableSwap.Role;
 import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 
 /**
- * Pauses writes, replicates the last dirty keys and makes the target serve the table. If the keys
- * cannot all be replicated in time, writes resume on the source and the next attempt has fewer
- * left.
+ * Pauses writes, replicates the last dirty keys and makes the target serve the table.
+ *
+ * <p>If keys remain when the pause must end, writes resume briefly and the next attempt has fewer
+ * left. The write windows shrink, which throttles clients that write faster than keys can be
+ * replicated. Not thread-safe.
  */
 final class Cutover {
-  /**
-   * Time limit for a pause. Shorter than the 250 ms after which writers end it themselves (RT-5).
-   */
-  private static final Duration MAX_PAUSE = Duration.ofMillis(200);
+  /** The time between the first two pauses. Halves with each further pause. */
+  private static final Duration WRITE_WINDOW = Duration.ofMillis(100);
 
-  /**
-   * Time in which new batches may start. The rest of the pause is for the last batch and the role
-   * changes.
-   */
-  private static final Duration DRAIN_BUDGET = Duration.ofMillis(100);
+  private static final int MAX_WINDOW_HALVINGS = 3;
 
-  private final SwapContext context;
-  private final SwapRecord record;
+  /** The share of the pause budget in which new batches may start. */
+  private static final int DRAIN_PERCENT = 40;
+
+  /** The share of the pause budget in which the commit may start. */
+  private static final int COMMIT_PERCENT = 80;
+
   private final CatchUpPass pass;
-  private final SwapProgress progress;
-  private final Runnable publishProgress;
 
-  private long pauseStartNanos;
+  /** The number of consecutive pauses that left dirty keys. */
+  private int throttlingPauses;
 
-  /** The source at the revision that paused it. */
-  private LocatedTable paused;
-
-  /** The outcome of a write pause. */
-  enum Result {
-    /** All dirty keys were replicated. */
-    DONE,
-    /** The backlog shrank, but some dirty keys remain. */
+  private enum Result {
+    COMMITTED,
     KEYS_REMAIN,
-    /** The pause exceeded its limit, or one of the copies changed during it. */
     TIMED_OUT
   }
 
-  Cutover(
-      SwapContext context,
-      SwapRecord record,
-      CatchUpPass pass,
-      SwapProgress progress,
-      Runnable publishProgress) {
-    this.context = context;
-    this.record = record;
+  Cutover(CatchUpPass pass) {
     this.pass = pass;
-    this.progress = progress;
-    this.publishProgress = publishProgress;
   }
 
   /**
-   * Attempts the cutover. Unless the result is DONE, writes resume on the source.
+   * Attempts the cutover until it commits or the time slice ends.
    *
-   * @param target the target, stamped with the generation of this attempt
+   * @return false if the databases are too slow and the caller should back off
    */
-  Result run(LocatedTable source, LocatedTable target) {
-    progress.enter(SwapPhase.CUTTING_OVER);
-    Result result = pauseAndDrain(source, target);
-    if (result != Result.DONE) {
-      return result;
+  boolean run(SwappedTable table, Deadline until) {
+    if (throttlingPauses == 0 && pass.run(table, until) == CatchUpPass.Result.SHRINKING) {
+      table.checkpoint();
+      return true;
     }
-    onStep(SwapStep.DRAINED);
-    TableSwap moved = paused.swap().with(Role.MOVED, target.swap().generation());
-    LocatedTable movedSource;
-    try {
-      movedSource = alter(paused, moved);
-    } catch (StaleRevisionException e) {
-      // A waiting writer ended the pause first.
-      recordPauseDuration();
-      return Result.TIMED_OUT;
+    Result result;
+    if (throttlingPauses > 0) {
+      table.waitReason = table.record.waitReason();
     }
-    onStep(SwapStep.MOVED);
-    LocatedTable serving = context.locator().promote(target, movedSource, defaultDeadline());
-    context.tables().update(serving.stored(), serving.instance());
-    recordPauseDuration();
-    // Publish the pause duration before the swap record shows the cutover.
-    publishProgress.run();
-    onStep(SwapStep.SERVING);
-    new CutoverFinalizer(context, record).complete(movedSource);
-    return Result.DONE;
+    do {
+      // Only the checkpoint can reveal that the target has lost keys replicated before the pause.
+      table.checkpoint();
+      table.onStep(SwapStep.CAUGHT_UP);
+      result = attempt(table);
+      if (result == Result.KEYS_REMAIN) {
+        table.waitReason =
+            "The table is written to faster than changes can be replicated. Writes are paused"
+                + " repeatedly until the target catches up.";
+        LockSupport.parkNanos(
+            WRITE_WINDOW.toNanos() >> Math.min(MAX_WINDOW_HALVINGS, throttlingPauses++));
+      }
+    } while (result == Result.KEYS_REMAIN && !until.hasPassed());
+    if (result == Result.COMMITTED) {
+      register(table);
+      return true;
+    }
+    if (result == Result.TIMED_OUT) {
+      throttlingPauses = 0;
+      table.waitReason =
+          "The databases did not respond within the write pause limit. The swap will retry;"
+              + " reducing the load helps.";
+    }
+    table.checkpoint();
+    return result != Result.TIMED_OUT;
   }
 
-  /** Pauses writes briefly to reduce the backlog, without cutting over. */
-  Result throttle(LocatedTable source, LocatedTable target) {
-    Result result = pauseAndDrain(source, target);
-    if (result == Result.DONE) {
-      resumeWrites();
-    }
-    return result;
-  }
-
-  /** Pauses writes and replicates dirty keys. Writes stay paused only if the result is DONE. */
-  private Result pauseAndDrain(LocatedTable source, LocatedTable target) {
-    progress.pauses++;
-    pauseStartNanos = System.nanoTime();
-    Deadline end = Deadline.after(MAX_PAUSE);
-    paused = alter(source, source.swap().with(Role.PAUSED));
-    context.tables().update(paused.stored(), paused.instance());
-    onStep(SwapStep.PAUSED);
+  private Result attempt(SwappedTable table) {
+    SwapContext context = table.context;
+    long budget =
+        context.backends().pauseBudget(table.source.instance(), table.targetInstance).toNanos();
+    long start = System.nanoTime();
+    table.progress.pauses++;
+    table.source = context.alter(table.source, table.source.swap().with(Role.PAUSED));
     Result result = Result.TIMED_OUT;
     try {
-      if (!pass.drain(paused, target, Deadline.after(DRAIN_BUDGET))) {
+      table.onStep(SwapStep.PAUSED);
+      if (!pass.drain(table, new Deadline(System.nanoTime() + budget * DRAIN_PERCENT / 100))) {
         result = Result.KEYS_REMAIN;
-      } else if (new TargetProvisioner(context).isUnchanged(target) && !end.hasPassed()) {
-        result = Result.DONE;
+      } else if (commit(table, new Deadline(start + budget * COMMIT_PERCENT / 100))) {
+        result = Result.COMMITTED;
       }
-      // The next step handles a target that was changed or deleted.
     } catch (StaleRevisionException e) {
-      // One of the copies changed. The next step re-reads it.
+      // A waiting writer ended the pause, or a copy was changed.
     } finally {
-      if (result != Result.DONE) {
-        resumeWrites();
+      if (result != Result.COMMITTED) {
+        resumeWrites(table);
       }
     }
+    if (result == Result.COMMITTED) {
+      table.onStep(SwapStep.MOVED);
+      promote(table);
+    }
+    table.progress.pauseMillis = Duration.ofNanos(System.nanoTime() - start).toMillis();
     return result;
   }
 
-  private void resumeWrites() {
-    try {
-      context
-          .tables()
-          .update(alter(paused, paused.swap().with(Role.SERVES)).stored(), paused.instance());
-    } catch (StaleRevisionException e) {
-      // A waiting writer has already ended the pause.
+  /**
+   * Stamps the target with a new generation, then retires the source with the same one. Stamping
+   * comes after the last key, so that every backup with the stamp is complete.
+   */
+  private static boolean commit(SwappedTable table, Deadline limit) {
+    if (!table.isAtCheckpoint() || limit.hasPassed()) {
+      return false;
     }
-    recordPauseDuration();
+    LocatedTable source = table.source;
+    LocatedTable target = table.target;
+    long generation =
+        TableLineage.nextGeneration(Math.max(source.generation(), target.swap().generation()));
+    long scanOrderSince =
+        table.sourceData().scansLike(table.targetData())
+            ? source.definition().lineage().scanOrderSince()
+            : System.currentTimeMillis();
+    TableDefinition stamped =
+        target
+            .definition()
+            .withSwap(
+                target.swap().with(Role.COPY, generation),
+                new TableLineage(source.generation(), scanOrderSince));
+    table.target = table.context.locator().alter(target, stamped, defaultDeadline());
+    if (limit.hasPassed()) {
+      return false;
+    }
+    table.onStep(SwapStep.DRAINED);
+    table.source = table.context.alter(source, source.swap().with(Role.MOVED, generation));
+    return true;
   }
 
-  private void recordPauseDuration() {
-    progress.pauseMillis = Duration.ofNanos(System.nanoTime() - pauseStartNanos).toMillis();
+  /**
+   * Ends the write pause.
+   *
+   * @throws StaleRevisionException if the source has changed, other than by a writer ending the
+   *     pause
+   */
+  static void resumeWrites(SwappedTable table) {
+    LocatedTable paused = table.source;
+    TableSwap serving = paused.swap().with(Role.SERVES);
+    try {
+      table.source = table.context.alter(paused, serving);
+    } catch (StaleRevisionException e) {
+      table.source =
+          table
+              .context
+              .locator()
+              .describe(paused.instance(), table.member.table(), defaultDeadline())
+              .filter(current -> serving.equals(current.swap()))
+              .orElseThrow(() -> e);
+    }
   }
 
-  private LocatedTable alter(LocatedTable table, TableSwap swap) {
-    return context.locator().alter(table, swap, defaultDeadline());
+  private static void promote(SwappedTable table) {
+    TableLocator locator = table.context.locator();
+    try {
+      table.target = locator.promote(table.target, defaultDeadline());
+    } catch (StaleRevisionException e) {
+      // A request may have promoted the target first.
+      table.target =
+          locator
+              .describe(table.targetInstance, table.member.table(), defaultDeadline())
+              .filter(current -> current.isActive() && current.succeeds(table.source))
+              .orElseThrow(() -> e);
+    }
+    table.context.tables().update(table.target.stored(), table.targetInstance);
   }
 
-  private void onStep(SwapStep step) {
-    context.onStep().accept(record.name(), step);
+  /** Completes a committed cutover by pointing the name registry at the target. */
+  static void register(SwappedTable table) {
+    promote(table);
+    table.onStep(SwapStep.SERVING);
+    table
+        .context
+        .registry()
+        .move(
+            table.registration, table.targetInstance, table.target.generation(), defaultDeadline());
+    table.onStep(SwapStep.REGISTERED);
+    table.waitReason = "";
   }
 }

@@ -1,18 +1,19 @@
 package io.stillpoint.engine.swap;
 
-import io.stillpoint.api.error.TransientException;
-import io.stillpoint.api.snapshot.TableSnapshot;
-import io.stillpoint.api.storage.Deadline;
+import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
+
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecords;
 import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.catalog.TableLocator;
-import io.stillpoint.format.table.TableDefinition;
-import java.time.Duration;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.transfer.TableData;
+import io.stillpoint.format.table.TableSwap;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -23,57 +24,32 @@ import java.util.function.BiConsumer;
 public record SwapContext(
     BackendDirectory backends,
     NameRegistry registry,
-    TableIntents intents,
     TableDirectory tables,
-    TableLocator locator,
-    SnapshotDirectory snapshots,
-    SwapRecords records,
     BiConsumer<String, SwapStep> onStep) {
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-  public static SwapContext of(
-      BackendDirectory backends,
-      NameRegistry registry,
-      TableDirectory tables,
-      SnapshotDirectory snapshots,
-      BiConsumer<String, SwapStep> onStep) {
-    return new SwapContext(
-        backends,
-        registry,
-        new TableIntents(registry),
-        tables,
-        new TableLocator(backends),
-        snapshots,
-        new SwapRecords(registry),
-        onStep);
+  public SwapRecords records() {
+    return new SwapRecords(registry);
   }
 
-  /**
-   * Opens a snapshot of the source or the target. The caller must close it.
-   *
-   * @throws TransientException if the name belongs to a different table on that instance
-   */
-  TableSnapshot openSnapshot(LocatedTable copy) {
-    TableDefinition table = copy.definition();
-    TableSnapshot snapshot =
-        snapshots
-            .snapshots(copy.instance())
-            .openTableSnapshot(
-                table.account(), table.name(), Deadline.after(SnapshotDirectory.OPEN_TIMEOUT));
-    if (!snapshot.table().id().equals(table.id())) {
-      snapshot.close();
-      throw new TransientException(
-          "'"
-              + copy.instance()
-              + "' has a table named "
-              + table.name()
-              + " that is not the table being swapped");
-    }
-    return snapshot;
+  public TableLocator locator() {
+    return tables.locator();
   }
 
-  /** Returns the deadline for one backend or metadata store call. */
-  public static Deadline defaultDeadline() {
-    return Deadline.after(TIMEOUT);
+  public TableData data(LocatedTable copy) {
+    return new TableData(backends, copy);
+  }
+
+  /** Returns a member's registration, or empty if the table is on neither instance of the swap. */
+  public Optional<TableRegistration> registration(SwapRecord record, Member member) {
+    return registry
+        .find(record.account(), member.name(), defaultDeadline())
+        .filter(row -> row.table().equals(member.table()) && member.uses(row.instance()));
+  }
+
+  /** Replaces or, given null, removes a copy's swap state. See {@link TableLocator#alter}. */
+  LocatedTable alter(LocatedTable copy, TableSwap swap) {
+    LocatedTable altered =
+        locator().alter(copy, copy.definition().withSwap(swap), defaultDeadline());
+    tables.update(altered.stored(), altered.instance());
+    return altered;
   }
 }

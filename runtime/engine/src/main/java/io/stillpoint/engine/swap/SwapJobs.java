@@ -1,21 +1,19 @@
 package io.stillpoint.engine.swap;
 
-import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
-
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StorageException;
-import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
-import java.util.Optional;
+import java.time.Instant;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,13 +33,17 @@ public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
   private static final int THREADS = 2;
 
+  /** How long the record of an ended swap is kept. */
+  private static final Duration RETENTION = Duration.ofDays(1);
+
   private final SwapContext context;
+  private final ScheduledExecutorService executor = Threads.scheduler("stillpoint-swap", THREADS);
   private final JobRunner<SwapJobHandler> runner;
   private final Future<?> polling;
 
   public SwapJobs(SwapContext context, Duration lease) {
     this.context = context;
-    ScheduledThreadPoolExecutor executor = Threads.scheduler("stillpoint-swap", THREADS);
+
     runner = new JobRunner<>(context.registry(), this, executor, lease);
     polling =
         executor.scheduleWithFixedDelay(
@@ -50,15 +52,25 @@ public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
 
   /** Submits a job for the swap unless one is already queued or running. Does not block. */
   public void submit(SwapRecord record) {
-    SwapJobPayload payload = SwapJobPayload.of(record);
-    runner.submit(SwapJobPayload.jobName(record, record.cutovers()), payload.encode());
+    runner.submit("swap/" + record.key(), Bytes.utf8(record.key()));
+  }
+
+  private void pollSoon() {
+    try {
+      executor.execute(this::poll);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("The swap jobs have stopped");
+    }
   }
 
   private void poll() {
     try {
-      for (SwapRecord record : context.records().listAll(defaultDeadline())) {
+      for (SwapRecord record : context.records().listAll()) {
         if (!record.state().isSettled()) {
           submit(record);
+        } else if (record.state() == State.ENDED
+            && record.changedAt().plus(RETENTION).isBefore(Instant.now())) {
+          context.records().delete(record);
         }
       }
     } catch (StorageException | ServiceException e) {
@@ -69,49 +81,6 @@ public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
     }
   }
 
-  /** Returns live progress if this server runs the swap, and otherwise reads the saved progress. */
-  public SwapProgress.View progress(SwapRecord record) {
-    return status(SwapJobPayload.of(record))
-        .map(job -> job.handler().published())
-        .orElseGet(() -> savedProgress(record).view());
-  }
-
-  private SwapProgress savedProgress(SwapRecord record) {
-    Optional<Job> job =
-        latestJob(SwapJobPayload.jobName(record, record.cutovers()))
-            .or(() -> latestJob(SwapJobPayload.jobName(record, record.cutovers() - 1)));
-    SwapProgress progress = SwapProgress.decode(job.map(Job::progress).orElse(Bytes.EMPTY));
-    if (job.isPresent() && job.get().state() == Job.State.DONE) {
-      // The job for the record's current state has not been added yet.
-      progress.enter(SwapPhase.PENDING);
-    }
-    return progress;
-  }
-
-  private Optional<Job> latestJob(String name) {
-    Optional<Job> last = Optional.empty();
-    try (Lease<CoordinationStore> store = context.registry().lease()) {
-      for (int attempt = 1; ; attempt++) {
-        Optional<Job> job = store.service().jobs().find(name + "/" + attempt, defaultDeadline());
-        if (job.isEmpty()) {
-          return last;
-        }
-        last = job;
-      }
-    }
-  }
-
-  /** Returns the last failure of the swap's job on this server, or empty. */
-  public String problem(SwapRecord record) {
-    return status(SwapJobPayload.of(record)).map(JobRunner.Status::problem).orElse("");
-  }
-
-  private Optional<JobRunner.Status<SwapJobHandler>> status(SwapJobPayload payload) {
-    return runner.status().stream()
-        .filter(job -> job.handler().payload().equals(payload))
-        .findFirst();
-  }
-
   @Override
   public String queue() {
     return "swap";
@@ -119,11 +88,7 @@ public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
 
   @Override
   public SwapJobHandler resume(Job job) {
-    return new SwapJobHandler(
-        context,
-        SwapJobPayload.decode(job.payload()),
-        SwapJobPayload.cutovers(job.id()),
-        job.progress());
+    return new SwapJobHandler(context, job.payload().utf8(), this::pollSoon);
   }
 
   @Override

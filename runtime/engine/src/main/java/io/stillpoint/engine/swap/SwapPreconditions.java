@@ -1,24 +1,32 @@
 package io.stillpoint.engine.swap;
 
-import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
+import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.engine.backend.InstanceProperties;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.backend.MissingServiceException;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.SwapRecord.Member;
+import io.stillpoint.engine.catalog.TableIntents;
+import io.stillpoint.engine.catalog.TransactionAffinity;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.write.WriteContributors;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Checks whether a table and the two instances allow a swap to start. */
+/**
+ * Checks whether a swap may proceed. Each method returns an operator-facing message for each
+ * violation, and throws if an instance that it needs is unavailable.
+ */
 public final class SwapPreconditions {
   private final SwapContext context;
 
@@ -26,118 +34,93 @@ public final class SwapPreconditions {
     this.context = context;
   }
 
-  /**
-   * Returns an operator-facing message for each violated precondition.
-   *
-   * @throws ServiceException if the metadata store is unavailable
-   */
-  public List<String> violations(SwapRecord record, LocatedTable sourceTable) {
-    List<String> violations = new ArrayList<>();
-    if (record.source().equals(record.target())) {
-      violations.add("Table '" + record.name() + "' is already on '" + record.target() + "'.");
-      return violations;
+  /** Checks that a table is stable and holds only data that a swap can transfer. */
+  public List<String> checkSource(LocatedTable source) {
+    TableDefinition table = source.definition();
+    String subject = "Table '" + table.name() + "' ";
+    if (!source.isLive()
+        || new TableIntents(context.registry()).isActive(table.id(), defaultDeadline())) {
+      return List.of(subject + "is being created or deleted.");
+    } else if (table.status() != TableStatus.ACTIVE || table.dueAt() != null) {
+      return List.of(subject + "is being changed; wait until DescribeTable reports ACTIVE.");
+    } else if (table.indexes().stream().anyMatch(index -> index.status() != IndexStatus.ACTIVE)) {
+      return List.of(
+          subject + "has an index that is being built or dropped; wait until all are ACTIVE.");
     }
-    if (context.backends().instances().stream().noneMatch(i -> i.name().equals(record.target()))) {
-      violations.add(
+    return source.stored().spaces().stream()
+        .filter(space -> !WriteContributors.isClaimed(table, space))
+        .filter(space -> !context.data(source).page(space, null, 1).entries().isEmpty())
+        .map(
+            space ->
+                subject
+                    + "has entries in space "
+                    + space
+                    + " that no write contributor claims, so a swap would lose them."
+                    + " Use the Stillpoint version that wrote them.")
+        .toList();
+  }
+
+  /** Checks that an instance can take a table. Reports an unavailable target as a violation. */
+  public List<String> checkTarget(LocatedTable source, String target, boolean allowVolatile) {
+    StoredTable table = source.stored();
+    if (source.instance().equals(target)) {
+      return List.of("Table '" + table.name() + "' is already on '" + target + "'.");
+    } else if (!isInstalled(target)) {
+      return List.of(
           "No backend instance '"
-              + record.target()
+              + target
               + "' is running; backend:list shows the available instances.");
-      return violations;
     }
-    context
-        .registry()
-        .placementProblem(record.target(), defaultDeadline())
-        .ifPresent(violations::add);
-    checkTableStatus(sourceTable, violations);
-    try {
-      checkTarget(record, sourceTable, violations);
+    List<String> violations = new ArrayList<>();
+    context.registry().placementProblem(target, defaultDeadline()).ifPresent(violations::add);
+    try (Lease<StorageEngine> lease = context.backends().lease(target)) {
+      if (!lease.properties().durable() && !allowVolatile) {
+        violations.add(
+            "'" + target + "' loses its tables when it stops. Add --volatile to use it anyway.");
+      }
+      // An inactive copy left by an earlier swap is no conflict: it will be recreated.
+      lease.service().tables(defaultDeadline()).stream()
+          .filter(other -> other.account().equals(table.account()))
+          .filter(other -> other.name().equals(table.name()))
+          .filter(
+              other -> !other.id().equals(table.id()) || LocatedTable.of(target, other).serves())
+          .forEach(other -> violations.add(nameConflict(target, table.name())));
     } catch (ServiceException | StorageException e) {
-      violations.add(e.getMessage());
-    }
-    checkSnapshotSupport(record.source(), violations);
-    checkSnapshotSupport(record.target(), violations);
-    if (hasActiveIntent(record)) {
-      violations.add("Table '" + record.name() + "' is being created or deleted.");
+      violations.add(
+          "Cannot move '%s': '%s' is unavailable; see backend:diag %2$s."
+              .formatted(table.name(), target));
     }
     return violations;
   }
 
-  /** Returns whether the table is being created or deleted. */
-  boolean hasActiveIntent(SwapRecord record) {
-    return context.intents().active(defaultDeadline()).stream()
-        .anyMatch(intent -> intent.table().equals(record.table()));
+  public boolean isInstalled(String instance) {
+    return context.backends().instances().stream().anyMatch(state -> state.name().equals(instance));
   }
 
-  private static void checkTableStatus(LocatedTable sourceTable, List<String> violations) {
-    TableDefinition table = sourceTable.definition();
-    if (!sourceTable.isLive() || table.status() != TableStatus.ACTIVE || table.dueAt() != null) {
-      violations.add(
-          "Table '"
-              + table.name()
-              + "' is being changed; wait until DescribeTable reports ACTIVE.");
-    } else if (table.indexes().stream().anyMatch(i -> i.status() != IndexStatus.ACTIVE)) {
-      violations.add(
-          "Table '"
-              + table.name()
-              + "' has an index that is being built or dropped; wait until all are ACTIVE.");
-    }
+  static String nameConflict(String target, String table) {
+    return "'" + target + "' has another table named '" + table + "'; see table:orphans.";
   }
 
-  private void checkTarget(SwapRecord record, LocatedTable sourceTable, List<String> violations) {
-    try (Lease<StorageEngine> lease = context.backends().lease(record.target())) {
-      InstanceProperties target = lease.properties();
-      if (!target.durable() && !record.allowVolatile()) {
-        violations.add(
-            "'"
-                + record.target()
-                + "' loses its tables when it stops. Add --volatile to use it anyway.");
-      }
-      checkNameConflict(record, sourceTable, lease.service().tables(defaultDeadline()), violations);
+  /** Checks that a move leaves behind no table that transactions write together with a member. */
+  public List<String> checkColocation(SwapRecord record) {
+    Set<TableId> members = record.members().stream().map(Member::table).collect(Collectors.toSet());
+    Set<TableId> related =
+        new TransactionAffinity(context.registry(), InstantSource.system())
+            .relatedTables(members, defaultDeadline());
+    related.removeAll(members);
+    if (related.isEmpty()) {
+      return List.of();
     }
-  }
-
-  private static void checkNameConflict(
-      SwapRecord record,
-      LocatedTable sourceTable,
-      List<StoredTable> tables,
-      List<String> violations) {
-    Optional<StoredTable> sameName =
-        tables.stream()
-            .filter(
-                table ->
-                    table.account().equals(sourceTable.stored().account())
-                        && table.name().equals(sourceTable.stored().name()))
-            .findFirst();
-    if (sameName.isEmpty()) {
-      return;
-    }
-    LocatedTable existing = LocatedTable.of(record.target(), sameName.get());
-    // A copy left by an earlier swap of the same table is no conflict: it will be recreated.
-    boolean leftover =
-        existing.stored().id().equals(record.table())
-            && (!existing.isLive() || (existing.swap() != null && !existing.swap().serves()));
-    if (!leftover) {
-      violations.add(
-          "'"
-              + record.target()
-              + "' has another table named '"
-              + record.name()
-              + "'; remove it first.");
-    }
-  }
-
-  private void checkSnapshotSupport(String instance, List<String> violations) {
-    try {
-      context.snapshots().snapshots(instance);
-    } catch (MissingServiceException e) {
-      violations.add(
-          "'"
-              + instance
-              + "' does not support snapshots, which a swap needs to copy and verify the table.");
-    } catch (ServiceException e) {
-      if (!violations.contains(e.getMessage())) {
-        violations.add(e.getMessage());
-      }
-    }
+    return context.registry().listAll(defaultDeadline()).stream()
+        .filter(row -> related.contains(row.table()))
+        .filter(row -> record.members().stream().anyMatch(m -> m.source().equals(row.instance())))
+        .map(
+            row ->
+                "Transactions in the last 7 days wrote to this swap's tables together with '"
+                    + row.name()
+                    + "', which would stay on '"
+                    + row.instance()
+                    + "'. Move the tables in one swap, for example with --group.")
+        .toList();
   }
 }

@@ -1,160 +1,88 @@
 package io.stillpoint.engine.swap;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.engine.catalog.SwapRecord.Member;
+import io.stillpoint.engine.transfer.Cursor;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * The checkpoint and statistics of a swap job, stored as the job's progress. Not thread-safe; other
- * threads read an immutable {@link View}.
- */
+/** The checkpoint and statistics of one table, stored in the swap record. Not thread-safe. */
 public final class SwapProgress {
-  SwapPhase phase = SwapPhase.PENDING;
+  /** Identifies the attempt that prepared the target; empty before the first one. */
+  String run = "";
 
-  /** Whether the initial load has completed. */
-  boolean loaded;
+  /** The value that the watermarks of both copies had reached at this checkpoint. */
+  long watermark;
 
-  /** Number of entries that the initial load has copied. */
-  long entries;
+  /** Where the copy or the verification resumes. */
+  Cursor cursor = Cursor.START;
 
-  /** Total size of the copied values. */
-  long bytes;
+  /** The number of entries processed in the current phase. */
+  public long done;
 
-  /** Approximate number of entries in the source, or 0 if unknown. */
-  long total;
+  /** The estimated number of entries in the current phase, or 0 if unknown. */
+  public long total;
 
-  /** Number of entries processed in the current phase. */
-  private long phaseDone;
+  /** The time worked in the current phase. */
+  public long millis;
 
-  private long phaseTotal;
-  private long phaseMillis;
+  /** The number of items that the bulk copy has transferred. */
+  public long items;
 
-  /** When this job owner entered the current phase. Not stored. */
-  private long phaseStartNanos = System.nanoTime();
+  /** The DynamoDB size of those items. */
+  public long bytes;
 
-  /** Number of dirty keys replicated. */
-  long replicated;
+  /** The number of dirty keys replicated. */
+  public long replicated;
 
-  /** Number of completed catch-up passes. */
-  long passes;
+  public long pauses;
 
-  /** Number of dirty keys that the latest pass found. */
-  long dirty;
-
-  /** Number of consecutive write pauses made to throttle writers. */
-  int throttlePauses;
-
-  /** Total number of write pauses. */
-  long pauses;
-
-  /** Duration of the last write pause. */
-  long pauseMillis;
-
-  /** Why the swap is waiting, or empty. */
-  String waitReason = "";
-
-  /** Enters a phase, resetting the phase counters if it differs from the current one. */
-  void enter(SwapPhase next) {
-    if (phase != next) {
-      phase = next;
-      phaseStartNanos = System.nanoTime();
-      phaseDone = 0;
-      phaseTotal = 0;
-      phaseMillis = 0;
-    }
-  }
-
-  /** Records the entries processed in this phase. An estimated total of 0 means unknown. */
-  void updatePhase(long entries, long estimatedTotal) {
-    phaseDone = entries;
-    phaseTotal = estimatedTotal;
-    phaseMillis = Duration.ofNanos(System.nanoTime() - phaseStartNanos).toMillis();
-  }
-
-  /** Returns what is delaying the swap, or empty. */
-  String problem() {
-    return waitReason.isEmpty() && throttlePauses > 0
-        ? "The table is written to faster than changes can be replicated. Writes are "
-            + "paused for up to 250 ms at a time until the target catches up."
-        : waitReason;
-  }
-
-  /** An immutable copy of the values that operators see. The fields above define them. */
-  public record View(
-      SwapPhase phase,
-      long phaseDone,
-      long phaseTotal,
-      long phaseMillis,
-      long entries,
-      long bytes,
-      long replicated,
-      long dirty,
-      long pauses,
-      long pauseMillis,
-      String problem) {}
-
-  View view() {
-    return new View(
-        phase,
-        phaseDone,
-        phaseTotal,
-        phaseMillis,
-        entries,
-        bytes,
-        replicated,
-        dirty,
-        pauses,
-        pauseMillis,
-        problem());
-  }
+  /** The duration of the last write pause. */
+  public long pauseMillis;
 
   Bytes encode() {
     Map<String, AttributeValue> item = new LinkedHashMap<>();
-    item.put("doing", AttributeValue.s(phase.storedName));
-    item.put("loaded", AttributeValue.bool(loaded));
-    item.put("entries", AttributeValue.n(entries));
-    item.put("bytes", AttributeValue.n(bytes));
+    item.put("run", AttributeValue.s(run));
+    item.put("scan", AttributeValue.n(cursor.scan()));
+    if (cursor.from() != null) {
+      item.put("from", AttributeValue.b(cursor.from().joined()));
+    }
+    item.put("watermark", AttributeValue.n(watermark));
+    item.put("done", AttributeValue.n(done));
     item.put("total", AttributeValue.n(total));
-    item.put("done", AttributeValue.n(phaseDone));
-    item.put("of", AttributeValue.n(phaseTotal));
-    item.put("millis", AttributeValue.n(phaseMillis));
-    item.put("carried", AttributeValue.n(replicated));
-    item.put("rounds", AttributeValue.n(passes));
-    item.put("dirty", AttributeValue.n(dirty));
-    item.put("turns", AttributeValue.n(throttlePauses));
+    item.put("millis", AttributeValue.n(millis));
+    item.put("items", AttributeValue.n(items));
+    item.put("bytes", AttributeValue.n(bytes));
+    item.put("replicated", AttributeValue.n(replicated));
     item.put("pauses", AttributeValue.n(pauses));
     item.put("pauseMillis", AttributeValue.n(pauseMillis));
-    item.put("waits", AttributeValue.s(waitReason));
     return CanonicalJson.encode(item);
   }
 
-  /** Decodes stored progress. An empty value stands for a new job. */
-  static SwapProgress decode(Bytes progress) {
-    SwapProgress decoded = new SwapProgress();
-    if (progress.isEmpty()) {
-      return decoded;
+  /** Decodes a member's progress into a new object. */
+  public static SwapProgress of(Member member) {
+    SwapProgress progress = new SwapProgress();
+    if (member.progress().isEmpty()) {
+      return progress;
     }
-    Map<String, AttributeValue> item = CanonicalJson.decodeItem(progress);
-    decoded.phase = SwapPhase.decode(((AttributeValue.S) item.get("doing")).value());
-    decoded.loaded = ((AttributeValue.Bool) item.get("loaded")).value();
-    decoded.entries = number(item, "entries");
-    decoded.bytes = number(item, "bytes");
-    decoded.total = number(item, "total");
-    decoded.phaseDone = number(item, "done");
-    decoded.phaseTotal = number(item, "of");
-    decoded.phaseMillis = number(item, "millis");
-    decoded.replicated = number(item, "carried");
-    decoded.passes = number(item, "rounds");
-    decoded.dirty = number(item, "dirty");
-    decoded.pauses = number(item, "pauses");
-    decoded.pauseMillis = number(item, "pauseMillis");
-    // Earlier versions did not store these two attributes.
-    decoded.throttlePauses = item.containsKey("turns") ? (int) number(item, "turns") : 0;
-    decoded.waitReason = item.get("waits") instanceof AttributeValue.S s ? s.value() : "";
-    return decoded;
+    Map<String, AttributeValue> item = CanonicalJson.decodeItem(member.progress());
+    EntryKey from =
+        item.get("from") instanceof AttributeValue.B b ? EntryKey.split(b.value()) : null;
+    progress.run = ((AttributeValue.S) item.get("run")).value();
+    progress.cursor = new Cursor((int) number(item, "scan"), from);
+    progress.watermark = number(item, "watermark");
+    progress.done = number(item, "done");
+    progress.total = number(item, "total");
+    progress.millis = number(item, "millis");
+    progress.items = number(item, "items");
+    progress.bytes = number(item, "bytes");
+    progress.replicated = number(item, "replicated");
+    progress.pauses = number(item, "pauses");
+    progress.pauseMillis = number(item, "pauseMillis");
+    return progress;
   }
 
   private static long number(Map<String, AttributeValue> item, String name) {

@@ -9,19 +9,18 @@ public enum SwapStep {
   CAPTURING,
   /** The target table has been created, or an existing copy has been reused. */
   CREATED,
-  /** One page of the snapshot has been copied. */
+  /** One page has been copied. */
   LOADING,
-  /** The whole snapshot has been copied. */
+  /** The whole table has been copied. */
   LOADED,
-  /** Few dirty keys remain. Reported before verification and before each cutover attempt. */
+  /** A catch-up has ended. Reported before verification and before each cutover attempt. */
   CAUGHT_UP,
-  /** The checksums of source and target match, excluding dirty keys. */
+  /** Source and target match, except under dirty keys. */
   VERIFIED,
-  /** The target is stamped with the generation of the next cutover attempt. */
-  READY,
+
   /** Writes are paused. */
   PAUSED,
-  /** The last dirty keys have been replicated. */
+  /** The last dirty keys have been replicated, and the target is stamped as complete. */
   DRAINED,
   /** The source has the role MOVED. This is the commit point. */
   MOVED,

@@ -1,204 +1,125 @@
 package io.stillpoint.engine.transfer;
 
-import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
-import io.stillpoint.api.snapshot.EntryCursor;
-import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
-import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.write.Commits;
+import io.stillpoint.engine.write.WriteContributors;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Copies the spaces of a table snapshot into another table, in time slices.
+ * Copies a table in the source's scan order, one slice per call.
  *
- * <p>The calling thread and one helper thread copy pages concurrently, so that reading overlaps
+ * <p>The pages come from different instants, so the caller must replicate the keys that change
+ * meanwhile. The calling thread and one helper copy pages concurrently, so that reading overlaps
  * with writing. Not thread-safe.
  */
-public final class BulkCopy implements AutoCloseable {
-  private static final int PAGE_ENTRIES = 10_000;
-  private static final long PAGE_BYTES = 2L << 20;
-  private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(5);
+public final class BulkCopy {
+  /** No further page starts after this many items, which limits the work that a crash repeats. */
+  private static final int SLICE_ITEMS = 30_000;
 
-  /** Time limit for counting the source's entries, which serves only to report progress. */
-  private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
+  private static final int MIN_PAGE_ENTRIES = 250;
+  private static final int MAX_PAGE_ENTRIES = 10_000;
 
-  private final BackendDirectory backends;
-  private final Runnable onPage;
-  private final TableSnapshot snapshot;
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(Threads.factory("stillpoint-bulk-copy"));
+  /** Pages grow while the target loads them within this time, and shrink otherwise. */
+  private static final Duration PAGE_DURATION = Duration.ofMillis(500);
 
-  private final Future<Long> total;
-
-  private final Deque<Integer> remainingSpaces;
-
-  private EntryCursor cursor;
-  private int space;
-  private final AtomicLong entries = new AtomicLong();
-  private final AtomicLong bytes = new AtomicLong();
+  private final boolean overwrites;
+  private int pageEntries = MIN_PAGE_ENTRIES;
+  private Slice slice;
 
   /**
-   * A page of entries from one space.
+   * The result of one call.
    *
-   * @param bytes the total size of the values
+   * @param next the position at which to resume; everything before it has been written
+   * @param bytes the DynamoDB size of the items
    */
-  private record SpacePage(int space, List<Entry> entries, long bytes) {}
+  public record Slice(Cursor next, boolean complete, long items, long bytes) {}
+
+  private record SpacePage(int space, List<Entry> entries) {}
 
   /**
-   * Prepares a copy and starts counting the source's entries in the background.
+   * Creates a copy.
    *
-   * @param snapshot a snapshot of the source; {@link #close} closes it
-   * @param spaces the spaces to copy, with the items last: reading the last item ends the snapshot
+   * @param overwrites whether an earlier attempt may have written beyond its last checkpoint
+   */
+  public BulkCopy(boolean overwrites) {
+    this.overwrites = overwrites;
+  }
+
+  /**
+   * Copies pages until the table is exhausted or the slice ends.
+   *
+   * @param until the end of the slice; pages in flight are still completed
    * @param onPage called after each page is written, possibly from two threads at once
    */
-  public BulkCopy(
-      BackendDirectory backends,
-      TableSnapshot snapshot,
-      LocatedTable source,
-      List<Integer> spaces,
-      Runnable onPage) {
-    this.backends = backends;
-    this.snapshot = snapshot;
-    this.onPage = onPage;
-    this.remainingSpaces = new ArrayDeque<>(spaces);
-    this.total = threads.submit(() -> countEntries(source, spaces));
-  }
-
-  /** Opens a cursor over a space. Items are read in whichever order is fastest. */
-  static EntryCursor open(TableSnapshot snapshot, int space) {
-    return space == Spaces.ITEMS ? snapshot.itemsInAnyOrder() : snapshot.entries(space);
-  }
-
-  private long countEntries(LocatedTable source, List<Integer> spaces) {
-    Deadline deadline = Deadline.after(COUNT_TIMEOUT);
-    try (Lease<StorageEngine> lease = backends.lease(source.instance())) {
-      long sum = 0;
-      for (int each : spaces) {
-        sum += lease.service().measure(source.stored().at(), each, deadline).entries();
-      }
-      return sum;
-    } catch (StorageException | ServiceException e) {
-      // The count is optional. If the instance is failing, the copy itself will report it.
-      return 0;
-    }
-  }
-
-  /** Returns the approximate number of entries to copy, or 0 if unknown. */
-  public long total() {
-    return total.isDone() ? await(total) : 0;
-  }
-
-  /** Returns the number of entries copied so far. */
-  public long entries() {
-    return entries.get();
-  }
-
-  /** Returns the total size of the values copied so far. */
-  public long bytes() {
-    return bytes.get();
-  }
-
-  /**
-   * Copies pages until the snapshot is exhausted or the time slice ends.
-   *
-   * @param until the end of the time slice; pages in flight are still completed
-   * @return true if the copy is complete
-   */
-  public boolean copyTo(LocatedTable target, Deadline until) {
-    try (Lease<StorageEngine> lease = backends.lease(target.instance())) {
-      Future<Boolean> other = threads.submit(() -> copyPages(target, lease.service(), until));
-      boolean complete = false;
-      try {
-        complete = copyPages(target, lease.service(), until);
-      } finally {
-        // Wait even after a failure: the helper must not write after this method returns.
-        complete &= await(other);
-      }
-      return complete;
-    }
-  }
-
-  /** Copies pages on the current thread. Returns true if none remain. */
-  private boolean copyPages(LocatedTable target, StorageEngine storage, Deadline until) {
-    while (!until.hasPassed()) {
-      SpacePage page = nextPage();
-      if (page.entries().isEmpty()) {
-        return true;
-      }
-      storage.load(
-          target.stored().at(), page.space(), page.entries(), Deadline.after(PAGE_TIMEOUT));
-      entries.addAndGet(page.entries().size());
-      bytes.addAndGet(page.bytes());
-      onPage.run();
-    }
-    return false;
-  }
-
-  /** Waits for a task. The deadlines of the task's backend calls bound the wait. */
-  private static <T> T await(Future<T> task) {
+  public Slice copy(
+      TableData source, TableData target, Cursor from, Deadline until, Runnable onPage) {
+    slice = new Slice(from, false, 0, 0);
+    Runnable copyPages =
+        () -> {
+          for (SpacePage page = next(source, until); page != null; page = next(source, until)) {
+            write(target, page);
+            onPage.run();
+          }
+        };
+    CompletableFuture<Void> helper =
+        CompletableFuture.runAsync(copyPages, task -> Threads.start("stillpoint-bulk-copy", task));
     try {
-      return task.get();
+      copyPages.run();
+    } finally {
+      await(helper);
+    }
+    return slice;
+  }
+
+  /** Reads the next page, or returns null at the end of the slice. */
+  private synchronized SpacePage next(TableData source, Deadline until) {
+    if (slice.complete() || slice.items() >= SLICE_ITEMS || until.hasPassed()) {
+      return null;
+    }
+    List<Integer> spaces = WriteContributors.copiedSpaces(source.copy().definition());
+    int space = spaces.get(slice.next().scan());
+    Page page = source.page(space, slice.next().from(), pageEntries);
+    SpaceSize size = SpaceSize.of(space == Spaces.ITEMS ? page.entries() : List.of());
+    Cursor next = slice.next().after(page);
+    slice =
+        new Slice(
+            next,
+            next.scan() == spaces.size(),
+            slice.items() + size.entries(),
+            slice.bytes() + size.bytes());
+    return new SpacePage(space, page.entries());
+  }
+
+  private void write(TableData target, SpacePage page) {
+    Deadline slow = Deadline.after(PAGE_DURATION);
+    EntryLoader loader = new EntryLoader(target, page.space(), overwrites);
+    page.entries().forEach(entry -> loader.set(entry.key(), entry));
+    loader.flush();
+    int wanted = slow.hasPassed() ? page.entries().size() / 2 : page.entries().size() * 4;
+    synchronized (this) {
+      pageEntries = Math.max(MIN_PAGE_ENTRIES, Math.min(MAX_PAGE_ENTRIES, wanted));
+    }
+  }
+
+  /** Waits for the helper. The deadlines of its backend calls bound the wait. */
+  private static void await(Future<?> helper) {
+    try {
+      helper.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new TransientException("The server is stopping", e);
     } catch (ExecutionException e) {
       throw Commits.failure(e.getCause());
     }
-  }
-
-  /** Returns the next page, advancing through the spaces. An empty page marks the end. */
-  private synchronized SpacePage nextPage() {
-    while (true) {
-      if (cursor == null) {
-        if (remainingSpaces.isEmpty()) {
-          return new SpacePage(space, List.of(), 0);
-        }
-        space = remainingSpaces.remove();
-        cursor = open(snapshot, space);
-      }
-      SpacePage page = nextPage(space, cursor);
-      if (!page.entries().isEmpty()) {
-        return page;
-      }
-      cursor.close();
-      cursor = null;
-    }
-  }
-
-  private static SpacePage nextPage(int space, EntryCursor cursor) {
-    List<Entry> page = new ArrayList<>();
-    long size = 0;
-    while (page.size() < PAGE_ENTRIES && size < PAGE_BYTES) {
-      Entry entry = cursor.next();
-      if (entry == null) {
-        break;
-      }
-      page.add(entry);
-      size += entry.value().length();
-    }
-    return new SpacePage(space, page, size);
-  }
-
-  @Override
-  public void close() {
-    snapshot.close();
-    threads.shutdownNow();
   }
 }

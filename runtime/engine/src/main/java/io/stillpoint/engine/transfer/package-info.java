@@ -1,2 +1,2 @@
-/** Copies and checksums table snapshots in bounded time slices. */
+/** Copies and compares tables page by page, from checkpoints and without snapshots. */
 package io.stillpoint.engine.transfer;

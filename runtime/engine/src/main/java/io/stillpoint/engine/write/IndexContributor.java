@@ -4,10 +4,12 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.index.IndexEntries;
+import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 
 /** Keeps secondary indexes consistent with the items by updating both in one batch. */
 final class IndexContributor implements WriteContributor {
@@ -45,5 +47,16 @@ final class IndexContributor implements WriteContributor {
             change -> plan.add(change, write.table(), write.key()));
       }
     }
+  }
+
+  @Override
+  public void derive(TableDefinition table, Entry item, ObjIntConsumer<Entry> out) {
+    IndexEntries.changes(
+        table,
+        item.key(),
+        null,
+        StoredItem.of(item),
+        item.writeId(),
+        put -> out.accept(new Entry(put.key(), item.writeId(), put.value()), put.space()));
   }
 }

@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.format.table.TableDefinition;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Derives additional changes from item writes. The derived changes commit in the same batch as the
@@ -14,7 +15,7 @@ interface WriteContributor {
   enum Treatment {
     /** The entries are transferred unchanged. Each must be stored under its owner's key. */
     COPY,
-    /** The entries are a function of the items, so they can be copied in bulk or recomputed. */
+    /** The entries are a function of the items, which {@link WriteContributor#derive} computes. */
     DERIVE,
     /** The entries are not transferred. */
     SKIP
@@ -47,6 +48,12 @@ interface WriteContributor {
   default EntryKey ownerOf(Entry entry) {
     return entry.key();
   }
+
+  /**
+   * Passes each entry that a stored item implies, and its space, to {@code out}. Required for
+   * DERIVE.
+   */
+  default void derive(TableDefinition table, Entry item, ObjIntConsumer<Entry> out) {}
 
   /** Adds the derived changes to a plan. Runs once per attempt and must not block. */
   void contribute(WritePlan plan);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The single list of {@linkplain WriteContributor write contributors}. Writes take their derived
@@ -32,28 +33,28 @@ public final class WriteContributors {
     return false;
   }
 
-  /**
-   * Returns the spaces that a swap loads and verifies. The items come last, because reading the
-   * last item ends a snapshot.
-   */
-  public static List<Integer> swappedSpaces(TableDefinition table) {
-    List<Integer> spaces = new ArrayList<>(verbatimSpaces(table));
-    spaces.addAll(spaces(table, Treatment.DERIVE));
-    spaces.add(Spaces.ITEMS);
+  /** Returns the spaces that a swap copies unchanged, starting with the items. */
+  public static List<Integer> copiedSpaces(TableDefinition table) {
+    List<Integer> spaces = new ArrayList<>(List.of(Spaces.ITEMS));
+    spaces.addAll(spaces(table, Treatment.COPY));
     return spaces;
   }
 
-  /**
-   * Returns the spaces, other than the items, from which catch-up copies the entry under a dirty
-   * key unchanged.
-   */
-  public static List<Integer> verbatimSpaces(TableDefinition table) {
-    return spaces(table, Treatment.COPY);
+  /** Returns the spaces that a swap recomputes from the items. */
+  public static List<Integer> derivedSpaces(TableDefinition table) {
+    return spaces(table, Treatment.DERIVE);
   }
 
-  /** Returns whether a space holds the items or belongs to a contributor. */
+  /** Passes each entry that a stored item implies, and its space, to {@code out}. */
+  public static void derive(TableDefinition table, Entry item, ObjIntConsumer<Entry> out) {
+    ALL.forEach(contributor -> contributor.derive(table, item, out));
+  }
+
+  /** Returns whether a space holds the items or watermarks, or belongs to a contributor. */
   public static boolean isClaimed(TableDefinition table, int space) {
-    return space == Spaces.ITEMS || claimant(table, space).isPresent();
+    return space == Spaces.ITEMS
+        || space == Spaces.WATERMARKS
+        || claimant(table, space).isPresent();
   }
 
   /** Names the contents of a claimed space, for messages. */

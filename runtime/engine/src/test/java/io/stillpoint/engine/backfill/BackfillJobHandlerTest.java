@@ -123,16 +123,15 @@ class BackfillJobHandlerTest {
   private void start() {
     far = TestBackend.inFile(file());
     backends.services().addStorage(far.storage(), TestEngine.properties("far"));
-    backends.services().addCoordination(far.coordination(), TestEngine.properties("far"));
   }
 
   private void stop() {
     backends.services().removeStorage(far.storage());
-    backends.services().removeCoordination(far.coordination());
+
     far.close();
   }
 
-  /** Restores the database to before the backfill, leaving the epoch marker file unchanged. */
+  /** Restores the database to before the backfill. */
   private void restoreBackup() throws IOException {
     stop();
     for (String suffix : List.of("-wal", "-shm")) {
@@ -144,7 +143,7 @@ class BackfillJobHandlerTest {
 
   private BackfillJobHandler resume(Bytes progress) {
     BackfillJobHandler.Payload payload = new BackfillJobHandler.Payload("far", table, INDEX);
-    return new BackfillJobHandler(backends, tables, payload, true, progress);
+    return new BackfillJobHandler(backends, tables, payload, progress);
   }
 
   private void finish(BackfillJobHandler handler) {
@@ -182,8 +181,10 @@ class BackfillJobHandlerTest {
   }
 
   @Test
-  void resumesFromCheckpointInSameEpoch() {
+  void resumesFromCheckpointAfterRestart() {
     JobHandler.Step first = resume(Bytes.EMPTY).step();
+    stop();
+    start();
     BackfillJobHandler next =
         resume(assertInstanceOf(JobHandler.Step.More.class, first).progress());
     finish(next);

@@ -312,8 +312,10 @@ class IndexBackfillTest {
     }
 
     private IndexBackfill start(Random threadRandom, IndexDefinition index, EntryKey from) {
-      return new IndexBackfill(
-          backends, "local", table, index.space(), from, 2 + threadRandom.nextInt(4));
+      IndexBackfill backfill =
+          new IndexBackfill(backends, "local", table, index.space(), 2 + threadRandom.nextInt(4));
+      backfill.resumeAt(from, 0);
+      return backfill;
     }
 
     private void drop(String name) {

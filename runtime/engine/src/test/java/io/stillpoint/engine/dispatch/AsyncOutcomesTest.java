@@ -102,7 +102,7 @@ class AsyncOutcomesTest extends OutcomesTest {
           return CommitOutcome.Applied.WITHOUT_OLD;
         };
     Server shortTimeout = new Server(storage, Duration.ofMillis(100), InstantSource.system());
-    shortTimeout.tables.update(table, Server.INSTANCE);
+    shortTimeout.route(table, Server.INSTANCE);
     assertEquals(500, status(sendAsync(shortTimeout, "PutItem", PUT)));
     assertEquals(0, shortTimeout.backends.bulkhead(Server.INSTANCE).inFlight(), "permits in use");
     release.countDown();

@@ -44,8 +44,8 @@ class ConcurrencyTest {
     sqlite = Sqlite.inFile(folder.resolve("tables.db"));
     server = new Server(sqlite.storage());
     second = new Server(sqlite.storage());
-    second.tables.update(server.create("tab", false), Server.INSTANCE);
-    second.tables.update(
+    second.route(server.create("tab", false), Server.INSTANCE);
+    second.route(
         server.create(
             "idx",
             false,

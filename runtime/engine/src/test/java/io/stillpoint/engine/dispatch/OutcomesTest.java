@@ -228,7 +228,7 @@ class OutcomesTest {
         (real, batch, deadline) ->
             new CommitOutcome.Mismatch(Map.of(0, new CommitOutcome.Current(null)));
     Server shortTimeout = new Server(storage, Duration.ofMillis(400), InstantSource.system());
-    shortTimeout.tables.update(table, Server.INSTANCE);
+    shortTimeout.route(table, Server.INSTANCE);
     assertEquals(503, shortTimeout.send("UpdateItem", ADD).status());
     assertTrue(storage.commits.get() > 1, "planned only once");
     assertEquals(
@@ -453,7 +453,7 @@ class OutcomesTest {
   void fullBulkheadRejectsImmediatelyAndRecovers() throws Exception {
     Server small = new Server(storage, Duration.ofSeconds(5), InstantSource.system(), 2);
     try {
-      small.tables.update(table, Server.INSTANCE);
+      small.route(table, Server.INSTANCE);
       CountDownLatch inside = new CountDownLatch(2);
       CountDownLatch leave = new CountDownLatch(1);
       storage.beforeRead =

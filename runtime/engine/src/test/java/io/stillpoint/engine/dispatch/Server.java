@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.json.Json;
@@ -99,6 +100,11 @@ final class Server implements AutoCloseable {
     return client.fails(operation, body);
   }
 
+  /** Routes requests to a table, since this server has no name registry. */
+  void route(StoredTable table, String instance) {
+    tables.cache(LocatedTable.of(instance, table), Deadline.after(Duration.ofDays(1)));
+  }
+
   EngineAssembly engine() {
     return engine;
   }
@@ -140,7 +146,7 @@ final class Server implements AutoCloseable {
                 definition.spaces(),
                 TableDocument.encode(definition)),
             Deadline.after(Duration.ofSeconds(5)));
-    tables.update(stored, instance);
+    route(stored, instance);
     return stored;
   }
 

@@ -45,7 +45,7 @@ class TwoServersTest {
             false,
             Server.index(
                 "byV", IndexDefinition.Kind.GLOBAL, 16, Server.n("v"), null, Projection.Type.ALL));
-    second.tables.update(table, Server.INSTANCE);
+    second.route(table, Server.INSTANCE);
     storage.commits.set(0);
   }
 

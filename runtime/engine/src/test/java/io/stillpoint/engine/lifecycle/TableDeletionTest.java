@@ -188,7 +188,7 @@ class TableDeletionTest {
                 .services()
                 .addCoordination(backend.coordination(), TestEngine.properties("local"));
             TableRegistration row = mover.registry.listAll(TestEngine.deadline()).get(0);
-            mover.registry.move(row, "far", TestEngine.deadline());
+            mover.registry.move(row, "far", 0, TestEngine.deadline());
           }
         });
   }

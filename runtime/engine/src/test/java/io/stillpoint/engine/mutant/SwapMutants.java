@@ -10,6 +10,9 @@ final class SwapMutants {
   private static final String GROUP = "io.stillpoint.engine.swap.GroupSwapTest#";
 
   private static final String STALLED = "io.stillpoint.engine.swap.StalledServerTest#";
+  private static final String ORDER = "io.stillpoint.engine.swap.ScanOrderSwapTest#";
+  private static final String RECOVERY = "io.stillpoint.engine.swap.RecoveryTest#";
+  private static final String RESUME = "io.stillpoint.engine.swap.SwapResumeTest#";
 
   private SwapMutants() {}
 
@@ -27,135 +30,147 @@ final class SwapMutants {
                 "does not replicate the last dirty keys",
                 TEST + "preservesWriteJustBeforePause",
                 "RT-5/lost")
-            .edit(
-                "swap/Cutover.java",
-                "if (!pass.drain(paused, target, Deadline.after(DRAIN_BUDGET))) {",
-                "if (paused == null) {"),
+            .edit("swap/Cutover.java", "!pass.drain(", "budget < 0 && !pass.drain("),
         Mutant.ofEngine(
                 "cuts over after a writer ended the pause",
                 TEST + "writerEndsOverlongPause",
                 "RT-5/lost")
             .edit(
                 "swap/Cutover.java",
-                "movedSource = alter(paused, moved);",
-                "movedSource = alter(context.locator().describe(record.source(), record.table(),"
-                    + " defaultDeadline()).get(), moved);"),
+                "table.onStep(SwapStep.DRAINED);",
+                "table.onStep(SwapStep.DRAINED); source = table.context.locator()"
+                    + ".describe(source.instance(), source.stored().id(), defaultDeadline()).get();"),
         Mutant.ofEngine(
-                "does not compare checksums", TEST + "abortsOnChecksumMismatch", "RT-5/checksum")
-            .edit(
-                "swap/Verification.java",
-                "if (!sum.getValue().matches(other)) {",
-                "if (other == null) {"),
+                "does not compare values",
+                ORDER + "abortsOnMissingExtraOrChangedEntry",
+                "RT-5/verified")
+            .edit("transfer/Comparison.java", "one.value().equals(other.value())", "true"),
+        Mutant.ofEngine(
+                "scans only the source if the orders differ",
+                ORDER + "abortsOnMissingExtraOrChangedEntry",
+                "RT-5/verified")
+            .edit("transfer/Comparison.java", "lookUp(target, source,", "lookUp(source, target,"),
         Mutant.ofEngine(
                 "does not copy idempotency tokens",
                 TEST + "movesItemsIndexesAndTokensAndBack",
                 "RT-5/copies-equal")
             .edit(
                 "write/WriteContributors.java",
-                "new ArrayList<>(verbatimSpaces(table))",
-                "new ArrayList<>()"),
+                "spaces.addAll(spaces(table, Treatment.COPY));",
+                ""),
         Mutant.ofEngine(
                 "ignores entries in an unclaimed space",
-                TEST + "abortsOnEntriesInUnclaimedSpace",
+                TEST + "rejectsEntriesInUnclaimedSpace",
                 "RT-5/unclaimed-space")
-            .edit("swap/Verification.java", "&& hasEntries(space)", "&& space < 0"),
+            .edit(
+                "swap/SwapPreconditions.java",
+                "!WriteContributors.isClaimed(table, space)",
+                "false"),
         Mutant.ofEngine(
                 "allows related tables to be separated",
                 GROUP + "movesRelatedTablesOnlyTogether",
                 "RT-5/colocated")
-            .edit(
-                "swap/ColocationPolicy.java",
-                "&& !after.get(table.table()).equals(record.finalInstance())",
-                "&& after.get(table.table()) == null"),
+            .edit("swap/SwapPreconditions.java", "related.removeAll(members);", "related.clear();"),
         Mutant.ofEngine(
                 "cuts over before related tables are ready",
                 GROUP + "delaysCutoverUntilRelatedTablesAreReady",
                 "RT-5/cutover-barrier")
             .edit(
-                "swap/ColocationPolicy.java",
-                "&& swap.readyRound() < record.readyRound()",
-                "&& swap.table() == null"),
+                "catalog/SwapRecord.java",
+                "Member::phase",
+                "(Member m) -> m.phase() == SwapPhase.DONE"),
         Mutant.ofEngine(
-                "does not move a related table back after a late abort",
+                "does not move a table back after a late abort",
                 GROUP + "keepsTablesTogetherOnAbortBetweenCutovers",
                 "RT-5/colocated")
-            .edit(
-                "swap/CutoverFinalizer.java",
-                "record.state() == State.ABORTING &&",
-                "record.state() == null &&"),
+            .edit("swap/SwapTransitions.java", "State.ABORTING && moved", "null"),
         Mutant.ofEngine(
                 "deletes the old copy without checking its revision",
                 STALLED + "doesNotDeleteCopyThatServesAgain",
                 "RT-5/stalled")
             .edit(
-                "swap/TargetProvisioner.java",
-                "delete(table.stored().at(),",
-                "delete(table.stored().id(),"),
+                "catalog/TableLocator.java",
+                "delete(copy.stored().at(),",
+                "delete(copy.stored().id(),"),
         Mutant.ofEngine(
                 "registers an outdated cutover",
                 STALLED + "doesNotRegisterOutdatedCutover",
                 "RT-5/stalled")
             .edit(
-                "swap/CutoverFinalizer.java",
-                "if (!new TargetProvisioner(context).isUnchanged(source)) {",
-                "if (source.swap() == null) {"),
+                "swap/Cutover.java",
+                "table.registration",
+                "table.context.registration(table.record, table.member).get()"),
         Mutant.ofEngine(
                 "acts on an outdated swap record",
                 STALLED + "doesNotStartCaptureForEndedSwap",
                 "RT-5/stalled")
-            .edit(
-                "swap/SwapJobHandler.java",
-                "context.records().requireUnchanged(record, defaultDeadline());",
-                ""),
-        Mutant.ofEngine(
-                "treats a deleted table as lost",
-                TEST + "dropsOldCopyOfDeletedTableWhenInstanceReturns",
-                "RT-5/deleted")
-            .edit(
-                "swap/SwapCleanup.java",
-                "if (registered.isPresent()) {",
-                "if (record.revision() > 0) {"),
-        Mutant.ofEngine(
-                "ignores the serving target when the source is lost",
-                TEST + "completesWhenSourceIsLostAfterCutover",
-                "RT-5/lost-source")
-            .edit("swap/SwapCleanup.java", "filter(this::serves)", "filter(copy -> false)"),
-        Mutant.ofEngine(
-                "treats a new target as a complete old copy",
-                TEST + "reloadsRecreatedTargetAfterCrash",
-                "RT-5/incomplete")
-            .edit(
-                "swap/TargetProvisioner.java",
-                "Role.COPY, INITIAL_GENERATION, source",
-                "Role.COPY, source.swap().generation(), source"),
+            .edit("swap/SwappedTable.java", "context.records().requireUnchanged(record);", ""),
         Mutant.ofEngine(
                 "exports the registered copy instead of the serving copy",
                 TEST + "exportReadsServingCopy",
                 "RT-5/export")
-            .edit(
-                "admin/impl/SnapshotAdmin.java",
-                "return swap == null || swap.serves();",
-                "return swap == null || swap.id() != null;")
-            .edit(
-                "admin/impl/SnapshotAdmin.java",
-                "placed.map(LocatedTable::instance).orElse(row.instance())",
-                "row.instance()"),
+            .edit("admin/impl/SnapshotAdmin.java", "swap == null || swap.serves()", "true")
+            .edit("admin/impl/SnapshotAdmin.java", "= servingInstance(row)", "= row.instance()"),
         Mutant.ofEngine(
-                "recovers from an incomplete copy",
+                "treats a new target as complete",
                 TEST + "rejectsRecoveryFromIncompleteCopy",
                 "RT-5/incomplete-recovered")
             .edit(
-                "swap/SwapRecovery.java",
-                "if (!swap.serves() && !TargetProvisioner",
-                "if (swap.serves() && !TargetProvisioner"),
+                "admin/impl/RecoveryAdmin.java",
+                "if (!copy.isComplete()) { throw",
+                "if (copy == null) { throw"),
         Mutant.ofEngine(
                 "promotes a restored incomplete copy",
-                TEST + "doesNotServeRestoredIncompleteCopy",
-                "RT-5/incomplete-served")
+                RECOVERY + "doesNotPromoteTargetRestoredAtCommitPoint",
+                "RT-5/fails-closed")
+            .edit("catalog/LocatedTable.java", "swap().generation() == cutover", "true")
+            .edit("catalog/LocatedTable.java", "generation() >= cutover", "true"),
+        Mutant.ofEngine(
+                "keeps routes forever",
+                RECOVERY + "idleServerDoesNotUseSourceRestoredAfterFinish",
+                "RT-5/split-brain")
             .edit(
-                "catalog/TableLocator.java",
-                "sourceSwap.generation() == targetSwap.generation()",
-                "sourceSwap.generation() >= targetSwap.generation()"),
+                "catalog/TableDirectory.java",
+                "new Route(toHandle(located), expiry)",
+                "new Route(toHandle(located), Deadline.after(Duration.ofDays(1)))")
+            .edit("catalog/TableDirectory.java", "new Route(route.handle(), expiry)", "route"),
+        Mutant.ofEngine(
+                "serves a copy below the registered generation",
+                RECOVERY + "failsClosedOnCopyFromBeforeRoundTrip",
+                "RT-5/fails-closed")
+            .edit("catalog/TableLocator.java", "copy.generation() >= generation", "true"),
+        Mutant.ofEngine(
+                "ignores the watermarks",
+                RECOVERY + "startsAgainIfTargetFallsBehindCheckpoint",
+                "RT-5/copies-equal")
+            .edit(
+                "swap/SwappedTable.java", "progress.watermark = next;", "progress.watermark = 1;"),
+        Mutant.ofEngine(
+                "discards writes without consent",
+                RECOVERY + "fallsBackToOldCopyOnlyWithConsent",
+                "RT-5/last-copy")
+            .edit(
+                "admin/impl/RecoveryAdmin.java",
+                "!discardWrites && !table.isLossless(copy)",
+                "copy == null"),
+        Mutant.ofEngine(
+                "resumes as if the target were empty",
+                RESUME + "removesIndexEntriesOfItemsChangedBeforeResume",
+                "RT-5/resumes")
+            .edit("swap/TableMover.java", "new BulkCopy(resumed)", "new BulkCopy(false)"),
+        Mutant.ofEngine(
+                "resumes the copy from the beginning",
+                RESUME + "resumesCopyFromCheckpoint",
+                "RT-5/resumes")
+            .edit(
+                "swap/SwappedTable.java",
+                "Target.OWNED : Target.UNFENCED",
+                "Target.OWNED : Target.UNUSABLE"),
+        Mutant.ofEngine(
+                "continues a Scan in another order",
+                ORDER + "rejectsScanThatSpansChangeOfOrder",
+                "RT-5/scan-order")
+            .edit("swap/Cutover.java", "table.sourceData().scansLike(table.targetData())", "true"),
         Mutant.ofEngine(
                 "does not record transaction affinity",
                 GROUP + "movesRelatedTablesOnlyTogether",

@@ -1,16 +1,24 @@
 package io.stillpoint.engine.recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Disagreement;
 import io.stillpoint.engine.admin.OrphanSummary;
+import io.stillpoint.engine.admin.Recovery;
 import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.engine.admin.impl.RecoveryAdmin;
 import io.stillpoint.engine.admin.impl.TableAdmin;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.NeedsRecoveryException;
+import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.error.ErrorType;
@@ -19,9 +27,11 @@ import io.stillpoint.engine.lifecycle.TableLifecycle;
 import io.stillpoint.engine.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableSwap;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -73,7 +83,7 @@ class RestoredDatabaseTest {
   /** The name is registered, but no instance has the table. */
   @Test
   @Tag("RT-1")
-  void deleteTableFreesDanglingName() {
+  void failsClosedUntilLostTableIsForgotten() {
     try (TestBackend home = TestBackend.inMemory();
         TestBackend lost = TestBackend.inMemory();
         TestBackend older = TestBackend.inMemory();
@@ -87,9 +97,16 @@ class RestoredDatabaseTest {
 
       ServiceException taken = assertThrows(ServiceException.class, () -> engine.create(CREATE));
       assertEquals(ErrorType.RESOURCE_IN_USE, taken.type(), "the database may yet be restored");
-      ServiceException notFound =
-          assertThrows(ServiceException.class, () -> engine.delete("FarAway"));
-      assertEquals(ErrorType.RESOURCE_NOT_FOUND, notFound.type());
+      assertThrows(NeedsRecoveryException.class, () -> engine.delete("FarAway"));
+      assertThrows(
+          AdminException.class,
+          () -> recovery(engine).forget(TestEngine.ACCOUNT, "FarAway", false, false));
+      recovery(engine).forget(TestEngine.ACCOUNT, "FarAway", true, true);
+      assertThrows(
+          NeedsRecoveryException.class,
+          () -> engine.describe("FarAway"),
+          "a dry run changes nothing");
+      recovery(engine).forget(TestEngine.ACCOUNT, "FarAway", true, false);
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
     }
@@ -106,22 +123,19 @@ class RestoredDatabaseTest {
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
       TableId table = engine.open("FarAway").id();
-      TableLocator locator = new TableLocator(engine.backends);
+      TableLocator locator = engine.tables.locator();
       LocatedTable copy = locator.describe("far", table, TestEngine.deadline()).orElseThrow();
       TableSwap swap = new TableSwap("forgotten", TableSwap.Role.MOVED, 1, "local");
-      assertEquals(swap, locator.alter(copy, swap, TestEngine.deadline()).swap());
+      assertEquals(
+          swap,
+          locator.alter(copy, copy.definition().withSwap(swap), TestEngine.deadline()).swap());
       engine.registry.remove(TestEngine.ACCOUNT, "FarAway", table, TestEngine.deadline());
       Tables tables =
           new TableAdmin(
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
       List<String> orphans = List.of("FarAway/" + table);
-      assertEquals(orphans, List.of(awaitOrphan(engine, tables).name()));
-      TestEngine.await(
-          "the orphan is reclaimed",
-          () -> {
-            engine.tables.invalidate(TestEngine.ACCOUNT, "FarAway");
-            return tables.reclaim("far", orphans).equals(orphans);
-          });
+      assertEquals(orphans, List.of(tables.orphans().get(0).name()));
+      assertEquals(orphans, tables.reclaim("far", orphans));
       TestEngine.await("its name is free", () -> tryCreate(engine));
     }
   }
@@ -152,23 +166,15 @@ class RestoredDatabaseTest {
 
       TableId table = engine.open("FarAway").id();
       engine.registry.remove(TestEngine.ACCOUNT, "FarAway", table, TestEngine.deadline());
-      assertEquals(
-          List.of(), tables.get().orphans(), "a table with a cached handle is not an orphan");
-      assertEquals(List.of(), tables.get().reclaim("far", List.of("FarAway/" + table)));
-      OrphanSummary orphan = awaitOrphan(engine, tables.get());
+
+      OrphanSummary orphan = tables.get().orphans().get(0);
       ServiceException taken = assertThrows(ServiceException.class, () -> engine.create(CREATE));
       assertEquals(ErrorType.RESOURCE_IN_USE, taken.type());
       assertEquals("far", orphan.instance());
       assertEquals("FarAway/" + table, orphan.name());
 
-      List<String> removed = new ArrayList<>();
-      TestEngine.await(
-          "the orphan is reclaimed",
-          () -> {
-            engine.tables.invalidate(TestEngine.ACCOUNT, "FarAway");
-            List<String> named = List.of(orphan.name(), "FarAway/" + TableId.random());
-            return removed.addAll(tables.get().reclaim("far", named));
-          });
+      List<String> removed =
+          tables.get().reclaim("far", List.of(orphan.name(), "FarAway/" + TableId.random()));
       assertEquals(List.of(orphan.name()), removed, "only the orphan is deleted");
       TestEngine.await("its name is free", () -> tryCreate(engine));
       engine.awaitStatus("FarAway", "ACTIVE");
@@ -182,7 +188,7 @@ class RestoredDatabaseTest {
 
   @Test
   @Tag("DROP-11")
-  void doesNotReclaimProtectedOrphan() {
+  void adoptsButDoesNotReclaimProtectedOrphan() {
     try (TestBackend home = TestBackend.inMemory();
         TestBackend far = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(home)) {
@@ -194,28 +200,21 @@ class RestoredDatabaseTest {
       Tables tables =
           new TableAdmin(
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
-      OrphanSummary orphan = awaitOrphan(engine, tables);
+      OrphanSummary orphan = tables.orphans().get(0);
       assertEquals("", orphan.name(), "no command is offered that would delete it");
       assertTrue(orphan.problem().startsWith("FarAway/" + table), orphan.problem());
       assertEquals(List.of(), tables.reclaim("far", List.of("FarAway/" + table)));
-      assertTrue(far.storage().describe(table, TestEngine.deadline()).isPresent());
+      Disagreement found = recovery(engine).disagreements().get(0);
+      assertEquals("", found.safeInstance(), "the table may have been deleted on purpose");
+      assertEquals(List.of("backend:recover FarAway --use far"), found.remedies());
+      recovery(engine).use(TestEngine.ACCOUNT, "FarAway", "far", false, false);
+      assertEquals(table, engine.open("FarAway").id());
+      assertEquals(List.of(), recovery(engine).disagreements());
     }
   }
 
-  /**
-   * Invalidates the cached handle, as a restart would, until the orphan is listed. Repeats because
-   * the table's activation may cache the handle again.
-   */
-  private static OrphanSummary awaitOrphan(TestEngine engine, Tables tables) {
-    AtomicReference<OrphanSummary> orphan = new AtomicReference<>();
-    TestEngine.await(
-        "the table is listed",
-        () -> {
-          engine.tables.invalidate(TestEngine.ACCOUNT, "FarAway");
-          tables.orphans().forEach(orphan::set);
-          return orphan.get() != null;
-        });
-    return orphan.get();
+  private static Recovery recovery(TestEngine engine) {
+    return new RecoveryAdmin(engine.backends, engine.registry, engine.tables);
   }
 
   /** Returns false while the old table is still being dropped. */
@@ -226,6 +225,32 @@ class RestoredDatabaseTest {
     } catch (ServiceException e) {
       assertEquals(ErrorType.RESOURCE_IN_USE, e.type());
       return false;
+    }
+  }
+
+  /** A route with no lifetime must be confirmed on every use. */
+  @Test
+  @Tag("RT-1")
+  void servesExpiredRouteOnlyIfRegistryConfirmsItOrIsUnavailable() {
+    try (TestBackend home = TestBackend.inMemory();
+        TestBackend far = TestBackend.inMemory();
+        TestEngine engine = TestEngine.on(home)) {
+      engine.addAndAwait("far", far);
+      engine.create(CREATE);
+      engine.awaitStatus("FarAway", "ACTIVE");
+      AtomicReference<String> homeName = new AtomicReference<>("local");
+      TableDirectory routes =
+          TableDirectory.of(
+              engine.backends, NameRegistry.on(engine.backends, homeName::get), Duration.ZERO);
+      Supplier<TableHandle> open =
+          () -> routes.open(TestEngine.ACCOUNT, "FarAway", TestEngine.deadline());
+      TableHandle handle = open.get();
+      assertNull(routes.cached(TestEngine.ACCOUNT, "FarAway"));
+      engine.registry.remove(TestEngine.ACCOUNT, "FarAway", handle.id(), TestEngine.deadline());
+      homeName.set("unavailable");
+      assertEquals(handle, open.get());
+      homeName.set("local");
+      assertThrows(ServiceException.class, open::get);
     }
   }
 }

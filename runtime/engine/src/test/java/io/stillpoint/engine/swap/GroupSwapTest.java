@@ -1,31 +1,34 @@
 package io.stillpoint.engine.swap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.catalog.SwapPhase;
+import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.SwapRecord.Member;
+import io.stillpoint.engine.catalog.SwapRecord.State;
+import io.stillpoint.engine.catalog.SwapRecords;
 import io.stillpoint.engine.dispatch.Client;
+import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.testing.TestBackend;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -115,8 +118,11 @@ class GroupSwapTest {
     assertTrue(between.contains("temporarily on different instances during a swap"), between);
     server.client.ok("TransactWriteItems", write(1, "2"));
     awaitTogether("right");
-    assertThrows(AdminException.class, () -> server.swaps.back(SwapServer.ACCOUNT, List.of(LAST)));
-    server.swaps.back(SwapServer.ACCOUNT, BOTH);
+    assertEquals(1, server.context.records().listAll().size(), "a group has one record");
+    assertEquals(
+        2,
+        server.swaps.back(SwapServer.ACCOUNT, List.of(LAST)).size(),
+        "a command applies to the group");
     awaitTogether("left");
     server.client.ok("TransactWriteItems", write(1, "3"));
   }
@@ -124,208 +130,105 @@ class GroupSwapTest {
   /** Returns the error of a transaction sent when only the first table has cut over. */
   private String transactBetweenCutovers() {
     CompletableFuture<String> response = new CompletableFuture<>();
-    blockLastTable(
-        response,
-        () -> response.complete(server.client.fails("TransactWriteItems", write(1, "1"))),
-        SwapStep.SERVING);
+    runOnceAt(
+        FIRST,
+        SwapStep.SERVING,
+        () -> response.complete(server.client.fails("TransactWriteItems", write(1, "1"))));
     swap(BOTH);
     awaitTogether("right");
     onStep = (table, step) -> {};
     return response.join();
   }
 
-  /**
-   * Blocks the last table just before cutover until {@code done} completes, and runs {@code then}
-   * when the first table reaches the given step.
-   */
-  private void blockLastTable(CompletableFuture<?> done, Runnable then, SwapStep at) {
-    AtomicInteger catchUps = new AtomicInteger();
+  private void runOnceAt(String name, SwapStep at, Runnable action) {
+    AtomicBoolean done = new AtomicBoolean();
     onStep =
         (table, step) -> {
-          if (table.equals(FIRST) && step == at) {
-            then.run();
-          } else if (table.equals(LAST) && step == SwapStep.VERIFIED && catchUps.get() == 0) {
-            // Become ready last, so that this table's announcement releases the first table.
-            awaitFirstWaits();
-            catchUps.set(1);
-          } else if (table.equals(LAST)
-              && step == SwapStep.CAUGHT_UP
-              && catchUps.get() > 0
-              && catchUps.getAndIncrement() > 1) {
-            // The previous step announced readiness.
-            done.join();
+          if (table.equals(name) && step == at && done.compareAndSet(false, true)) {
+            action.run();
           }
         };
   }
 
   @Test
-  void delaysCutoverUntilRelatedTablesAreReady() throws Exception {
-    CountDownLatch verified = new CountDownLatch(1);
-    CountDownLatch waited = new CountDownLatch(1);
-    AtomicBoolean pausedAlone = new AtomicBoolean();
-    onStep =
-        (table, step) -> {
-          if (table.equals(LAST) && step == SwapStep.CREATED) {
-            awaitLatch(waited);
-          } else if (table.equals(FIRST) && step == SwapStep.VERIFIED) {
-            verified.countDown();
-          } else if (table.equals(FIRST) && step == SwapStep.PAUSED && waited.getCount() > 0) {
-            pausedAlone.set(true);
-          }
-        };
+  void delaysCutoverUntilRelatedTablesAreReady() {
+    List<SwapStep> steps = new CopyOnWriteArrayList<>();
+    onStep = (table, step) -> steps.add(step);
     swap(BOTH);
-    awaitLatch(verified);
-    SwapServer.await(
-        "the status reports the wait",
-        () ->
-            pausedAlone.get()
-                || server.status(FIRST).problem().contains("until 'Orders' is ready"));
-    assertFalse(
-        pausedAlone.get(),
-        "[RT-5/cutover-barrier] cutover started before the related table was ready");
-    try (SwapServer second = new SwapServer(instances, (table, step) -> {})) {
-      SwapServer.await(
-          "[RT-5/waits] another server reports the wait too",
-          () -> second.status(FIRST).problem().contains("until 'Orders' is ready"));
-    }
-    server.client.ok("TransactWriteItems", write(1, "1"));
-    waited.countDown();
     awaitTogether("right");
+    assertTrue(
+        steps.lastIndexOf(SwapStep.VERIFIED) < steps.indexOf(SwapStep.PAUSED),
+        "[RT-5/cutover-barrier] " + steps);
   }
 
-  /** Jobs blocked at the cutover barrier must not keep the remaining jobs from running. */
   @Test
-  void movesGroupLargerThanJobLimit() {
-    List<String> many = IntStream.rangeClosed(1, 9).mapToObj(i -> "Order" + i).toList();
-    many.forEach(server::create);
-    server.client.ok(
-        "TransactWriteItems",
-        many.stream()
-            .map(table -> "{'Put':" + SwapServer.putRequest(table, 1, "0") + "}")
-            .collect(Collectors.joining(",", "{'TransactItems':[", "]}")));
-    swap(many);
-    awaitTogether(many, "right");
-  }
-
-  private void awaitFirstWaits() {
-    SwapServer.await(
-        "the first waits for the last",
-        () -> server.status(FIRST).problem().contains("until 'Orders' is ready"));
-  }
-
-  /** After a crash or a database failure, a table that was ready must be verified again. */
-  @Test
-  void waitsForRelatedTableToBeReverified() {
-    CountDownLatch last = new CountDownLatch(1);
-    CountDownLatch first = new CountDownLatch(1);
-    AtomicBoolean fails = new AtomicBoolean();
-    AtomicBoolean pausedAlone = new AtomicBoolean();
-    onStep =
-        (table, step) -> {
-          if (table.equals(LAST) && step == SwapStep.CREATED) {
-            awaitLatch(last);
-          } else if (table.equals(LAST) && step == SwapStep.PAUSED && first.getCount() > 0) {
-            pausedAlone.set(true);
-          } else if (table.equals(FIRST) && step == SwapStep.CAUGHT_UP && fails.get()) {
-            last.countDown();
-            throw new TransientException("injected by the test");
-          } else if (table.equals(FIRST) && step == SwapStep.CREATED && fails.get()) {
-            awaitLatch(first);
-            fails.set(false);
-          }
-        };
+  void waitsIfAnotherTableBecomesRelated() {
+    server.create("Other");
+    runOnceAt(
+        FIRST,
+        SwapStep.LOADED,
+        () -> server.client.ok("TransactWriteItems", write(1, "1").replace(LAST, "Other")));
     swap(BOTH);
-    awaitFirstWaits();
-    fails.set(true);
-    SwapServer.await(
-        "the last waits for the first",
-        () ->
-            pausedAlone.get()
-                || server.status(LAST).problem().contains("until 'Customers' is ready"));
-    assertFalse(
-        pausedAlone.get(),
-        "[RT-5/cutover-barrier] cutover started before the related table was ready");
-    first.countDown();
-    awaitTogether("right");
+    server.awaitProblem(LAST, "together with 'Other'");
+    server.swaps.abort(SwapServer.ACCOUNT, BOTH);
+    awaitTogether("left");
   }
 
-  /** A stalled server is indistinguishable from a crashed one until its lease expires. */
+  /** Two servers can accept overlapping swaps at once. Only the first to start capture proceeds. */
   @Test
-  void waitsForRelatedTableWithStalledJob() {
-    CountDownLatch last = new CountDownLatch(1);
-    CountDownLatch first = new CountDownLatch(1);
-    AtomicBoolean stalled = new AtomicBoolean();
-    AtomicBoolean pausedAlone = new AtomicBoolean();
-    onStep =
-        (table, step) -> {
-          if (table.equals(LAST) && step == SwapStep.CREATED) {
-            awaitLatch(last);
-          } else if (table.equals(LAST) && step == SwapStep.PAUSED && first.getCount() > 0) {
-            pausedAlone.set(true);
-          } else if (table.equals(FIRST) && step == SwapStep.CAUGHT_UP && stalled.get()) {
-            last.countDown();
-            awaitLatch(first);
-          }
-        };
+  void abortsSwapThatOverlapsAnother() {
+    runOnceAt(
+        LAST,
+        SwapStep.LOADED,
+        () -> {
+          SwapRecords records = server.context.records();
+          Member member =
+              records
+                  .listAll()
+                  .get(0)
+                  .member(LAST)
+                  .orElseThrow()
+                  .with(SwapPhase.PENDING, Bytes.EMPTY);
+          Instant now = Instant.now();
+          String key =
+              records
+                  .create(
+                      new SwapRecord(
+                          "late",
+                          SwapServer.ACCOUNT,
+                          List.of(member),
+                          State.MOVING,
+                          0,
+                          now,
+                          now,
+                          "",
+                          "",
+                          0))
+                  .key();
+          SwapJobHandler late = new SwapJobHandler(server.context, key, () -> {});
+          SwapServer.await(
+              "the late swap has ended", () -> late.step() instanceof JobHandler.Step.Done);
+        });
     swap(BOTH);
-    awaitFirstWaits();
-    stalled.set(true);
-    SwapServer.await(
-        "the last waits for the first",
-        () ->
-            pausedAlone.get()
-                || server.status(LAST).problem().contains("until 'Customers' is ready"));
-    assertFalse(
-        pausedAlone.get(),
-        "[RT-5/cutover-barrier] cutover started before the related table was ready");
-    first.countDown();
     awaitTogether("right");
+    String problem =
+        server.context.records().find(SwapServer.ACCOUNT + "/" + LAST).orElseThrow().problem();
+    assertTrue(problem.contains("another swap"), problem);
   }
 
   @Test
   void recreatesTargetLostAtCutoverBarrier() {
-    CountDownLatch last = new CountDownLatch(1);
-    onStep =
-        (table, step) -> {
-          if (table.equals(LAST) && step == SwapStep.CREATED) {
-            awaitLatch(last);
-          }
-        };
+    runOnceAt(LAST, SwapStep.VERIFIED, () -> server.loseTable("right", FIRST));
     swap(BOTH);
-    awaitFirstWaits();
-    server.loseTable("right", FIRST);
-    last.countDown();
     awaitTogether("right");
     assertTrue(server.get(FIRST, 1).contains("'v':{'S':'0'}"), "[RT-5/lost-copy]");
-  }
-
-  private static void awaitLatch(CountDownLatch latch) {
-    try {
-      assertTrue(latch.await(30, TimeUnit.SECONDS), "the latch was not released within 30 s");
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
   }
 
   /** The abort arrives after the first table's cutover and before the second's. */
   @Test
   void keepsTablesTogetherOnAbortBetweenCutovers() {
-    CompletableFuture<Void> aborted = new CompletableFuture<>();
-    blockLastTable(
-        aborted,
-        () -> {
-          if (!aborted.isDone()) {
-            assertThrows(
-                AdminException.class,
-                () -> server.swaps.abort(SwapServer.ACCOUNT, List.of(LAST)),
-                "[RT-5/colocated] aborting only one table is rejected");
-            server.swaps.abort(SwapServer.ACCOUNT, BOTH);
-            aborted.complete(null);
-          }
-        },
-        SwapStep.MOVED);
+    runOnceAt(FIRST, SwapStep.MOVED, () -> server.swaps.abort(SwapServer.ACCOUNT, List.of(LAST)));
     swap(BOTH);
-    aborted.join();
     SwapServer.await(
         "both swaps are settled",
         () -> BOTH.stream().allMatch(table -> server.status(table).isSettled()));

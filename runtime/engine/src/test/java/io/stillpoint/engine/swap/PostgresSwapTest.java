@@ -1,16 +1,22 @@
 package io.stillpoint.engine.swap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.dispatch.Client;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
@@ -204,11 +210,63 @@ class PostgresSwapTest {
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "shared", false);
     server.awaitState("Music", "CUT_OVER");
     server.writeAll("Music", 300);
+    assertTrue(server.status("Music").changedKeys().orElseThrow() >= 5);
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
     SwapServer.await("the table is back", () -> server.status("Music").cutovers() == 2);
     assertEquals("left", server.servedBy("Music"));
     server.assertCopiesEqual("Music", "left", "shared");
     server.assertWritten("Music", 300);
     written.forEach(firstKey -> server.assertWritten("Music", firstKey));
+  }
+
+  @Test
+  void abortFreesNameOfPartiallyCreatedTarget() {
+    server.create("Music");
+    instances.get("separate").storage().create(copyOf("Music", 5), defaultDeadline());
+    TestServer.execute(databases.get(2), "UPDATE stillpoint.tables SET state = 'CREATING'");
+    server.close();
+    server =
+        new SwapServer(
+            instances,
+            (table, step) -> {
+              if (step == SwapStep.CAPTURING) {
+                server.swaps.abort(SwapServer.ACCOUNT, List.of(table));
+              }
+            });
+    server.swap("Music", "separate");
+    server.awaitState("Music", "ENDED");
+    NewTable sameName =
+        new NewTable(TableId.random(), SwapServer.ACCOUNT, "Music", Set.of(), Bytes.EMPTY);
+    assertEquals(
+        sameName.id(),
+        instances.get("separate").storage().create(sameName, defaultDeadline()).id());
+  }
+
+  @Test
+  void recoversAfterDatabaseIsRecreatedUnderRunningServer() {
+    server.createWithItems("Music");
+    server.swap("Music", "shared");
+    server.awaitState("Music", "CUT_OVER");
+    TestServer.dropDatabase(databases.get(0));
+    TestServer.execute("postgres", "CREATE DATABASE " + databases.get(0));
+    assertThrows(
+        AdminException.class, () -> server.swaps.back(SwapServer.ACCOUNT, List.of("Music")));
+    SwapServer.await(
+        "the instance has reconnected",
+        () -> {
+          Client.Reply reply = server.client.send("Scan", "{'TableName':'Music'}");
+          assertEquals(503, reply.status(), reply::text);
+          assertFalse(reply.message().contains("recovery_epoch"), reply::text);
+          return reply.message().contains("needs recovery");
+        });
+    assertNotEquals(
+        "another",
+        instances.get("shared").storage().join("another", defaultDeadline()),
+        "the new database has joined the cluster");
+    server.recovery.use(SwapServer.ACCOUNT, "Music", "left", true, false);
+    server.finish("Music");
+    server.swap("Music", "shared");
+    server.awaitState("Music", "CUT_OVER");
+    server.assertCopiesEqual("Music", "shared", "left");
   }
 }

@@ -1,17 +1,15 @@
 package io.stillpoint.engine.swap;
 
+import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.SwapRecord;
-import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.testing.TestBackend;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -37,13 +35,13 @@ class StalledServerTest {
           "local", TestBackend.inMemory(),
           "left", TestBackend.inMemory().decorate(this::stalling),
           "right", TestBackend.inMemory().decorate(this::stalling));
-  private final AtomicReference<StaleState> staleState = new AtomicReference<>();
+
+  /** The state that a server read just before registering the cutover to 'right'. */
+  private final AtomicReference<SwappedTable> staleState = new AtomicReference<>();
+
   private final AtomicReference<Breakpoint> breakpoint = new AtomicReference<>();
   private final AtomicReference<Stall> stall = new AtomicReference<>();
   private final SwapServer server = new SwapServer(instances, this::onStep);
-
-  /** The state that a server read just before registering the cutover to 'right'. */
-  private record StaleState(SwapRecord row, LocatedTable left) {}
 
   /** Blocks the active job owner after a step. */
   private record Breakpoint(SwapStep at, CountDownLatch reached, CountDownLatch proceed) {
@@ -96,8 +94,7 @@ class StalledServerTest {
   /** Runs one step of Music's swap, stalling before its first call to the named storage method. */
   private void runStalledStep(String before, Runnable meanwhile) {
     SwapRecord row = row("Music");
-    SwapJobHandler handler =
-        new SwapJobHandler(server.context, SwapJobPayload.of(row), row.cutovers(), Bytes.EMPTY);
+    SwapJobHandler handler = new SwapJobHandler(server.context, row.key(), () -> {});
     stall.set(new Stall(Thread.currentThread(), before, meanwhile));
     handler.step();
     handler.close();
@@ -105,11 +102,7 @@ class StalledServerTest {
   }
 
   private SwapRecord row(String table) {
-    return server
-        .context
-        .records()
-        .find(SwapServer.ACCOUNT, table, SwapContext.defaultDeadline())
-        .orElseThrow();
+    return server.context.records().find(SwapServer.ACCOUNT + "/" + table).orElseThrow();
   }
 
   private void onStep(String table, SwapStep step) {
@@ -120,15 +113,8 @@ class StalledServerTest {
     }
     if (step == SwapStep.SERVING && staleState.get() == null) {
       SwapRecord row = row(table);
-      staleState.set(new StaleState(row, copyOn("left", row)));
+      staleState.set(new SwappedTable(server.context, row, row.currentMember()));
     }
-  }
-
-  private LocatedTable copyOn(String instance, SwapRecord row) {
-    return server
-        .locator
-        .describe(instance, row.table(), SwapContext.defaultDeadline())
-        .orElseThrow();
   }
 
   @AfterEach
@@ -176,7 +162,7 @@ class StalledServerTest {
     moveThereAndBack();
     assertThrows(
         StaleRevisionException.class,
-        () -> new TargetProvisioner(server.context).delete(staleState.get().left()),
+        () -> server.context.locator().delete(staleState.get().source, defaultDeadline()),
         "[RT-5/stalled] the old copy serves again");
     assertServedAsBefore();
   }
@@ -184,17 +170,15 @@ class StalledServerTest {
   @Test
   void doesNotRegisterOutdatedCutover() {
     moveThereAndBack();
-    SwapRecord row = staleState.get().row();
+
     assertThrows(
         StaleRevisionException.class,
-        () -> new CutoverFinalizer(server.context, row).complete(staleState.get().left()),
+        () -> Cutover.register(staleState.get()),
         "[RT-5/stalled] the table has moved back");
-    TableRegistration registered =
-        server
-            .context
-            .registry()
-            .get(row.account(), row.name(), row.table(), SwapContext.defaultDeadline());
-    assertEquals("left", registered.instance(), "[RT-5/stalled] the registry");
+    assertEquals(
+        "left",
+        server.tables.instanceOf(SwapServer.ACCOUNT, "Music"),
+        "[RT-5/stalled] the registry");
     assertServedAsBefore();
   }
 
@@ -208,7 +192,7 @@ class StalledServerTest {
           owner.proceed().countDown();
           server.awaitState("Music", "ENDED");
         });
-    assertNull(copyOn("left", row("Music")).swap(), "[RT-5/stalled] the table is in no swap");
+    assertNull(server.copyOn("left", "Music").swap(), "[RT-5/stalled] the table is in no swap");
     server.client.ok("DeleteTable", "{'TableName':'Music'}");
   }
 

@@ -14,16 +14,16 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
+import io.stillpoint.engine.admin.Recovery;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.engine.admin.impl.RecoveryAdmin;
 import io.stillpoint.engine.admin.impl.SwapAdmin;
 import io.stillpoint.engine.admin.impl.TableAdmin;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.dispatch.Client;
 import io.stillpoint.engine.dispatch.EngineService;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
@@ -49,19 +49,20 @@ import java.util.stream.IntStream;
 final class SwapServer implements AutoCloseable {
   static final String ACCOUNT = Caller.DEFAULT_ACCOUNT;
   static final Duration TIMEOUT = Duration.ofSeconds(60);
+  static final Duration ROUTE_AGE = Duration.ofMillis(400);
   static final int INDEX = Spaces.FIRST_INDEX;
-  private static final int ITEMS = 400;
+  static final int ITEMS = 400;
   private static final int BATCH = 25;
 
   final BackendDirectory backends = new BackendDirectory();
   final SwapAdmin swaps;
   final Client client;
-  final TableLocator locator = new TableLocator(backends);
+  final Recovery recovery;
   final Tables tables;
 
   final SwapContext context;
 
-  private final ControlPlane control;
+  final ControlPlane control;
   private final EngineService engine;
   private final Map<String, TestBackend> instances;
 
@@ -79,7 +80,7 @@ final class SwapServer implements AutoCloseable {
       Map<String, TestBackend> instances, BiConsumer<String, SwapStep> onStep, Duration lease) {
     this.instances = instances;
     NameRegistry registry = NameRegistry.on(backends, () -> "local");
-    TableDirectory directory = new TableDirectory(backends, registry);
+    TableDirectory directory = TableDirectory.of(backends, registry, ROUTE_AGE);
     control = new ControlPlane(backends, registry, directory);
     SettingsSource settings =
         new SettingsSource(
@@ -96,7 +97,7 @@ final class SwapServer implements AutoCloseable {
             new AccountOperations(operations, settings),
             settings);
     client = new Client(engine);
-    SnapshotDirectory snapshots = new SnapshotDirectory(backends);
+    recovery = new RecoveryAdmin(backends, registry, directory);
     instances.forEach(
         (name, backend) -> {
           backends.services().addStorage(backend.storage(), properties(name));
@@ -104,9 +105,8 @@ final class SwapServer implements AutoCloseable {
             // Only the home instance needs a coordination store.
             backends.services().addCoordination(backend.coordination(), properties(name));
           }
-          snapshots.addSnapshots(backend.snapshots(), properties(name));
         });
-    context = SwapContext.of(backends, registry, directory, snapshots, onStep);
+    context = new SwapContext(backends, registry, directory, onStep);
     swaps = SwapAdmin.of(context, settings, lease);
     await(
         "every instance serves",
@@ -120,7 +120,7 @@ final class SwapServer implements AutoCloseable {
     properties.put(BackendProperties.CONTRACT, BackendProperties.CONTRACT_VERSION);
     properties.put(BackendProperties.CONCURRENCY, 64);
     properties.put(BackendProperties.CONTROL_PLANE_DELAY, 1L);
-    properties.put(BackendProperties.SCAN_ORDER, "KEY");
+    properties.put(BackendProperties.SCAN_ORDER, instance.startsWith("token") ? "TOKEN" : "KEY");
     properties.put(BackendProperties.DURABLE, !instance.startsWith("volatile"));
     if (!instance.equals("local") && !instance.startsWith("own")) {
       // The home instance is not marked as shared, so table intents have no takeover delay.
@@ -288,6 +288,39 @@ final class SwapServer implements AutoCloseable {
         () -> "the swap of " + table + " is " + state + "; it is " + status(table),
         () -> status(table).state().equals(state));
     return status(table);
+  }
+
+  void awaitProblem(String table, String text) {
+    await(
+        () -> "the swap reports '" + text + "': " + status(table),
+        () -> status(table).problem().contains(text));
+  }
+
+  /** Starts moving one table. */
+  void swap(String table, String target) {
+    swaps.begin(ACCOUNT, List.of(table), target, true);
+  }
+
+  /** Waits until a table's swap has cut over or ended. */
+  SwapSummary awaitSettled(String table) {
+    await(() -> "the swap has settled: " + status(table), () -> status(table).isSettled());
+    return status(table);
+  }
+
+  void finish(String table) {
+    swaps.finish(ACCOUNT, List.of(table));
+    awaitState(table, "ENDED");
+  }
+
+  LocatedTable copyOn(String instance, String table) {
+    return LocatedTable.of(instance, stored(instance, table));
+  }
+
+  /** Changes one service property of an instance. */
+  void setProperty(String instance, String key, Object value) {
+    Map<String, Object> properties = properties(instance);
+    properties.put(key, value);
+    backends.services().updateStorage(instances.get(instance).storage(), properties);
   }
 
   /** Returns the instance that serves the table, asserting that there is exactly one. */

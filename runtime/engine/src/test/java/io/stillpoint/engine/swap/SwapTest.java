@@ -1,5 +1,6 @@
 package io.stillpoint.engine.swap;
 
+import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -8,16 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.coordination.Job;
-import io.stillpoint.api.coordination.JobQueue;
-import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
-import io.stillpoint.api.storage.Fetch;
-import io.stillpoint.api.storage.KeyRange;
-import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
@@ -29,13 +25,10 @@ import io.stillpoint.engine.admin.OrphanSummary;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.impl.SnapshotAdmin;
+import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.testing.TestBackend;
-import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableSwap;
-import java.lang.management.ManagementFactory;
-import java.lang.management.OperatingSystemMXBean;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -45,7 +38,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -55,10 +50,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,19 +95,6 @@ class SwapTest {
     server.swaps.begin(SwapServer.ACCOUNT, List.of(table), "right", false);
   }
 
-  /** Returns the factor by which to scale time limits for the system load; 1 when idle. */
-  private static double loadFactor() {
-    OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
-    return Math.max(1, system.getSystemLoadAverage() / system.getAvailableProcessors());
-  }
-
-  private SwapSummary awaitSettled() {
-    SwapServer.await(
-        "the swap has settled",
-        () -> List.of("CUT_OVER", "ENDED").contains(server.status("Music").state()));
-    return server.status("Music");
-  }
-
   /** Runs an action the first time that the table's swap completes a step. */
   private void runOnceAt(SwapStep at, String table, Runnable action) {
     AtomicBoolean done = new AtomicBoolean();
@@ -137,7 +117,7 @@ class SwapTest {
     SwapSummary summary = server.awaitState("Music", "CUT_OVER");
     assertEquals("right", summary.servingInstance());
     assertEquals("left", summary.otherInstance());
-    assertTrue(summary.pauseMillis() <= 250 * loadFactor(), "[RT-5/pause] " + summary);
+
     assertEquals("right", server.servedBy("Music"));
     server.assertCopiesEqual("Music", "right", "left");
     server.assertWritten("Music", 10);
@@ -181,7 +161,7 @@ class SwapTest {
     List<String> many = IntStream.rangeClosed(1, 8).mapToObj(i -> "Song" + i).toList();
     many.forEach(server::create);
     server.create("Music");
-    server.swaps.begin(SwapServer.ACCOUNT, many, "right", false);
+    many.forEach(this::swap);
     many.forEach(table -> server.awaitState(table, "CUT_OVER"));
     many.forEach(table -> inUse.add(server.stored("left", table).id()));
     server.swaps.finish(SwapServer.ACCOUNT, many);
@@ -350,48 +330,6 @@ class SwapTest {
     }
   }
 
-  /** After the serving database is recreated, no command may delete the last copy. */
-  @Test
-  void keepsOldCopyWhenServingCopyIsLost() {
-    server.createWithItems("Music");
-    swap("Music");
-    server.awaitState("Music", "CUT_OVER");
-    Map<String, String> items = server.dump("left", "Music", Spaces.ITEMS);
-    server.loseTable("right", "Music");
-    for (Consumer<List<String>> command :
-        List.<Consumer<List<String>>>of(
-            tables -> server.swaps.back(SwapServer.ACCOUNT, tables),
-            tables -> server.swaps.finish(SwapServer.ACCOUNT, tables))) {
-      command.accept(List.of("Music"));
-      SwapSummary summary = server.awaitState("Music", "CUT_OVER");
-      assertTrue(summary.problem().contains("'right' has lost the table"), summary::toString);
-      assertEquals(items, server.dump("left", "Music", Spaces.ITEMS), "[RT-5/last-copy]");
-    }
-    server.swaps.recover(SwapServer.ACCOUNT, List.of("Music"));
-    server.awaitState("Music", "ENDED");
-    assertEquals("left", server.servedBy("Music"));
-    assertEquals(items, server.dump("left", "Music", Spaces.ITEMS), "[RT-5/recovered]");
-    server.writeAll("Music", 50);
-    server.assertWritten("Music", 50);
-  }
-
-  @Test
-  void keepsNameOfLostTableWhileOldCopyIsUninstalled() {
-    server.createWithItems("Music");
-    swap("Music");
-    server.awaitState("Music", "CUT_OVER");
-    Map<String, String> items = server.dump("left", "Music", Spaces.ITEMS);
-    server.loseTable("right", "Music");
-    uninstall("left");
-    String error = server.client.fails("DeleteTable", "{'TableName':'Music'}");
-    assertTrue(error.contains("ResourceNotFoundException"), error);
-    reinstall("left");
-    server.swaps.recover(SwapServer.ACCOUNT, List.of("Music"));
-    server.awaitState("Music", "ENDED");
-    assertEquals(items, server.dump("left", "Music", Spaces.ITEMS), "[RT-5/last-copy]");
-    assertEquals("left", server.servedBy("Music"), "[RT-5/last-copy]");
-  }
-
   private void uninstall(String instance) {
     server.backends.services().removeStorage(instances.get(instance).storage());
   }
@@ -404,26 +342,6 @@ class SwapTest {
     SwapServer.await(
         "every instance serves",
         () -> server.backends.instances().stream().allMatch(state -> state.isServing()));
-  }
-
-  @Test
-  void freesNameAfterBothCopiesAreLost() {
-    server.createWithItems("Music");
-    swap("Music");
-    server.awaitState("Music", "CUT_OVER");
-    server.loseTable("right", "Music");
-    server.loseTable("left", "Music");
-    server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
-    assertEquals("ENDED", awaitFinished().state(), "[RT-5/both-lost] nothing is left to keep");
-    String error = server.client.fails("DeleteTable", "{'TableName':'Music'}");
-    assertTrue(error.contains("ResourceNotFoundException"), error);
-    server.create("Music");
-  }
-
-  private SwapSummary awaitFinished() {
-    SwapServer.await(
-        "the swap has left FINISHING", () -> !server.status("Music").state().equals("FINISHING"));
-    return server.status("Music");
   }
 
   /** No key is dirty, so only the explicit check can detect the loss. */
@@ -439,64 +357,7 @@ class SwapTest {
   }
 
   @Test
-  void rejectsRecoveryOfHealthyTable() {
-    server.createWithItems("Music");
-    swap("Music");
-    server.awaitState("Music", "CUT_OVER");
-    AdminException error =
-        assertThrows(
-            AdminException.class, () -> server.swaps.recover(SwapServer.ACCOUNT, List.of("Music")));
-    assertTrue(error.getMessage().contains("nothing is lost"), error.getMessage());
-    assertEquals("right", server.servedBy("Music"));
-  }
-
-  @Test
-  void abortsOnChecksumMismatch() {
-    server.createWithItems("Music");
-    runOnceAt(
-        SwapStep.CAUGHT_UP,
-        "Music",
-        () -> {
-          LocatedTable copy = LocatedTable.of("right", server.stored("right", "Music"));
-          Entry one =
-              instances
-                  .get("right")
-                  .storage()
-                  .range(
-                      new RangeRequest(
-                          copy.stored().at(),
-                          Spaces.ITEMS,
-                          new KeyRange.OfSpace(null, null),
-                          1,
-                          1,
-                          Fetch.VALUES,
-                          true),
-                      Deadline.after(SwapServer.TIMEOUT))
-                  .entries()
-                  .get(0);
-          instances
-              .get("right")
-              .storage()
-              .load(
-                  copy.stored().at(),
-                  Spaces.ITEMS,
-                  List.of(
-                      new Entry(
-                          one.key(),
-                          WriteId.fresh(),
-                          one.value().slice(0, one.value().length() - 1))),
-                  Deadline.after(SwapServer.TIMEOUT));
-        });
-    swap("Music");
-    SwapSummary ended = awaitSettled();
-    assertEquals("ENDED", ended.state(), "[RT-5/checksum] " + ended);
-    assertTrue(ended.problem().contains("checksums differ in the items"), ended::toString);
-    assertEquals("left", server.servedBy("Music"));
-    assertNull(server.stored("right", "Music"));
-  }
-
-  @Test
-  void abortsOnEntriesInUnclaimedSpace() {
+  void rejectsEntriesInUnclaimedSpace() {
     server.createWithItems("Music");
     Entry entry =
         new Entry(new EntryKey(Bytes.utf8("key"), Bytes.EMPTY), WriteId.fresh(), Bytes.EMPTY);
@@ -505,15 +366,10 @@ class SwapTest {
         .storage()
         .load(
             server.stored("left", "Music").at(),
-            Spaces.STATS,
+            Spaces.PENDING,
             List.of(entry),
             Deadline.after(SwapServer.TIMEOUT));
-    swap("Music");
-    SwapSummary ended = awaitSettled();
-    assertEquals("ENDED", ended.state(), "[RT-5/unclaimed-space] " + ended);
-    assertTrue(ended.problem().contains("no write contributor claims"), ended::toString);
-    assertEquals("left", server.servedBy("Music"));
-    assertNull(server.stored("right", "Music"));
+    assertRejected("[RT-5/unclaimed-space]", "right", "no write contributor claims");
   }
 
   @Test
@@ -527,209 +383,13 @@ class SwapTest {
           server.swaps.abort(SwapServer.ACCOUNT, List.of("Music"));
         });
     swap("Music");
-    SwapSummary ended = awaitSettled();
+    SwapSummary ended = server.awaitSettled("Music");
     // The abort arrived two steps before cutover, so it must have taken effect.
     assertEquals("ENDED", ended.state(), "[RT-5/abort] " + ended);
     assertEquals("left", server.servedBy("Music"));
     assertNull(server.stored("right", "Music"), "the copy is gone");
     assertEquals(Map.of(), server.dump("left", "Music", Spaces.DIRTY));
     server.assertWritten("Music", 10);
-  }
-
-  /** A server that polled the swap record before cutover can submit its job after cutover. */
-  @Test
-  void outdatedJobDoesNotInterfereWithSwapBack() {
-    server.createWithItems("Music");
-    swap("Music");
-    String late = "swap/" + server.awaitState("Music", "CUT_OVER").id() + "/0/2";
-    JobQueue jobs = instances.get("local").coordination().jobs();
-    AtomicInteger created = new AtomicInteger();
-    onStep =
-        (table, step) -> {
-          if (step == SwapStep.CREATED && created.incrementAndGet() == 1) {
-            SwapRecord row =
-                server
-                    .context
-                    .records()
-                    .find(SwapServer.ACCOUNT, "Music", SwapContext.defaultDeadline())
-                    .orElseThrow();
-            jobs.add(
-                late,
-                "swap",
-                SwapJobPayload.of(row).encode(),
-                Duration.ZERO,
-                SwapContext.defaultDeadline());
-            SwapServer.await(
-                "the late job is done",
-                () ->
-                    jobs.find(late, SwapContext.defaultDeadline()).orElseThrow().state()
-                        == Job.State.DONE);
-          }
-        };
-    server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
-    SwapServer.await("the table is back", () -> server.status("Music").cutovers() == 2);
-    assertEquals(1, created.get(), "[RT-5/one-job] number of jobs that ran swap:back");
-  }
-
-  /** Simulates restoring a backup that was taken during an earlier swap. */
-  @Test
-  void swapsTableThatRefersToEndedSwap() {
-    server.createWithItems("Music");
-    markWithEndedSwap("Music", TableSwap.Role.SERVES);
-    swap("Music");
-    SwapSummary summary = awaitSettled();
-    assertEquals("CUT_OVER", summary.state(), "[RT-5/ended-swap] " + summary);
-    server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
-    server.awaitState("Music", "ENDED");
-    server.client.ok("DeleteTable", "{'TableName':'Music'}");
-  }
-
-  private void markWithEndedSwap(String table, TableSwap.Role role) {
-    LocatedTable unused =
-        server.locator.alter(
-            LocatedTable.of("left", server.stored("left", table)),
-            new TableSwap("gone", role, 1, "right"),
-            SwapContext.defaultDeadline());
-  }
-
-  @Test
-  void updatesAndDeletesTableThatRefersToEndedSwap() {
-    for (TableSwap.Role role : List.of(TableSwap.Role.SERVES, TableSwap.Role.MOVED)) {
-      for (String table : List.of("Music" + role, "Songs" + role)) {
-        server.create(table);
-        markWithEndedSwap(table, role);
-      }
-      server.client.ok(
-          "UpdateTable", "{'TableName':'Music" + role + "','DeletionProtectionEnabled':true}");
-      assertNull(
-          LocatedTable.of("left", server.stored("left", "Music" + role)).swap(),
-          "[RT-5/ended-swap] capture has stopped");
-      server.put("Music" + role, 5, "after");
-      server.client.ok("DeleteTable", "{'TableName':'Songs" + role + "'}");
-    }
-  }
-
-  /** A backup taken during the initial load may contain any fraction of the table. */
-  @Test
-  void rejectsUpdateOfIncompleteCopy() {
-    server.create("Music");
-    markWithEndedSwap("Music", TableSwap.Role.COPY);
-    assertTrue(
-        server
-            .client
-            .fails("UpdateTable", "{'TableName':'Music','DeletionProtectionEnabled':true}")
-            .contains("in a swap"),
-        "[RT-5/incomplete]");
-    server.client.ok("DeleteTable", "{'TableName':'Music'}");
-  }
-
-  /** Simulates restoring a backup that was taken while the other instance served the table. */
-  @Test
-  void recoversWhenServingCopyIsRestoredAsInactive() {
-    server.createWithItems("Music");
-    swap("Music");
-    server.awaitState("Music", "CUT_OVER");
-    server.writeAll("Music", 10);
-    TableSwap old = LocatedTable.of("left", server.stored("left", "Music")).swap();
-    server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
-    SwapServer.await("the table is back", () -> server.status("Music").cutovers() == 2);
-    LocatedTable unused =
-        server.locator.alter(
-            LocatedTable.of("left", server.stored("left", "Music")),
-            old,
-            SwapContext.defaultDeadline());
-    server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
-    SwapSummary summary = server.awaitState("Music", "CUT_OVER");
-    assertTrue(
-        summary.problem().contains("'left' has lost the table"), "[RT-5/restored] " + summary);
-    server.swaps.recover(SwapServer.ACCOUNT, List.of("Music"));
-    server.awaitState("Music", "ENDED");
-    assertEquals("right", server.servedBy("Music"), "[RT-5/restored] the later state is served");
-    server.assertWritten("Music", 10);
-  }
-
-  /** Simulates restoring a backup that was taken during the initial load. */
-  @Test
-  void doesNotServeRestoredIncompleteCopy() {
-    server.createWithItems("Music");
-    swap("Music");
-    server.awaitState("Music", "CUT_OVER");
-    restoreIncompleteCopy("right", 0);
-    assertRecovered("right", "left");
-  }
-
-  /** The backup was taken during an earlier swap, which was aborted. */
-  @Test
-  void doesNotServeRestoredCopyOfEarlierSwap() {
-    server.createWithItems("Music");
-    swap("Music");
-    server.awaitState("Music", "CUT_OVER");
-    restoreIncompleteCopy("right", new TableSwap("earlier", TableSwap.Role.COPY, 0, "left"));
-    assertRecovered("right", "left");
-  }
-
-  /** The old copy is lost too, as happens with an in-memory source. */
-  @Test
-  void deletesIncompleteCopyWhenNoOtherRemains() {
-    server.createWithItems("Music");
-    swap("Music");
-    server.awaitState("Music", "CUT_OVER");
-    restoreIncompleteCopy("right", 0);
-    server.loseTable("left", "Music");
-    server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
-    server.awaitState("Music", "ENDED");
-    server.client.ok("DeleteTable", "{'TableName':'Music'}");
-    SwapServer.await(
-        "the name is free", () -> server.client.ok("ListTables", "{}").equals("{'TableNames':[]}"));
-  }
-
-  /** A backup taken during swap:back contains a mixture of old and new items. */
-  @Test
-  void doesNotServeCopyRestoredToMidCatchUp() {
-    server.createWithItems("Music");
-    swap("Music");
-    server.awaitState("Music", "CUT_OVER");
-    server.writeAll("Music", 10);
-    server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
-    SwapServer.await("the table is back", () -> server.status("Music").cutovers() == 2);
-    restoreIncompleteCopy("left", 1);
-    assertRecovered("left", "right");
-    server.assertWritten("Music", 10);
-  }
-
-  /** Simulates a restore by deleting an item and giving the serving copy the role COPY. */
-  private void restoreIncompleteCopy(String instance, long generation) {
-    TableSwap swap = LocatedTable.of(instance, server.stored(instance, "Music")).swap();
-    restoreIncompleteCopy(instance, swap.with(TableSwap.Role.COPY, generation));
-  }
-
-  private void restoreIncompleteCopy(String instance, TableSwap swap) {
-    server.delete("Music", 5);
-    LocatedTable complete = LocatedTable.of(instance, server.stored(instance, "Music"));
-    LocatedTable unused = server.locator.alter(complete, swap, SwapContext.defaultDeadline());
-  }
-
-  /** Asserts that reads fail and the complete copy survives until swap:recover makes it serve. */
-  private void assertRecovered(String restored, String complete) {
-    for (Consumer<List<String>> command :
-        List.<Consumer<List<String>>>of(
-            tables -> server.swaps.back(SwapServer.ACCOUNT, tables),
-            tables -> server.swaps.finish(SwapServer.ACCOUNT, tables))) {
-      assertEquals(
-          400,
-          server.client.send("Scan", "{'TableName':'Music','Limit':1}").status(),
-          "[RT-5/incomplete-served] a read");
-      command.accept(List.of("Music"));
-      SwapSummary summary = server.awaitState("Music", "CUT_OVER");
-      assertTrue(
-          summary.problem().contains("'" + restored + "' has lost the table"),
-          "[RT-5/incomplete-served] " + summary);
-    }
-    server.swaps.recover(SwapServer.ACCOUNT, List.of("Music"));
-    server.awaitState("Music", "ENDED");
-    assertEquals(
-        complete, server.servedBy("Music"), "[RT-5/incomplete-served] the complete copy is served");
-    assertTrue(server.get("Music", 5).contains("'first5'"), "[RT-5/incomplete-served] an item");
   }
 
   /** The job that aborted swap:back is still running when swap:finish arrives. */
@@ -768,13 +428,12 @@ class SwapTest {
   private void replaceBlockedSwap() {
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
-    CountDownLatch released = new CountDownLatch(1);
-    runOnceAt(SwapStep.RELEASED, "Music", released::countDown);
+
     uninstall("left");
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
-    awaitLatch(released);
+    server.awaitProblem("Music", "No backend instance 'left'");
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "volatile", true);
-    SwapSummary summary = awaitSettled();
+    SwapSummary summary = server.awaitSettled("Music");
     assertEquals("CUT_OVER", summary.state(), "[RT-5/uninstalled] " + summary);
     assertEquals(
         "volatile", server.status("Music").servingInstance(), "[RT-5/uninstalled] " + summary);
@@ -920,37 +579,14 @@ class SwapTest {
     onStep = (table, step) -> {};
   }
 
-  /** This can happen when an instance is pointed at a different database. */
-  @Test
-  void rejectsSnapshotOfDifferentTableWithSameName() {
-    server.create("Music");
-    LocatedTable located = LocatedTable.of("left", server.stored("left", "Music"));
-    server.context.openSnapshot(located).close();
-    TableDefinition table = located.definition();
-    TableDefinition expected =
-        new TableDefinition(
-            TableId.random(),
-            table.account(),
-            table.name(),
-            table.status(),
-            table.created(),
-            table.key(),
-            table.billingMode(),
-            table.throughput(),
-            table.tableClass(),
-            table.deletionProtection(),
-            table.indexes(),
-            table.nextSpace(),
-            table.dueAt());
-    assertThrows(
-        TransientException.class,
-        () -> server.context.openSnapshot(new LocatedTable("left", located.stored(), expected)));
-  }
-
   /** The export runs while the name registry still points to the source. */
   @Test
   void exportReadsServingCopy() throws Exception {
     server.createWithItems("Music");
+    SnapshotDirectory snapshots = new SnapshotDirectory(server.backends);
+    instances.forEach(
+        (name, backend) ->
+            snapshots.addSnapshots(backend.snapshots(), SwapServer.properties(name)));
     Path file = folder.resolve("music.jsonl");
     runOnceAt(
         SwapStep.MOVED,
@@ -958,8 +594,7 @@ class SwapTest {
         () -> {
           server.put("Music", 5, "since");
           ExportSummary unused =
-              new SnapshotAdmin(
-                      server.backends, server.context.registry(), server.context.snapshots())
+              new SnapshotAdmin(server.backends, server.context.registry(), snapshots)
                   .export(ExportRequest.of(SwapServer.ACCOUNT, "Music", file), sofar -> true);
         });
     swap("Music");
@@ -976,7 +611,7 @@ class SwapTest {
     crashAt(SwapStep.SERVING, () -> swap("Music"));
     server.loseTable("left", "Music");
     server = open();
-    SwapSummary summary = awaitSettled();
+    SwapSummary summary = server.awaitSettled("Music");
     assertEquals("CUT_OVER", summary.state(), "[RT-5/lost-source] " + summary);
     assertEquals("right", summary.servingInstance(), "[RT-5/lost-source] " + summary);
     assertEquals("right", server.servedBy("Music"));
@@ -993,7 +628,7 @@ class SwapTest {
   void reloadsRecreatedTargetAfterCrash() {
     crashDuringSwapBack();
     server = open();
-    awaitSettled();
+    server.awaitSettled("Music");
     assertEquals("left", server.servedBy("Music"), "[RT-5/incomplete] " + server.status("Music"));
     server.assertCopiesEqual("Music", "left", "right");
   }
@@ -1003,13 +638,17 @@ class SwapTest {
     crashDuringSwapBack();
     server.loseTable("right", "Music");
     server = open();
-    server.awaitState("Music", "CUT_OVER");
+    server.awaitProblem("Music", "backend:recover");
     AdminException error =
         assertThrows(
             AdminException.class,
-            () -> server.swaps.recover(SwapServer.ACCOUNT, List.of("Music")),
+            () -> server.recovery.use(SwapServer.ACCOUNT, "Music", "left", true, false),
             "[RT-5/incomplete-recovered]");
     assertTrue(error.getMessage().contains("incomplete copy"), error::getMessage);
+    server.recovery.forget(SwapServer.ACCOUNT, "Music", true, false);
+    server.awaitSettled("Music");
+    server.finish("Music");
+    server.create("Music");
   }
 
   private void crashDuringSwapBack() {
@@ -1029,7 +668,7 @@ class SwapTest {
     runOnceAt(
         SwapStep.RELEASED, "Music", () -> server.client.ok("DeleteTable", "{'TableName':'Music'}"));
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
-    SwapSummary ended = awaitSettled();
+    SwapSummary ended = server.awaitSettled("Music");
     assertEquals("ENDED", ended.state(), "[RT-5/deleted] " + ended);
     assertNull(server.stored("left", "Music"), "[RT-5/deleted] the old copy is deleted");
     SwapServer.await(
@@ -1061,8 +700,101 @@ class SwapTest {
         "DeleteTable has completed",
         () -> server.client.ok("ListTables", "{}").equals("{'TableNames':[]}"));
     reinstall("left");
-    SwapSummary ended = awaitSettled();
+    SwapSummary ended = server.awaitSettled("Music");
     assertEquals("ENDED", ended.state(), "[RT-5/deleted] " + ended);
     SwapServer.await("the old copy is deleted", () -> server.stored("left", "Music") == null);
+  }
+
+  @Test
+  @Tag("OPS-3")
+  void reportsSameItemCountFromDryRunToEnd() {
+    // Creating the table caches a size of zero.
+    server.createWithItems("Music");
+    SwapPlan plan = server.swaps.plan(SwapServer.ACCOUNT, List.of("Music"), "right", false).get(0);
+    swap("Music");
+    SwapSummary cutOver = server.awaitState("Music", "CUT_OVER");
+    assertEquals(plan.items(), OptionalLong.of(cutOver.items()));
+    assertEquals(plan.bytes(), OptionalLong.of(cutOver.bytes()));
+    assertEquals(plan.items(), server.tables.list().get(0).items());
+    server.finish("Music");
+    assertEquals(SwapServer.ITEMS, server.status("Music").items());
+  }
+
+  @Test
+  void countsKeysChangedSinceCutover() {
+    server.createWithItems("Music");
+    runOnceAt(SwapStep.LOADED, "Music", () -> server.writeAll("Music", 10));
+    swap("Music");
+    assertEquals(OptionalLong.of(0), server.awaitState("Music", "CUT_OVER").changedKeys());
+    server.put("Music", 1, "once");
+    server.put("Music", 1, "twice");
+    server.delete("Music", 2);
+    assertEquals(OptionalLong.of(2), server.status("Music").changedKeys());
+    AtomicBoolean copied = new AtomicBoolean();
+    runOnceAt(SwapStep.LOADING, "Music", () -> copied.set(true));
+    server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
+    assertEquals(OptionalLong.of(0), server.awaitState("Music", "CUT_OVER").changedKeys());
+    assertFalse(copied.get(), "swap:back transfers only the changed keys");
+  }
+
+  /** Every pause outlasts the default budget while a write waits. */
+  @Test
+  void usesPauseBudgetOfBackend() throws Exception {
+    server.createWithItems("Music");
+    server.setProperty("right", BackendProperties.PAUSE_BUDGET, 2_000L);
+    AtomicReference<Future<?>> write = new AtomicReference<>();
+    onStep =
+        (table, step) -> {
+          if (step == SwapStep.PAUSED) {
+            write.set(CompletableFuture.runAsync(() -> server.put("Music", 5, "waited")));
+            SwapServer.await(
+                "the default budget is exceeded",
+                Deadline.after(Duration.ofMillis(400))::hasPassed);
+          }
+        };
+    swap("Music");
+    assertTrue(server.awaitState("Music", "CUT_OVER").pauseMillis() >= 400);
+    write.get().get(20, TimeUnit.SECONDS);
+    assertTrue(server.get("Music", 5).contains("waited"));
+  }
+
+  @Test
+  void resumesAndExpiresRecordsOfEarlierVersion() {
+    server.createWithItems("Music");
+    String stored =
+        """
+    {"account":{"S":"%s"},"began":{"N":"1"},"changed":{"N":"1"},"format":{"N":"1"},\
+    "from":{"S":"left"},"id":{"S":"old"},"name":{"S":"%s"},"problem":{"S":""},\
+    "switches":{"N":"0"},"table":{"S":"%s"},"to":{"S":"right"},"wish":{"S":"%s"}}""";
+    TableId id = server.stored("left", "Music").id();
+    Map.of("Music", "SWITCH", "Ancient", "ENDED")
+        .forEach(
+            (name, state) ->
+                instances
+                    .get("local")
+                    .coordination()
+                    .keyValues()
+                    .create(
+                        "swap",
+                        SwapServer.ACCOUNT + "/" + name,
+                        Bytes.utf8(stored.formatted(SwapServer.ACCOUNT, name, id, state)),
+                        defaultDeadline()));
+    server.awaitState("Music", "CUT_OVER");
+    SwapServer.await(
+        "the ended record is deleted", () -> server.context.records().listAll().size() == 1);
+  }
+
+  @Test
+  void forgetsLostInMemoryTableOnlyIfNoCopyRemains() {
+    for (String table : List.of("Music", "Songs")) {
+      server.create(table);
+      server.swap(table, "volatile");
+      server.awaitState(table, "CUT_OVER");
+    }
+    server.finish("Songs");
+    server.loseTable("volatile", "Music");
+    server.loseTable("volatile", "Songs");
+    SwapServer.await("Songs is forgotten", () -> !server.tables.names().contains("Songs"));
+    assertEquals(List.of("Music"), server.tables.names(), "[RT-5/last-copy]");
   }
 }

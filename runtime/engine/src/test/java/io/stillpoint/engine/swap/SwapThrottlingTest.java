@@ -3,12 +3,14 @@ package io.stillpoint.engine.swap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.testing.TestBackend;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,12 @@ class SwapThrottlingTest {
                 SwapServer.await(
                     WRITES_PER_LOAD + " keys were written during a load",
                     () -> stopped || written.get() >= enough);
+              } else if (method.getName().equals("load")
+                  && problems.stream()
+                      .noneMatch(problem -> problem.contains("written to faster"))) {
+                // Use up the time for draining, so that the first pause leaves keys behind.
+                Deadline drained = Deadline.after(Duration.ofMillis(110));
+                SwapServer.await("the drain has timed out", drained::hasPassed);
               }
               try {
                 return method.invoke(storage, arguments);
@@ -101,7 +109,12 @@ class SwapThrottlingTest {
       for (Future<?> writer : writers) {
         writer.get(20, TimeUnit.SECONDS);
       }
-      assertTrue(problems.element().contains("written to faster"), problems::toString);
+      assertEquals(
+          Math.max(SwapServer.ITEMS, Math.min(KEYS, next.get())),
+          server.dump("right", "Music", SwapServer.INDEX).size());
+      assertTrue(
+          problems.stream().anyMatch(problem -> problem.contains("written to faster")),
+          problems::toString);
     } finally {
       stopped = true;
       clients.shutdownNow();

@@ -6,11 +6,14 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.write.Commits;
 import io.stillpoint.postgres.PostgresInstance;
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +22,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Runs a backend instance without OSGi. Tests can start and stop several engines on it. */
@@ -54,9 +59,9 @@ public final class TestBackend implements AutoCloseable {
     close = instance::close;
   }
 
-  private TestBackend(TestBackend other, StorageEngine storage) {
+  private TestBackend(TestBackend other, StorageEngine storage, CoordinationStore coordination) {
     this.storage = storage;
-    coordination = other.coordination;
+    this.coordination = coordination;
     snapshots = other.snapshots;
     copies = other.copies;
     close = other.close;
@@ -104,7 +109,7 @@ public final class TestBackend implements AutoCloseable {
 
   /** Returns a view of this instance with decorated storage. */
   public TestBackend decorate(UnaryOperator<StorageEngine> decorator) {
-    return new TestBackend(this, decorator.apply(storage));
+    return new TestBackend(this, decorator.apply(storage), coordination);
   }
 
   /**
@@ -113,22 +118,53 @@ public final class TestBackend implements AutoCloseable {
    * @param hook receives the call's deadline; may block or throw
    */
   public TestBackend before(String method, Consumer<Deadline> hook) {
+    return around(
+        method,
+        (arguments, real) -> {
+          hook.accept((Deadline) arguments[arguments.length - 1]);
+          return real.get();
+        });
+  }
+
+  /**
+   * Returns a view of this instance in which a function, given the arguments and the real call,
+   * replaces a storage method.
+   */
+  public TestBackend around(String method, BiFunction<Object[], Supplier<Object>, Object> advice) {
     return decorate(
         real ->
-            (StorageEngine)
-                Proxy.newProxyInstance(
-                    StorageEngine.class.getClassLoader(),
-                    new Class<?>[] {StorageEngine.class},
-                    (proxy, called, arguments) -> {
-                      if (called.getName().equals(method)) {
-                        hook.accept((Deadline) arguments[arguments.length - 1]);
-                      }
-                      try {
-                        return called.invoke(real, arguments);
-                      } catch (InvocationTargetException e) {
-                        throw e.getCause();
-                      }
-                    }));
+            proxy(
+                StorageEngine.class,
+                (self, called, arguments) ->
+                    called.getName().equals(method)
+                        ? advice.apply(arguments, () -> invoke(real, called, arguments))
+                        : invoke(real, called, arguments)));
+  }
+
+  /** Returns a view whose storage and coordination calls go to whichever instance is current. */
+  public static TestBackend forwardingTo(Supplier<TestBackend> current) {
+    return new TestBackend(
+        current.get(),
+        proxy(
+            StorageEngine.class,
+            (self, called, arguments) -> invoke(current.get().storage, called, arguments)),
+        proxy(
+            CoordinationStore.class,
+            (self, called, arguments) -> invoke(current.get().coordination, called, arguments)));
+  }
+
+  private static <S> S proxy(Class<S> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private static Object invoke(Object target, Method method, Object[] arguments) {
+    try {
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException e) {
+      throw Commits.failure(e.getCause());
+    } catch (IllegalAccessException e) {
+      throw new LinkageError(e.getMessage(), e);
+    }
   }
 
   public StorageEngine storage() {

@@ -37,7 +37,8 @@ public record TableDefinition(
     List<IndexDefinition> indexes,
     int nextSpace,
     Instant dueAt,
-    TableSwap swap) {
+    TableSwap swap,
+    TableLineage lineage) {
   public static final String PROVISIONED = "PROVISIONED";
   public static final String PAY_PER_REQUEST = "PAY_PER_REQUEST";
 
@@ -51,10 +52,11 @@ public record TableDefinition(
     Objects.requireNonNull(billingMode, "billingMode");
     Objects.requireNonNull(throughput, "throughput");
     Objects.requireNonNull(tableClass, "tableClass");
+    Objects.requireNonNull(lineage, "lineage");
     indexes = List.copyOf(indexes);
   }
 
-  /** Creates a definition for a table that is not being swapped. */
+  /** Creates a definition for a table that has never been swapped. */
   public TableDefinition(
       TableId id,
       String account,
@@ -83,7 +85,8 @@ public record TableDefinition(
         indexes,
         nextSpace,
         dueAt,
-        null);
+        null,
+        TableLineage.INITIAL);
   }
 
   public Optional<IndexDefinition> index(String indexName) {
@@ -119,7 +122,8 @@ public record TableDefinition(
         indexes,
         nextSpace,
         newDueAt,
-        swap);
+        swap,
+        lineage);
   }
 
   public TableDefinition withIndexes(List<IndexDefinition> newIndexes, int newNextSpace) {
@@ -137,7 +141,8 @@ public record TableDefinition(
         newIndexes,
         newNextSpace,
         dueAt,
-        swap);
+        swap,
+        lineage);
   }
 
   public TableDefinition withSettings(
@@ -159,11 +164,17 @@ public record TableDefinition(
         indexes,
         nextSpace,
         dueAt,
-        swap);
+        swap,
+        lineage);
   }
 
   /** Returns a copy with the given swap state. Null clears it. */
   public TableDefinition withSwap(TableSwap newSwap) {
+    return withSwap(newSwap, lineage);
+  }
+
+  /** Returns a copy with the given swap state, which may be null, and lineage. */
+  public TableDefinition withSwap(TableSwap newSwap, TableLineage newLineage) {
     return new TableDefinition(
         id,
         account,
@@ -178,7 +189,8 @@ public record TableDefinition(
         indexes,
         nextSpace,
         dueAt,
-        newSwap);
+        newSwap,
+        newLineage);
   }
 
   /** Returns whether writes must record dirty keys for a swap. */

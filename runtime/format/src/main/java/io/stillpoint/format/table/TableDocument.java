@@ -51,6 +51,10 @@ public final class TableDocument {
     if (table.swap() != null) {
       item.put("swap", swap(table.swap()));
     }
+    if (table.swap() != null || !table.lineage().equals(TableLineage.INITIAL)) {
+      item.put("generation", AttributeValue.n(table.lineage().generation()));
+      item.put("scanOrderSince", AttributeValue.n(table.lineage().scanOrderSince()));
+    }
     return CanonicalJson.encode(item);
   }
 
@@ -92,6 +96,7 @@ public final class TableDocument {
     for (AttributeValue index : item.list("indexes")) {
       indexes.add(index(Fields.of(index)));
     }
+    TableSwap swap = item.has("swap") ? swap(item.map("swap")) : null;
     return new TableDefinition(
         TableId.of(item.text("id")),
         item.text("account"),
@@ -106,7 +111,16 @@ public final class TableDocument {
         indexes,
         Math.toIntExact(item.number("nextSpace")),
         item.has("dueAt") ? Instant.ofEpochMilli(item.number("dueAt")) : null,
-        item.has("swap") ? swap(item.map("swap")) : null);
+        swap,
+        lineage(item, swap));
+  }
+
+  private static TableLineage lineage(Fields item, TableSwap swap) {
+    if (item.has("generation")) {
+      return new TableLineage(item.number("generation"), item.number("scanOrderSince"));
+    }
+    // Version 0.1 stored a generation only as part of the swap state.
+    return new TableLineage(swap != null && swap.serves() ? swap.generation() : 0, 0);
   }
 
   private static AttributeValue index(IndexDefinition index) {

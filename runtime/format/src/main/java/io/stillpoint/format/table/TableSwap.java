@@ -7,9 +7,8 @@ import java.util.Objects;
  * the same ID, and each copy records its own role. See docs/operating/swap.md.
  *
  * @param id the swap ID
- * @param generation the latest cutover known to this copy; increases with each cutover. In role
- *     COPY, the only cutover for which the copy is complete and may be served, or 0 if it has never
- *     been complete
+ * @param generation in role MOVED, the cutover that retired this copy. In role COPY, the only
+ *     cutover that may promote it, or 0 if it has never been complete
  * @param peer the name of the other instance
  */
 public record TableSwap(String id, Role role, long generation, String peer) {

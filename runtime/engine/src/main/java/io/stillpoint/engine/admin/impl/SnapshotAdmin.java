@@ -17,7 +17,6 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.MissingServiceException;
 import io.stillpoint.engine.backend.SnapshotDirectory;
-import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
@@ -35,7 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -94,7 +92,7 @@ public final class SnapshotAdmin implements Snapshots {
     this.backends = backends;
     this.registry = registry;
     this.directory = directory;
-    locator = new TableLocator(backends);
+    locator = new TableLocator(backends, registry);
     directory.onRemoved(this::expireSnapshotsOf);
   }
 
@@ -163,17 +161,10 @@ public final class SnapshotAdmin implements Snapshots {
    * cutover.
    */
   private String servingInstance(TableRegistration row) {
-    Optional<LocatedTable> placed =
-        locator.find(row.instance(), row.table(), Deadline.after(TIMEOUT));
-    if (placed.isPresent() && !isServing(placed.get().swap())) {
-      throw new AdminException(
-          "Table "
-              + row.name()
-              + " has moved from '"
-              + placed.get().instance()
-              + "' but is missing on the swap target; see swap:status.");
-    }
-    return placed.map(LocatedTable::instance).orElse(row.instance());
+    return locator
+        .locate(row, Deadline.after(TIMEOUT))
+        .orElseThrow(() -> AdminException.tableNotFound(row.account(), row.name()))
+        .instance();
   }
 
   private static boolean isServing(TableSwap swap) {

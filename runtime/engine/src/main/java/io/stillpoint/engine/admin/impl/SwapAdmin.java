@@ -1,42 +1,34 @@
 package io.stillpoint.engine.admin.impl;
 
-import static io.stillpoint.engine.swap.SwapContext.defaultDeadline;
+import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
 
-import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
-import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
-import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.settings.EngineSettings;
 import io.stillpoint.engine.settings.SettingsSource;
-import io.stillpoint.engine.swap.ColocationPolicy;
 import io.stillpoint.engine.swap.SwapContext;
 import io.stillpoint.engine.swap.SwapJobs;
-import io.stillpoint.engine.swap.SwapProgress;
-import io.stillpoint.engine.swap.SwapRecovery;
+import io.stillpoint.engine.swap.SwapPreconditions;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -48,36 +40,28 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = Swaps.class, immediate = true)
 public final class SwapAdmin implements Swaps {
-  /** How long an ended swap remains in listings. */
-  private static final Duration ENDED_VISIBILITY = Duration.ofDays(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final SwapContext context;
   private final SettingsSource settings;
-  private final ColocationPolicy colocation;
-  private final SwapJobs jobs;
 
-  private final SwapPlanner planner;
+  private final SwapJobs jobs;
 
   @Activate
   public SwapAdmin(
       @Reference BackendDirectory backends,
       @Reference NameRegistry registry,
       @Reference TableDirectory tables,
-      @Reference SnapshotDirectory snapshots,
       @Reference SettingsSource settings) {
     this(
-        SwapContext.of(backends, registry, tables, snapshots, (table, step) -> {}),
-        settings,
-        SwapJobs.LEASE);
+        new SwapContext(backends, registry, tables, (table, step) -> {}), settings, SwapJobs.LEASE);
   }
 
   private SwapAdmin(SwapContext context, SettingsSource settings, Duration lease) {
     this.context = context;
     this.settings = settings;
-    colocation = new ColocationPolicy(context);
-    planner = new SwapPlanner(context, colocation);
+
     jobs = new SwapJobs(context, lease);
   }
 
@@ -117,64 +101,45 @@ public final class SwapAdmin implements Swaps {
   }
 
   @Override
-  public List<SwapPlan> plan(String account, List<String> tables, String to, boolean toVolatile) {
+  public List<SwapPlan> plan(
+      String account, List<String> tables, String target, boolean allowVolatile) {
     return translatingErrors(
-        () -> {
-          List<SwapRecord> rows = planner.newRecords(account, tables, to, toVolatile);
-          return rows.stream().map(row -> planner.plan(row, rows)).toList();
-        });
+        () -> new SwapPlanner(context, account, tables, target, allowVolatile).plan());
   }
 
   @Override
   public List<SwapSummary> begin(
-      String account, List<String> tables, String to, boolean toVolatile) {
+      String account, List<String> tables, String target, boolean allowVolatile) {
     return translatingErrors(
-        () -> {
-          List<SwapRecord> rows = planner.newRecords(account, tables, to, toVolatile);
-          requireNone(rows.stream().flatMap(row -> planner.violations(row, rows).stream()));
-          return rows.stream().map(this::begin).toList();
-        });
-  }
-
-  private static void requireNone(Stream<String> violations) {
-    String all = violations.collect(Collectors.joining(" "));
-    if (!all.isEmpty()) {
-      throw new AdminException(all + " Nothing was changed.");
-    }
-  }
-
-  private SwapSummary begin(SwapRecord row) {
-    SwapRecord stored =
-        context
-            .records()
-            .create(
-                row,
-                context
-                    .records()
-                    .find(row.account(), row.name(), defaultDeadline())
-                    .filter(planner::isReplaceable),
-                defaultDeadline());
-    jobs.submit(stored);
-    return summarize(stored);
+        () ->
+            submit(
+                List.of(new SwapPlanner(context, account, tables, target, allowVolatile).begin())));
   }
 
   @Override
   public List<SwapSummary> list() {
-    return translatingErrors(
-        () ->
-            context.records().listAll(defaultDeadline()).stream()
-                .filter(
-                    row ->
-                        row.state() != State.ENDED
-                            || row.changedAt().isAfter(Instant.now().minus(ENDED_VISIBILITY)))
-                .map(this::summarize)
-                .toList());
+    Map<String, SwapSummary> latest = new TreeMap<>();
+    translatingErrors(() -> new SwapReporter(context).summarize(latestFirst()))
+        .forEach(swap -> latest.putIfAbsent(swap.account() + "/" + swap.table(), swap));
+    return List.copyOf(latest.values());
+  }
+
+  /** Lists open swaps before ended ones, since a table can be in the records of several groups. */
+  private List<SwapRecord> latestFirst() {
+    return context.records().listAll().stream()
+        .sorted(
+            Comparator.comparing((SwapRecord record) -> record.state() == State.ENDED)
+                .thenComparing(SwapRecord::changedAt, Comparator.reverseOrder()))
+        .toList();
   }
 
   @Override
   public SwapSummary await(String account, String table, Predicate<SwapSummary> progress) {
     while (true) {
-      SwapSummary latest = translatingErrors(() -> summarize(requireRecord(account, table)));
+      SwapRecord record = translatingErrors(() -> requireRecord(latestFirst(), account, table));
+      Member member = record.member(table).orElseThrow();
+      SwapSummary latest =
+          translatingErrors(() -> new SwapReporter(context).summarize(record, member));
       if (latest.isSettled() || !progress.test(latest)) {
         return latest;
       }
@@ -185,160 +150,122 @@ public final class SwapAdmin implements Swaps {
     }
   }
 
-  private SwapRecord requireRecord(String account, String table) {
-    return context
-        .records()
-        .find(account, table, defaultDeadline())
+  private SwapRecord requireRecord(List<SwapRecord> records, String account, String table) {
+    return records.stream()
+        .filter(record -> record.account().equals(account) && record.member(table).isPresent())
+        .findFirst()
         .orElseThrow(
             () ->
                 context.registry().find(account, table, defaultDeadline()).isPresent()
-                    ? noSwap(table)
+                    ? new AdminException(
+                        "Table '" + table + "' has no active swap. Run swap:status to list swaps.")
                     : AdminException.tableNotFound(account, table));
-  }
-
-  private static AdminException noSwap(String table) {
-    return new AdminException(
-        "Table '" + table + "' has no active swap. Run swap:status to list swaps.");
   }
 
   @Override
   public List<SwapSummary> abort(String account, List<String> tables) {
-    return transition(
-        account,
-        tables,
-        // If some of the named tables have already cut over, move those back.
-        rows ->
-            rows.stream().anyMatch(row -> row.state() == State.MOVING)
-                ? Map.of(State.MOVING, State.ABORTING, State.CUT_OVER, State.MOVING)
-                : Map.of(),
-        "Only a MOVING swap can be aborted. After cutover, run swap:back to move the "
-            + "table back or swap:finish to end the swap.");
+    return translatingErrors(() -> request(account, tables, State.ABORTING));
   }
 
   @Override
   public List<SwapSummary> back(String account, List<String> tables) {
-    return transition(
-        account,
-        tables,
-        rows -> Map.of(State.CUT_OVER, State.MOVING),
-        "Only a CUT_OVER swap can be reversed. Run swap:status to see its progress.");
+    return translatingErrors(() -> request(account, tables, State.MOVING));
   }
 
   @Override
   public List<SwapSummary> finish(String account, List<String> tables) {
-    return transition(
-        account,
-        tables,
-        rows -> Map.of(State.CUT_OVER, State.FINISHING),
-        "Only a CUT_OVER swap can be finished. Before cutover, run swap:abort instead.");
+    return translatingErrors(() -> request(account, tables, State.FINISHING));
   }
 
-  @Override
-  public List<SwapSummary> recover(String account, List<String> tables) {
-    return translatingErrors(
-        () -> {
-          List<SwapSummary> recovered = new ArrayList<>();
-          for (String table : tables) {
-            SwapRecord row = requireRecord(account, table);
-            requireState(
-                row,
-                Set.of(State.CUT_OVER),
-                "Only a CUT_OVER swap has an old copy to recover from. Before cutover, run "
-                    + "swap:abort instead.");
-            recovered.add(transition(new SwapRecovery(context).recover(row)));
-          }
-          return recovered;
-        });
+  /** Changes the state of the tables' swaps, validating all of them before storing any. */
+  private List<SwapSummary> request(String account, List<String> tables, State next) {
+    List<SwapRecord> open = context.records().listOpen();
+    List<SwapRecord> records =
+        tables.stream()
+            .map(table -> requireRecord(open, account, table))
+            .distinct()
+            .map(this::includingRecovery)
+            .toList();
+    records.forEach(record -> validate(record, next));
+    return submit(records.stream().map(record -> store(record, next)).toList());
   }
 
-  /**
-   * Changes the state of several swaps, validating all of them before storing any.
-   *
-   * @param transitions returns the new state for each allowed current state
-   * @param advice appended to the error for a swap in any other state
-   */
-  private List<SwapSummary> transition(
-      String account,
-      List<String> tables,
-      Function<List<SwapRecord>, Map<State, State>> transitions,
-      String advice) {
-    return translatingErrors(
-        () -> {
-          List<SwapRecord> rows =
-              tables.stream().map(table -> requireRecord(account, table)).toList();
-          Map<State, State> allowed = transitions.apply(rows);
-          List<SwapRecord> requested = new ArrayList<>();
-          for (SwapRecord row : rows) {
-            requireState(row, allowed.keySet(), advice);
-            requested.add(row.withState(allowed.get(row.state()), ""));
-          }
-          requireNone(
-              requested.stream().flatMap(row -> colocation.violations(row, requested).stream()));
-          return requested.stream().map(this::transition).toList();
-        });
+  /** Counts a recovery that returned every table to its old copy as a completed move back. */
+  private SwapRecord includingRecovery(SwapRecord record) {
+    Predicate<Member> returned =
+        member ->
+            context
+                .registration(record, member)
+                .filter(row -> row.instance().equals(member.target()))
+                .isPresent();
+    return record.state() == State.CUT_OVER && record.members().stream().allMatch(returned)
+        ? record.withState(State.MOVING, "").settled()
+        : record;
   }
 
-  private static void requireState(SwapRecord row, Set<State> allowed, String advice) {
-    if (row.state() == State.ENDED) {
-      throw noSwap(row.name());
-    } else if (!allowed.contains(row.state())) {
+  private void validate(SwapRecord record, State next) {
+    State state = record.state();
+    String advice = null;
+    if (next == State.ABORTING && state != State.MOVING) {
+      advice =
+          "Only a moving swap can be aborted. After cutover, run swap:back to move the "
+              + "table back or swap:finish to end the swap.";
+    } else if (next == State.MOVING && state != State.CUT_OVER) {
+      advice =
+          "Only a swap that has cut over can be reversed. Run swap:status to see its progress.";
+    } else if (next == State.FINISHING && state != State.CUT_OVER && state != State.ABORTING) {
+      advice = "Only a swap that has cut over or is aborting can be finished.";
+    }
+    if (advice != null) {
       throw new AdminException(
-          "The swap of '" + row.name() + "' is " + row.state() + ". " + advice);
+          "The swap of '"
+              + record.members().get(0).name()
+              + "' is "
+              + state.name().toLowerCase(Locale.ROOT).replace('_', ' ')
+              + ". "
+              + advice);
+    }
+    if (next != State.ABORTING) {
+      // These calls throw if the job could only wait for an instance or for backend:recover.
+      for (Member member : record.members()) {
+        context
+            .registration(record, member)
+            .ifPresent(row -> context.locator().locate(row, defaultDeadline()));
+        if (next == State.MOVING) {
+          context.locator().describe(member.target(), member.table(), defaultDeadline());
+        }
+      }
+    }
+    if (next == State.MOVING) {
+      SwapPlanner.requireNone(new SwapPreconditions(context).checkColocation(record));
     }
   }
 
-  private SwapSummary transition(SwapRecord row) {
-    SwapRecord changed = context.records().update(row, defaultDeadline());
-    jobs.submit(changed);
-    return summarize(changed);
+  /** Stores the new state, retrying if the job has merely saved a checkpoint meanwhile. */
+  private SwapRecord store(SwapRecord validated, State next) {
+    Deadline deadline = defaultDeadline();
+    SwapRecord current = validated;
+    while (true) {
+      try {
+        return context.records().update(current.withState(next, ""));
+      } catch (StaleRevisionException e) {
+        current =
+            context
+                .records()
+                .find(validated.key())
+                .filter(found -> found.changedAt().equals(validated.changedAt()))
+                .filter(found -> found.state() == validated.state() && !deadline.hasPassed())
+                .orElseThrow(() -> e);
+      }
+    }
   }
 
-  private SwapSummary summarize(SwapRecord row) {
-    SwapProgress.View progress = jobs.progress(row);
-    boolean working = !row.state().isSettled();
-    String problem =
-        Stream.of(row.problem(), jobs.problem(row), working ? progress.problem() : "")
-            .filter(reason -> !reason.isEmpty())
-            .findFirst()
-            .orElse("");
-    return new SwapSummary(
-        row.id(),
-        row.account(),
-        row.name(),
-        row.source(),
-        row.target(),
-        row.state().name(),
-        working ? progress.phase().name() : "",
-        working
-            ? new Progress(
-                progress.phaseDone(),
-                progress.phaseTotal(),
-                Duration.ofMillis(progress.phaseMillis()))
-            : Progress.NONE,
-        row.cutovers(),
-        progress.entries(),
-        progress.bytes(),
-        progress.replicated(),
-        progress.dirty(),
-        progress.pauses(),
-        progress.pauseMillis(),
-        row.startedAt(),
-        row.changedAt(),
-        problem);
+  private List<SwapSummary> submit(List<SwapRecord> records) {
+    records.forEach(jobs::submit);
+    return new SwapReporter(context).summarize(records);
   }
 
   private static <T> T translatingErrors(Supplier<T> action) {
-    try {
-      return action.get();
-    } catch (StaleRevisionException e) {
-      throw new AdminException(
-          "The swap changed while the command ran. Check swap:status and try again.");
-    } catch (OutcomeUnknownException e) {
-      throw new AdminException(
-          "The command may or may not have taken effect; check swap:status. Cause: "
-              + e.getMessage());
-    } catch (StorageException | ServiceException e) {
-      throw new AdminException(e.getMessage());
-    }
+    return AdminErrors.translate("swap:status", action);
   }
 }

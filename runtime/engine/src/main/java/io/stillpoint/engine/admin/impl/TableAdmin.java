@@ -12,8 +12,10 @@ import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.NeedsRecoveryException;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
@@ -22,10 +24,11 @@ import io.stillpoint.engine.lifecycle.ControlPlane;
 import io.stillpoint.engine.lifecycle.TableFinder;
 import io.stillpoint.engine.model.DescribeTable;
 import io.stillpoint.engine.model.TableRef;
-import io.stillpoint.engine.recovery.OrphanedTables;
-import io.stillpoint.engine.recovery.OrphanedTables.OrphanedTable;
+import io.stillpoint.engine.recovery.Inventory;
+import io.stillpoint.engine.recovery.TableCopies;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +54,8 @@ public final class TableAdmin implements Tables {
   private final TableFinder finder;
   private final ControlPlane control;
   private final BackendDirectory backends;
-  private final OrphanedTables orphanedTables;
+  private final Inventory inventory;
+  private final TableLocator locator;
 
   @Activate
   public TableAdmin(
@@ -64,7 +68,8 @@ public final class TableAdmin implements Tables {
     this.operations = operations;
     this.control = control;
     this.backends = backends;
-    this.orphanedTables = new OrphanedTables(backends, registry, tables);
+    this.inventory = new Inventory(backends, registry);
+    this.locator = tables.locator();
     this.finder = new TableFinder(registry, tables, control.lifecycle());
   }
 
@@ -111,7 +116,7 @@ public final class TableAdmin implements Tables {
     try {
       Optional<TableInfo> found = find(row, deadline, timedOut);
       if (found.isEmpty()) {
-        return unavailable(row, explainMissing(row, deadline));
+        return withoutDetails(row, "DELETING", "");
       }
       Optional<TableSizes.Sizes> sizes = control.sizes().of(found.get(), sizesDeadline);
       return new TableSummary(
@@ -123,6 +128,8 @@ public final class TableAdmin implements Tables {
           sizes.isPresent() ? OptionalLong.of(sizes.get().items().entries()) : OptionalLong.empty(),
           sizes.isPresent() ? OptionalLong.of(sizes.get().items().bytes()) : OptionalLong.empty(),
           "");
+    } catch (NeedsRecoveryException e) {
+      return withoutDetails(row, "NEEDS_RECOVERY", e.getMessage());
     } catch (StorageException | ServiceException e) {
       return unavailable(row, e.getMessage());
     } catch (RuntimeException e) {
@@ -143,25 +150,16 @@ public final class TableAdmin implements Tables {
     }
   }
 
-  private String explainMissing(TableRegistration row, Deadline deadline) {
-    return control.lifecycle().isPermanentlyLost(row, deadline)
-        ? "The table was lost when in-memory instance '"
-            + row.instance()
-            + "' restarted. Create it again or delete it."
-        : "'"
-            + row.instance()
-            + "' no longer has this table: its database was replaced or restored from an "
-            + "older backup. Run swap:status to see whether another instance has a copy. If "
-            + "none has, end any swap with swap:finish, then call DeleteTable to free the "
-            + "name.";
+  private static TableSummary unavailable(TableRegistration row, String problem) {
+    return withoutDetails(row, "UNAVAILABLE", problem);
   }
 
-  private static TableSummary unavailable(TableRegistration row, String problem) {
+  private static TableSummary withoutDetails(TableRegistration row, String status, String problem) {
     return new TableSummary(
         row.account(),
         row.name(),
         row.instance(),
-        "UNAVAILABLE",
+        status,
         OptionalLong.empty(),
         OptionalLong.empty(),
         OptionalLong.empty(),
@@ -205,54 +203,76 @@ public final class TableAdmin implements Tables {
                     new OrphanSummary(
                         instance.name(), orphan.name(), OptionalLong.of(orphan.bytes()), ""))
             .forEach(rows::add);
-        orphanedTables.list(instance.name(), Deadline.after(TIMEOUT)).stream()
-            .map(this::summarizeOrphan)
-            .forEach(rows::add);
+
       } catch (ServiceException | StorageException e) {
         rows.add(new OrphanSummary(instance.name(), "", OptionalLong.empty(), e.getMessage()));
       }
     }
-    return rows;
+    try {
+      for (TableCopies table : inventory.find(TableCopies::disagrees)) {
+        table.orphans().forEach(copy -> rows.add(summarizeOrphan(table, copy)));
+      }
+    } catch (ServiceException | StorageException e) {
+      rows.add(new OrphanSummary(registry.home(), "", OptionalLong.empty(), e.getMessage()));
+    }
+    return rows.stream().distinct().sorted(Comparator.comparing(OrphanSummary::instance)).toList();
   }
 
-  private OrphanSummary summarizeOrphan(OrphanedTable orphan) {
-    LocatedTable table = orphan.table();
-    if (!orphan.servingInstance().isEmpty()) {
-      // Omit the size: sizes are cached by table ID and describe the serving copy.
-      return new OrphanSummary(
-          table.instance(),
-          orphan.label(),
-          OptionalLong.empty(),
-          "Leftover copy from an ended swap; '" + orphan.servingInstance() + "' serves the table.");
+  private static OrphanSummary summarizeOrphan(TableCopies table, LocatedTable copy) {
+    String detail =
+        table
+            .serving()
+            .map(serving -> "Stale copy; '" + serving.instance() + "' serves the table.")
+            .orElse("Not in the name registry; backend:recover can adopt it.");
+    return isProtected(table, copy)
+        ? new OrphanSummary(
+            copy.instance(),
+            "",
+            OptionalLong.empty(),
+            label(copy) + " has deletion protection. " + detail)
+        : new OrphanSummary(copy.instance(), label(copy), OptionalLong.empty(), detail);
+  }
+
+  /**
+   * Returns the name under which an orphaned copy is listed. Backends' orphan names have no slash.
+   */
+  static String label(LocatedTable copy) {
+    return copy.stored().name() + "/" + copy.stored().id();
+  }
+
+  /**
+   * Returns whether deletion protection applies. It does not apply to stale or incomplete copies.
+   */
+  static boolean isProtected(TableCopies table, LocatedTable copy) {
+    return table.registration() == null
+        && copy.isComplete()
+        && copy.definition().deletionProtection();
+  }
+
+  private List<String> reclaimCopies(String instance, List<String> labels, Deadline deadline) {
+    List<String> deleted = new ArrayList<>();
+    for (TableCopies table : inventory.find(TableCopies::disagrees)) {
+      for (LocatedTable copy : table.orphans()) {
+        if (copy.instance().equals(instance)
+            && labels.contains(label(copy))
+            && !isProtected(table, copy)) {
+          locator.delete(copy, deadline);
+          deleted.add(label(copy));
+        }
+      }
     }
-    TableInfo found =
-        new TableInfo(
-            table.definition(),
-            table.definition().status(),
-            table.stored().revision(),
-            table.instance());
-    Optional<TableSizes.Sizes> sizes = control.sizes().of(found);
-    return new OrphanSummary(
-        table.instance(),
-        orphan.isProtected() ? "" : orphan.label(),
-        sizes.isPresent() ? OptionalLong.of(sizes.get().items().bytes()) : OptionalLong.empty(),
-        orphan.isProtected()
-            ? orphan.label()
-                + " is a table that is not registered in the metadata store. It has deletion "
-                + "protection and cannot be reclaimed."
-            : "This table is not registered in the metadata store. Other servers may still "
-                + "use it until they restart.");
+    return deleted;
   }
 
   @Override
   public List<String> reclaim(String instance, List<String> data) {
     Deadline deadline = Deadline.after(RECLAIM_TIMEOUT);
     Map<Boolean, List<String>> byIsTable =
-        data.stream().collect(Collectors.partitioningBy(OrphanedTables::isLabel));
+        data.stream().collect(Collectors.partitioningBy(name -> name.contains("/")));
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
       List<String> removed = new ArrayList<>();
       if (!byIsTable.get(true).isEmpty()) {
-        removed.addAll(orphanedTables.delete(instance, byIsTable.get(true), deadline));
+        removed.addAll(reclaimCopies(instance, byIsTable.get(true), deadline));
       }
       if (!byIsTable.get(false).isEmpty()) {
         removed.addAll(lease.service().diagnostics().reclaim(byIsTable.get(false), deadline));

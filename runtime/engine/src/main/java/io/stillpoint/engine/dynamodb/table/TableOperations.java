@@ -10,7 +10,6 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.SwapRecords;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
@@ -32,7 +31,6 @@ import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
-import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.format.table.Throughput;
 import java.time.Clock;
 import java.time.Instant;
@@ -40,7 +38,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -188,10 +185,9 @@ public final class TableOperations {
   public Bytes updateTable(String account, UpdateTable request, Deadline deadline) {
     while (true) {
       TableInfo table = find(account, request.table(), deadline);
-      requireNoSwap(table, deadline);
-      requireCompleteCopy(table);
-      TableDefinition next =
-          TableUpdate.apply(table, request, transitionDueAt(table.instance())).withSwap(null);
+      requireNoSwap(table);
+
+      TableDefinition next = TableUpdate.apply(table, request, transitionDueAt(table.instance()));
       try (Lease<StorageEngine> lease = backends.lease(table.instance(), deadline)) {
         StoredTable stored =
             lease
@@ -216,19 +212,11 @@ public final class TableOperations {
     }
   }
 
-  /**
-   * Deletes a table and describes it with the status DELETING, also on a repeated request. If the
-   * name is registered but no instance has the table, frees the name and reports "not found".
-   */
+  /** Deletes a table and describes it with the status DELETING, also on a repeated request. */
   public Bytes deleteTable(String account, DeleteTable request, Deadline deadline) {
     while (true) {
-      Optional<TableInfo> found = finder.find(account, request.table(), deadline);
-      if (found.isEmpty()) {
-        control.lifecycle().unregisterIfMissing(account, request.table().name(), deadline);
-        throw TableDirectory.notFound(request.table().name());
-      }
       try {
-        return delete(found.get(), deadline);
+        return delete(find(account, request.table(), deadline), deadline);
       } catch (StaleRevisionException e) {
         // The table changed concurrently and may now be protected. Validate again.
         if (deadline.hasPassed()) {
@@ -250,7 +238,7 @@ public final class TableOperations {
         // Continue with the checks below.
       }
     }
-    requireNoSwap(table, deadline);
+    requireNoSwap(table);
     if (table.definition().deletionProtection()) {
       throw ServiceException.validation(
           "Resource cannot be deleted as it is currently protected against deletion. Disable"
@@ -265,22 +253,8 @@ public final class TableOperations {
         sizes);
   }
 
-  private void requireNoSwap(TableInfo table, Deadline deadline) {
-    TableDefinition definition = table.definition();
-    TableSwap swap = definition.swap();
-    if (swap != null
-        && new SwapRecords(registry)
-            .isActive(definition.account(), definition.name(), swap.id(), deadline)) {
-      throw TableErrors.inSwap(table.name());
-    }
-  }
-
-  /**
-   * Rejects a partial copy from an ended swap: the update would clear its role and make it serve.
-   */
-  private static void requireCompleteCopy(TableInfo table) {
-    TableSwap swap = table.definition().swap();
-    if (swap != null && swap.role() == TableSwap.Role.COPY) {
+  private static void requireNoSwap(TableInfo table) {
+    if (table.definition().swap() != null) {
       throw TableErrors.inSwap(table.name());
     }
   }

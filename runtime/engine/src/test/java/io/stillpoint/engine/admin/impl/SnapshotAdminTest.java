@@ -132,8 +132,7 @@ class SnapshotAdminTest {
                     definition.spaces(),
                     TableDocument.encode(definition)),
                 defaultDeadline());
-    registry.add(
-        new TableRegistration(ACCOUNT, name, definition.id(), "local", 0), defaultDeadline());
+    registry.add(new TableRegistration(ACCOUNT, name, definition.id(), "local"), defaultDeadline());
     List<Entry> entries = new ArrayList<>();
     for (int i = 0; i < items; i++) {
       Map<String, AttributeValue> item = Map.of("n", AttributeValue.n((i * 7919L) % items));

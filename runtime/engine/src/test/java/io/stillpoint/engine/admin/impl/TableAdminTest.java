@@ -153,55 +153,15 @@ class TableAdminTest {
   void freesNamesOfLostInMemoryTables() {
     try (TestBackend first = TestBackend.inMemory();
         TestBackend second = TestBackend.inMemory();
-        TestBackend third = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(backend)) {
       restartInMemory(engine, null, first);
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
 
       restartInMemory(engine, first, second);
-      Tables tables =
-          new TableAdmin(
-              engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
-      assertEquals(
-          "The table was lost when in-memory instance 'far' restarted. Create it again or"
-              + " delete it.",
-          tables.list().get(0).problem());
+      TestEngine.await("the name is free", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
-
-      restartInMemory(engine, second, third);
-      ServiceException notFound =
-          assertThrows(ServiceException.class, () -> engine.delete("FarAway"));
-      assertEquals(ErrorType.RESOURCE_NOT_FOUND, notFound.type());
-      assertEquals("{\"TableNames\":[]}", engine.list("{}"));
-    }
-  }
-
-  /** A database may be restored, or an unavailable instance may hold a copy from a swap. */
-  @Test
-  void keepsNameWhileTableMayStillExist() {
-    try (TestBackend first = TestBackend.inMemory();
-        TestBackend second = TestBackend.inMemory();
-        TestEngine engine = TestEngine.on(backend)) {
-      restartInMemory(engine, null, first);
-      engine.create(CREATE);
-      engine.awaitStatus("FarAway", "ACTIVE");
-      restartInMemory(engine, first, second);
-
-      Map<String, Object> connecting = TestEngine.properties("other");
-      connecting.put(BackendProperties.STATUS, "CONNECTING");
-      engine.backends.services().addStorage(first.storage(), connecting);
-      assertThrows(ServiceException.class, () -> engine.create(CREATE));
-      assertThrows(ServiceException.class, () -> engine.delete("FarAway"));
-      engine.backends.services().updateStorage(first.storage(), TestEngine.properties("other"));
-      assertThrows(ServiceException.class, () -> engine.create(CREATE));
-      assertThrows(ServiceException.class, () -> engine.delete("FarAway"));
-      engine.backends.services().removeStorage(first.storage());
-
-      engine.backends.services().updateStorage(second.storage(), TestEngine.properties("far"));
-      assertThrows(ServiceException.class, () -> engine.create(CREATE));
-      assertEquals("{\"TableNames\":[\"FarAway\"]}", engine.list("{}"));
     }
   }
 

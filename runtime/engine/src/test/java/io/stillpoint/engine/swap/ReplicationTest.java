@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.transfer.EntryLoader;
+import io.stillpoint.engine.transfer.TableData;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -27,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the replication of dirty keys to a swap target. */
 @Tag("RT-5")
-class ChangeApplierTest {
+class ReplicationTest {
   private static final int ITEMS = 60;
   private static final int ITEM_BYTES = 300_000;
   private static final long MAX_BYTES_PER_CALL = 10_000_000;
@@ -61,7 +63,7 @@ class ChangeApplierTest {
                 bytesPerCall.add(
                     Stream.ofNullable(arguments)
                         .flatMap(Arrays::stream)
-                        .mapToLong(ChangeApplierTest::bytes)
+                        .mapToLong(ReplicationTest::bytes)
                         .sum());
                 return result;
               } catch (InvocationTargetException e) {
@@ -103,13 +105,11 @@ class ChangeApplierTest {
   }
 
   private void replicate(int keys) {
-    ChangeApplier applier =
-        new ChangeApplier(new SwapContext(backends, null, null, null, null, null, null, null));
-    LocatedTable source = LocatedTable.of("right", server.stored("right", "Music"));
-    LocatedTable target = LocatedTable.of("left", server.stored("left", "Music"));
-    List<Entry> dirty = applier.readDirtyKeys(source, null, 2 * keys).entries();
+    TableData source = new TableData(backends, server.copyOn("right", "Music"));
+    TableData target = new TableData(backends, server.copyOn("left", "Music"));
+    List<Entry> dirty = source.page(Spaces.DIRTY, null, 2 * keys).entries();
     assertEquals(keys, dirty.size());
-    applier.replicate(source, target, dirty);
+    EntryLoader.replicate(source, target, dirty.stream().map(Entry::key).toList());
   }
 
   @Test

@@ -1,0 +1,109 @@
+package io.stillpoint.console.backend;
+
+import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.engine.admin.Disagreement;
+import io.stillpoint.engine.admin.Recovery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Lists and resolves disagreements between the name registry and the instances. */
+@Command(
+    name = "backend:recover",
+    header = "Brings tables back into service after a database restore.",
+    description =
+        "Without a TABLE, resolves the disagreements between the name registry and the instances"
+            + " that need no decision, and lists the rest with their remedies. Exits with status 1"
+            + " if any remain. This command never deletes a copy.",
+    footer = {
+      "  backend:recover --dry-run",
+      "  backend:recover",
+      "  backend:recover Music --use local --discard-writes",
+      "  backend:recover Music --forget --discard-writes"
+    })
+public final class BackendRecover extends ShellCommand {
+  @Parameters(arity = "0..1", paramLabel = "TABLE", description = "The table to recover.")
+  String table;
+
+  @Option(
+      names = "--use",
+      paramLabel = "INSTANCE",
+      description = "Serve the copy on this instance. Adopts an unregistered table.")
+  String instance;
+
+  @Option(names = "--forget", description = "Free the name of a table that has no complete copy.")
+  boolean forget;
+
+  @Option(names = "--discard-writes", description = "Accept that acknowledged writes may be lost.")
+  boolean discardWrites;
+
+  @Option(names = "--dry-run", description = "Only report; change nothing.")
+  boolean dryRun;
+
+  @Mixin AccountOption account;
+  @Mixin OutputFormat output;
+
+  record Report(List<String> actions, List<Disagreement> disagreements) {}
+
+  @Override
+  protected String execute(Shell shell) {
+    if (table == null
+        ? instance != null || forget || discardWrites
+        : forget == (instance != null)) {
+      throw usageError("Specify a TABLE with either --use or --forget, or none of them.");
+    }
+    Recovery recovery = shell.service(Recovery.class);
+    List<String> actions = new ArrayList<>();
+    if (forget) {
+      recovery.forget(account.id(), table, discardWrites, dryRun);
+      actions.add((dryRun ? "Would forget '" : "Forgot '") + table + "'.");
+    } else if (table != null) {
+      actions.add(use(recovery, account.id(), table, instance));
+    } else {
+      for (Disagreement found : recovery.disagreements()) {
+        if (!found.safeInstance().isEmpty()) {
+          actions.add(use(recovery, found.account(), found.table(), found.safeInstance()));
+        }
+      }
+    }
+    List<Disagreement> remaining = recovery.disagreements();
+    String report = output.render(new Report(actions, remaining), BackendRecover::format);
+    if (table == null && !remaining.isEmpty()) {
+      throw CommandException.failedWithOutput(
+          report, Formats.count(remaining.size(), "disagreement") + " to resolve.");
+    }
+    return report;
+  }
+
+  private String use(Recovery recovery, String accountId, String name, String chosen) {
+    recovery.use(accountId, name, chosen, discardWrites, dryRun);
+    return (dryRun ? "Would serve '" : "Now serving '") + name + "' from '" + chosen + "'.";
+  }
+
+  @Override
+  protected boolean isReadOnly() {
+    return dryRun;
+  }
+
+  private static String format(Report report) {
+    StringJoiner text = new StringJoiner("\n");
+    report.actions().forEach(text::add);
+    for (Disagreement found : report.disagreements()) {
+      text.add(found.table() + ": " + found.problem());
+      found.remedies().forEach(remedy -> text.add("  " + remedy));
+    }
+    if (report.disagreements().isEmpty()) {
+      text.add("The reachable instances agree with the name registry.");
+    }
+    return text.toString();
+  }
+}

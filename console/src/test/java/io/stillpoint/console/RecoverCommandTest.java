@@ -1,0 +1,60 @@
+package io.stillpoint.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.engine.admin.Disagreement;
+import io.stillpoint.engine.admin.Recovery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the requests and output of {@code backend:recover}. */
+@Tag("OPS-1")
+class RecoverCommandTest {
+  private final List<String> requests = new ArrayList<>();
+  private final TestShell.Answer recordRequest =
+      arguments -> requests.add(Stream.of(arguments).skip(1).toList().toString());
+
+  private TestShell shell(Disagreement... found) {
+    return new TestShell(
+        TestShell.stub(
+            Recovery.class,
+            Map.of(
+                "disagreements", List.of(found), "use", recordRequest, "forget", recordRequest)));
+  }
+
+  @Test
+  void appliesOnlySafeRemediesByItself() {
+    TestShell shell =
+        shell(
+            new Disagreement("1", "Music", "Moved.", "pg", List.of()),
+            new Disagreement("1", "Songs", "Lost.", "", List.of("a remedy")));
+    assertEquals(
+        "Would serve 'Music' from 'pg'.\nMusic: Moved.\nSongs: Lost.\n  a remedy",
+        shell.assertFails("backend:recover --dry-run").output());
+    assertTrue(
+        shell
+            .assertFails("backend:recover --json")
+            .output()
+            .contains("\"remedies\":[\"a remedy\"]"));
+    assertEquals(List.of("[Music, pg, false, true]", "[Music, pg, false, false]"), requests);
+  }
+
+  @Test
+  void passesOnOperatorsDecision() {
+    TestShell shell = shell();
+    shell.assertPrints("backend:recover", "agree with the name registry");
+    shell.assertPrints(
+        "backend:recover Music --use pg --discard-writes", "Now serving 'Music' from 'pg'.");
+    shell.assertPrints("backend:recover Music --forget --dry-run", "Would forget 'Music'.");
+    assertEquals(List.of("[Music, pg, true, false]", "[Music, false, true]"), requests);
+    for (String invalid :
+        List.of("Music", "--discard-writes", "--use pg", "Music --use pg --forget")) {
+      shell.assertUsageError("backend:recover " + invalid);
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.stillpoint.engine.admin.impl;
+
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.error.ServiceException;
+import java.util.function.Supplier;
+
+/** Converts the engine's failures to messages for the operator. */
+final class AdminErrors {
+  private AdminErrors() {}
+
+  /**
+   * Runs a command and returns its result.
+   *
+   * @param statusCommand the shell command that shows whether the command took effect
+   */
+  static <T> T translate(String statusCommand, Supplier<T> command) {
+    try {
+      return command.get();
+    } catch (StaleRevisionException e) {
+      throw new AdminException(
+          "The table changed while the command ran. Check " + statusCommand + " and try again.");
+    } catch (OutcomeUnknownException e) {
+      throw new AdminException(
+          "The command may or may not have taken effect; check "
+              + statusCommand
+              + ". Cause: "
+              + e.getMessage());
+    } catch (StorageException | ServiceException e) {
+      throw new AdminException(e.getMessage());
+    }
+  }
+}

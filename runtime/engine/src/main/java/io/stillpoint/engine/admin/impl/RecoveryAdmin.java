@@ -1,0 +1,205 @@
+package io.stillpoint.engine.admin.impl;
+
+import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Disagreement;
+import io.stillpoint.engine.admin.Recovery;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.recovery.CopyActivation;
+import io.stillpoint.engine.recovery.Inventory;
+import io.stillpoint.engine.recovery.TableCopies;
+import io.stillpoint.engine.recovery.TableCopies.Diagnosis;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.format.table.TableSwap.Role;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.function.Predicate;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Explains disagreements to the operator and validates the chosen remedy. */
+@Component(service = Recovery.class)
+public final class RecoveryAdmin implements Recovery {
+  private static final String STATUS_COMMAND = "backend:recover --dry-run";
+
+  private final NameRegistry registry;
+  private final TableDirectory tables;
+  private final Inventory inventory;
+
+  @Activate
+  public RecoveryAdmin(
+      @Reference BackendDirectory backends,
+      @Reference NameRegistry registry,
+      @Reference TableDirectory tables) {
+    this.registry = registry;
+    this.tables = tables;
+    inventory = new Inventory(backends, registry);
+  }
+
+  @Override
+  public List<Disagreement> disagreements() {
+    return find(TableCopies::disagrees).stream().map(RecoveryAdmin::explain).toList();
+  }
+
+  private static Disagreement explain(TableCopies table) {
+    String command =
+        "backend:recover "
+            + table.name()
+            + (table.account().equals(Caller.DEFAULT_ACCOUNT)
+                ? ""
+                : " --account " + table.account());
+    List<String> remedies = new ArrayList<>();
+    String safeInstance = "";
+    if (table.diagnose() != Diagnosis.STALE_COPY) {
+      for (LocatedTable copy : completeCopies(table)) {
+        boolean lossless = table.isLossless(copy);
+        remedies.add(command + " --use " + copy.instance() + (lossless ? "" : " --discard-writes"));
+        // An unregistered table may have been deleted on purpose.
+        if (lossless && table.registration() != null && table.unreachable().isEmpty()) {
+          safeInstance = copy.instance();
+        }
+      }
+    }
+    for (LocatedTable copy : table.orphans()) {
+      if (!TableAdmin.isProtected(table, copy)) {
+        remedies.add("table:reclaim " + copy.instance() + " " + TableAdmin.label(copy));
+      }
+    }
+    if (table.registration() != null && remedies.isEmpty()) {
+      remedies.add(command + " --forget --discard-writes");
+    }
+    return new Disagreement(table.account(), table.name(), problem(table), safeInstance, remedies);
+  }
+
+  private static String problem(TableCopies table) {
+    StringJoiner text = new StringJoiner(" ");
+    String served = table.serving().map(copy -> "Served by '" + copy.instance() + "'").orElse("");
+    text.add(
+        switch (table.diagnose()) {
+          case UNREGISTERED -> "Not in the name registry.";
+          case STALE_COPY -> served + ", but a stale copy exists.";
+          case DUPLICATE -> served + ", but another copy is equally recent.";
+          case UNRECORDED_SWAP -> served + ", but the metadata store does not know its last swap.";
+          default ->
+              "Not served: the registered copy on '"
+                  + table.registration().instance()
+                  + "' is missing or outdated.";
+        });
+    table
+        .copies()
+        .forEach(copy -> text.add("'" + copy.instance() + "' has " + describe(copy) + "."));
+    table.unreachable().forEach(instance -> text.add("'" + instance + "' could not be checked."));
+    if (completeCopies(table).isEmpty()) {
+      text.add("No complete copy was found; restore a backup that has one.");
+    }
+    return text.toString();
+  }
+
+  private static String describe(LocatedTable copy) {
+    if (copy.isActive()) {
+      return copy.generation() == 0
+          ? "the original copy"
+          : "a copy that took over at " + time(copy.generation());
+    } else if (!copy.isComplete()) {
+      return "an incomplete copy";
+    }
+    return "a copy as of "
+        + time(copy.swap().generation())
+        + (copy.hasRole(Role.COPY) ? ", possibly with parts of later writes" : "");
+  }
+
+  private static Instant time(long generation) {
+    return Instant.ofEpochMilli(generation).truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  private static List<LocatedTable> completeCopies(TableCopies table) {
+    return table.copies().stream().filter(LocatedTable::isComplete).toList();
+  }
+
+  @Override
+  public void use(
+      String account, String name, String instance, boolean discardWrites, boolean dryRun) {
+    List<TableCopies> named = named(account, name);
+    TableCopies table =
+        named.stream()
+            .filter(found -> found.on(instance).isPresent())
+            .findFirst()
+            .orElseThrow(
+                () -> rejection(name, "'" + instance + "' is unavailable or has no copy."));
+    LocatedTable copy = table.on(instance).orElseThrow();
+    if (table.registration() == null && named.get(0).registration() != null) {
+      throw rejection(name, "another table has the name. Delete or forget that table first.");
+    } else if (table.registration() != null && table.diagnose() == Diagnosis.CONSISTENT) {
+      throw rejection(name, "it is served, and nothing is lost. Use a swap to move it.");
+    } else if (!copy.isComplete()) {
+      throw rejection(name, "'" + instance + "' has an incomplete copy.");
+    } else if (!discardWrites && !table.isLossless(copy)) {
+      throw rejection(
+          name,
+          "'"
+              + instance
+              + "' has "
+              + describe(copy)
+              + ", which may lack acknowledged writes. Add --discard-writes to serve it anyway.");
+    }
+    apply(name, instance, dryRun, () -> new CopyActivation(registry, tables).activate(table, copy));
+  }
+
+  @Override
+  public void forget(String account, String name, boolean discardWrites, boolean dryRun) {
+    TableCopies table = named(account, name).get(0);
+    TableRegistration row = table.registration();
+    if (row == null) {
+      throw AdminException.tableNotFound(account, name);
+    } else if (!completeCopies(table).isEmpty()) {
+      throw rejection(name, "a complete copy exists. Serve it with --use, then call DeleteTable.");
+    } else if (!discardWrites) {
+      throw rejection(
+          name, "forgetting it gives up all its data. Add --discard-writes to confirm.");
+    }
+    apply(name, row.instance(), dryRun, () -> registry.remove(row, defaultDeadline()));
+  }
+
+  private void apply(String name, String instance, boolean dryRun, Runnable change) {
+    AdminErrors.translate(
+        STATUS_COMMAND,
+        () -> {
+          // This server cannot see what other servers hold on an instance that is private to each.
+          Optional<String> problem = registry.placementProblem(instance, defaultDeadline());
+          if (problem.isPresent()) {
+            throw rejection(name, problem.get() + " Stop the other servers first.");
+          } else if (!dryRun) {
+            change.run();
+          }
+          return null;
+        });
+  }
+
+  /** Returns the tables with a name, starting with the registered one. */
+  private List<TableCopies> named(String account, String name) {
+    List<TableCopies> found =
+        find(table -> table.account().equals(account) && table.name().equals(name));
+    if (found.isEmpty()) {
+      throw rejection(name, "it does not exist or is being changed. See " + STATUS_COMMAND + ".");
+    }
+    return found;
+  }
+
+  private List<TableCopies> find(Predicate<TableCopies> filter) {
+    return AdminErrors.translate(STATUS_COMMAND, () -> inventory.find(filter));
+  }
+
+  private static AdminException rejection(String table, String reason) {
+    return new AdminException("Cannot recover '" + table + "': " + reason);
+  }
+}

@@ -1,0 +1,86 @@
+package io.stillpoint.engine.admin.impl;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.catalog.SwapPhase;
+import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.SwapRecord.Member;
+import io.stillpoint.engine.catalog.SwapRecord.State;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.swap.SwapContext;
+import io.stillpoint.engine.swap.SwapProgress;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Summarizes swap records for the operator. Serves one command, and is not thread-safe. */
+final class SwapReporter {
+  private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(2);
+
+  private final SwapContext context;
+
+  /** Limits the total time that the command spends counting changed keys. */
+  private final Deadline countDeadline = Deadline.after(COUNT_TIMEOUT);
+
+  SwapReporter(SwapContext context) {
+    this.context = context;
+  }
+
+  List<SwapSummary> summarize(List<SwapRecord> records) {
+    return records.stream()
+        .flatMap(record -> record.members().stream().map(member -> summarize(record, member)))
+        .toList();
+  }
+
+  SwapSummary summarize(SwapRecord record, Member member) {
+    SwapProgress progress = SwapProgress.of(member);
+    boolean working = !record.state().isSettled();
+    String serving =
+        context
+            .registration(record, member)
+            .map(TableRegistration::instance)
+            .orElse(member.source());
+    boolean moving = record.state() == State.MOVING || record.state() == State.ABORTING;
+    return new SwapSummary(
+        record.id(),
+        record.account(),
+        member.name(),
+        serving,
+        moving ? member.target() : member.peerOf(serving),
+        record.state().name(),
+        working ? member.phase().name() : "",
+        working && member.phase() != SwapPhase.PENDING
+            ? new Progress(progress.done, progress.total, Duration.ofMillis(progress.millis))
+            : Progress.NONE,
+        record.cutovers(),
+        progress.items,
+        progress.bytes,
+        progress.replicated,
+        record.state() == State.CUT_OVER ? changedKeys(serving, member) : OptionalLong.empty(),
+        progress.pauses,
+        progress.pauseMillis,
+        record.startedAt(),
+        record.changedAt(),
+        (record.problem() + " " + record.waitReason()).strip());
+  }
+
+  private OptionalLong changedKeys(String instance, Member member) {
+    try {
+      return context
+          .locator()
+          .describe(instance, member.table(), countDeadline)
+          .filter(copy -> copy.definition().capturesDirtyKeys())
+          .flatMap(copy -> context.data(copy).measure(Spaces.DIRTY, countDeadline))
+          .stream()
+          .mapToLong(SpaceSize::entries)
+          .findAny();
+    } catch (StorageException | ServiceException e) {
+      return OptionalLong.empty();
+    }
+  }
+}
