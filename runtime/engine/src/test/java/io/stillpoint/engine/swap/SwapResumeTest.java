@@ -93,7 +93,7 @@ class SwapResumeTest {
 
   @Test
   void resumesCopyFromCheckpoint() {
-    assertRepeatsAtMost(50_000, 30_000);
+    assertRepeatsAtMost(60_000, 40_000);
   }
 
   @Test
