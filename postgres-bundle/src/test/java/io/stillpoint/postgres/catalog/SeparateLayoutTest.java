@@ -216,11 +216,11 @@ class SeparateLayoutTest {
                     Bytes.utf8("v2"),
                     Spaces.FIXED,
                     defaultDeadline()),
-        "[DDB-5/away] a change that cannot reach the data database is reported as not applied");
+        "[DDB-5/unavailable] a change that cannot reach the data database is reported as not applied");
     assertEquals(
         0,
         count(catalog, "stillpoint.pending"),
-        "[DDB-5/taken-back] the pending definition is removed");
+        "[DDB-5/rolled-back] the pending definition is removed");
     assertEquals(Optional.of(table), storage().describe(table.id(), defaultDeadline()));
     setUnavailable(data, false);
   }
@@ -332,7 +332,7 @@ class SeparateLayoutTest {
     assertEquals(
         0,
         count(catalog, "stillpoint.pending JOIN owner ON writer = pending.xmin::text"),
-        "[DDB-5/told] the pending row's xmin changes before the data step is attempted");
+        "[DDB-5/reported] the pending row's xmin changes before the data step is attempted");
     setUnavailable(data, false);
   }
 
@@ -351,7 +351,7 @@ class SeparateLayoutTest {
     assertEquals(
         0,
         storage().measure(changed.at(), Spaces.FIRST_INDEX, defaultDeadline()).entries(),
-        "[DDB-5/mended] the new index has a relation");
+        "[DDB-5/repaired] the new index has a relation");
   }
 
   @Test
@@ -369,7 +369,7 @@ class SeparateLayoutTest {
         storage().describe(table.id(), defaultDeadline()).map(StoredTable::state),
         "[DROP-3/row-last] the catalog row remains until the data is dropped");
     setUnavailable(data, false);
-    awaitNone(catalog, "stillpoint.tables", "[DROP-3/goes-on] the poller completes the deletion");
+    awaitNone(catalog, "stillpoint.tables", "[DROP-3/continues] the poller completes the deletion");
     assertEquals(
         0,
         count(data, "pg_tables WHERE tablename LIKE 't\\_%'"),
@@ -442,7 +442,7 @@ class SeparateLayoutTest {
       LockWaits.await(data, "transactionid", 1, new CompletableFuture<>(), "a drop has begun");
       late.commit();
     }
-    awaitNone(catalog, "stillpoint.tables", "[DROP-3/goes-on] the deletion completes");
+    awaitNone(catalog, "stillpoint.tables", "[DROP-3/continues] the deletion completes");
     assertEquals(
         0,
         count(data, "pg_tables WHERE tablename LIKE 't\\_%'"),
@@ -519,11 +519,11 @@ class SeparateLayoutTest {
       assertEquals(
           created,
           storage().create(again, defaultDeadline()),
-          "[DDB-1/goes-on] the retry resumes the original creation");
+          "[DDB-1/continues] the retry resumes the original creation");
       assertEquals(
           0,
           storage().measure(created.at(), Spaces.ITEMS, defaultDeadline()).entries(),
-          "[DDB-1/goes-on] the fence has the original revision");
+          "[DDB-1/continues] the fence has the original revision");
     }
   }
 
@@ -572,7 +572,7 @@ class SeparateLayoutTest {
     assertThrows(
         ExecutionException.class,
         () -> next.get(TestTimeouts.standard().toSeconds(), TimeUnit.SECONDS));
-    awaitNone(catalog, "stillpoint.tables", "[DROP-3/goes-on] the deletion completes");
+    awaitNone(catalog, "stillpoint.tables", "[DROP-3/continues] the deletion completes");
     assertEquals(
         0,
         count(data, "pg_tables WHERE tablename LIKE 't\\_%'"),

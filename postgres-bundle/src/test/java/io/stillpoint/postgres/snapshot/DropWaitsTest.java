@@ -77,7 +77,7 @@ class DropWaitsTest {
       holder.rollback();
     }
     drops.awaitDeleted(
-        table.id(), TIMEOUT, "[DROP-2/goes] the table is dropped once the lock is released");
+        table.id(), TIMEOUT, "[DROP-2/dropped] the table is dropped once the lock is released");
     drops.assertNothingLeft();
   }
 
@@ -111,7 +111,9 @@ class DropWaitsTest {
       reader.rollback();
     }
     drops.awaitDeleted(
-        table.id(), TIMEOUT, "[DROP-4/goes] the table is dropped once the index reader finishes");
+        table.id(),
+        TIMEOUT,
+        "[DROP-4/dropped] the table is dropped once the index reader finishes");
     drops.assertNothingLeft();
   }
 
@@ -157,7 +159,7 @@ class DropWaitsTest {
       }
     }
     drops.awaitDeleted(
-        table.id(), TIMEOUT, "[DROP-2/goes] the table is dropped once its writers finish");
+        table.id(), TIMEOUT, "[DROP-2/dropped] the table is dropped once its writers finish");
     drops.assertNothingLeft();
   }
 
@@ -222,7 +224,7 @@ class DropWaitsTest {
       holder.rollback();
     }
     drops.awaitDeleted(
-        table.id(), TIMEOUT, "[DROP-2/goes] the table is dropped once the lock is released");
+        table.id(), TIMEOUT, "[DROP-2/dropped] the table is dropped once the lock is released");
     drops.assertNothingLeft();
   }
 
@@ -235,7 +237,7 @@ class DropWaitsTest {
       holder.rollback();
     }
     drops.awaitDeleted(
-        table.id(), TIMEOUT, "[DROP-2/goes] the table is dropped once the lock is released");
+        table.id(), TIMEOUT, "[DROP-2/dropped] the table is dropped once the lock is released");
     drops.assertNothingLeft();
   }
 
@@ -250,13 +252,13 @@ class DropWaitsTest {
         drops
             .awaitPoller(
                 state -> state.passes() > passes && state.deferred().size() == 1,
-                "[DROP-2/told] a failed drop is listed as deferred")
+                "[DROP-2/reported] a failed drop is listed as deferred")
             .active(),
         "[DROP-2/normal-cadence] a failed drop is not retried every second");
     fixture.execute("DROP VIEW seen");
     fixture.wakePoller();
     drops.awaitDeleted(
-        table.id(), TIMEOUT, "[DROP-2/goes] the table is dropped once the view is removed");
+        table.id(), TIMEOUT, "[DROP-2/dropped] the table is dropped once the view is removed");
     drops.assertNothingLeft();
   }
 

@@ -91,8 +91,7 @@ class OpenAndDeleteTest {
   final void awaitDeleted(TableId table) {
     Deadline deadline = TableFixture.defaultDeadline();
     while (fixture.storage().describe(table, TableFixture.defaultDeadline()).isPresent()) {
-      assertFalse(
-          deadline.hasPassed(), "[DROP-6/goes-away] a DELETING table is removed within 20 s");
+      assertFalse(deadline.hasPassed(), "[DROP-6/removed] a DELETING table is removed within 20 s");
       Thread.onSpinWait();
     }
   }

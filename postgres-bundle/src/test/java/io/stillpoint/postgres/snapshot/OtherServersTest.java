@@ -53,7 +53,7 @@ class OtherServersTest {
         assertEquals(TableState.DELETING, drops.delete(table).orElseThrow().state());
         await(
             () -> poller(other).deferred().stream().anyMatch(d -> d.table().equals(table.id())),
-            "[DROP-8/told] a server learns of the drops that another has deferred");
+            "[DROP-8/reported] a server learns of the drops that another has deferred");
         fixture.stop();
         reader.rollback();
       }
@@ -79,7 +79,7 @@ class OtherServersTest {
           .add("a", "queue", Bytes.EMPTY, Duration.ZERO, TableFixture.defaultDeadline());
       await(
           () -> poller(other).wakes().containsKey(WakeReason.OTHER_SERVER),
-          "[COORD-5/told] a server learns that another has added a job");
+          "[COORD-5/reported] a server learns that another has added a job");
     }
   }
 }

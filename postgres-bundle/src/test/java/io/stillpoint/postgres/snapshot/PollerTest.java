@@ -211,7 +211,8 @@ class PollerTest {
       long millis = DropFixture.millisSince(startNanos);
       assertTrue(
           millis >= (PASSES - 1) * 900L,
-          () -> "[DROP-8/rests] the poller waits between passes; " + PASSES + " took " + millis);
+          () ->
+              "[DROP-8/backs-off] the poller waits between passes; " + PASSES + " took " + millis);
       reader.rollback();
       drops.awaitDeleted(
           table.id(),
@@ -367,11 +368,11 @@ class PollerTest {
       String pid = Long.toString(drops.pid(reader));
       assertEquals(3, drops.rows(statements.get(0)).size(), "relations to drop");
       List<List<String>> holders = drops.rows(statements.get(1));
-      assertEquals(1, holders.size(), "[DROP-9/by-hand] the statement finds the one holder");
+      assertEquals(1, holders.size(), "[DROP-9/manual] the statement finds the one holder");
       assertEquals(
           pid,
           holders.get(0).get(1),
-          "[DROP-9/by-hand] the statement reports the holder's process ID");
+          "[DROP-9/manual] the statement reports the holder's process ID");
     }
     drops.awaitDeleted(table.id(), TIMEOUT, "[DROP-9/gone] the table is dropped");
   }

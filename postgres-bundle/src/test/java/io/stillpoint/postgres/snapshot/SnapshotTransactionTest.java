@@ -182,7 +182,7 @@ class SnapshotTransactionTest {
     assertThrows(
         SnapshotExpiredException.class,
         () -> TableFixture.drain(items),
-        "[PG-7/taken-back] a snapshot that PostgreSQL invalidates expires");
+        "[PG-7/rolled-back] a snapshot that PostgreSQL invalidates expires");
     assertEquals(free + 1, fixture.freePermits());
     assertNull(items.next());
   }

@@ -151,7 +151,9 @@ class StatementFaultsTest {
       drops.delete(table);
     }
     drops.awaitDeleted(
-        table.id(), TIMEOUT, "[DROP-4/goes-on] a deletion that has started completes, " + context);
+        table.id(),
+        TIMEOUT,
+        "[DROP-4/continues] a deletion that has started completes, " + context);
     drops.assertNothingLeft();
   }
 

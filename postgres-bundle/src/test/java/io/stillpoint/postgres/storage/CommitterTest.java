@@ -124,7 +124,8 @@ class CommitterTest {
       other.rollback();
       assertInstanceOf(CommitOutcome.Applied.class, await(first.get(0)));
       assertInstanceOf(CommitOutcome.Applied.class, await(unblocked));
-      fixture.awaitWaiting("advisory", 1, blocked, "[DDB-11/judged] a put waits for a locked key");
+      fixture.awaitWaiting(
+          "advisory", 1, blocked, "[DDB-11/evaluated] a put waits for a locked key");
       assertFalse(blocked.isDone());
     }
     assertInstanceOf(CommitOutcome.Applied.class, await(blocked));

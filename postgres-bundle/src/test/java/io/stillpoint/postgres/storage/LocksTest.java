@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("DDB-11")
 class LocksTest {
   private static final String KEY_STAYS_LOCKED =
-      "[DDB-11/judged] an evaluated key does not change before the commit";
+      "[DDB-11/evaluated] an evaluated key does not change before the commit";
 
   private final TestTable fixture = new TestTable();
   private final EntryKey checked = TestTable.key("judged");

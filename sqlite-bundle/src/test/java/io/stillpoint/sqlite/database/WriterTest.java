@@ -236,7 +236,7 @@ class WriterTest {
             "a transaction of 1 operations and 0 bytes held the write lock for 51 ms, "
                 + "including a sync of 0 ms"),
         slowWrites,
-        "[LITE-6/long-ones-told]");
+        "[LITE-6/long-holds-logged]");
   }
 
   @Test

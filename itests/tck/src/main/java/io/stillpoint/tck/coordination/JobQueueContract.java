@@ -39,7 +39,7 @@ public abstract class JobQueueContract extends CoordinationContractTest {
     FencingToken token = requireClaim("w", ONE_HOUR).token();
     assertTrue(jobs().complete(token, text("done"), defaultDeadline()));
     require(
-        "COORD-5/one-job-for-ever",
+        "COORD-5/job-id-not-reused",
         "the ID of a completed job cannot be reused",
         !addJob("a"),
         () -> "added again");
@@ -260,7 +260,7 @@ public abstract class JobQueueContract extends CoordinationContractTest {
     Deadline firstLeaseEnded = Deadline.after(LEASE.plus(CLOCK_TOLERANCE));
     while (!firstLeaseEnded.hasPassed()) {
       require(
-          "COORD-5/lease-anew",
+          "COORD-5/lease-renewed",
           "a checkpoint renews the lease",
           claim("b", ONE_HOUR).isEmpty(),
           () -> "claimed by another worker");

@@ -104,7 +104,7 @@ public abstract class PublicationsContract extends CoordinationContractTest {
         publish("p", "d", List.of(pin(a)), 3));
     PinnedRevision none = new PinnedRevision("source", "b", 0);
     requireEqual(
-        "COORD-2/there",
+        "COORD-2/present",
         "an existing source that was pinned as absent makes the publication stale",
         new PublishResult.Stale(none, later.revision()),
         publish("p", "d", List.of(none), 3));

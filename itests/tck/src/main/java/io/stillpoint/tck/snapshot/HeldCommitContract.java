@@ -93,7 +93,7 @@ public abstract class HeldCommitContract extends SnapshotContractTest {
         items.equals(Set.of(0)) || items.equals(Set.of(1)),
         () -> "items of rounds " + items);
     ContractAssertions.requireEqual(
-        "CONF-2/index-of-another-time",
+        "CONF-2/index-version",
         "index entries and items are from the same instant",
         items,
         entries);

@@ -132,7 +132,7 @@ public abstract class DeletionContract extends ContractTest {
     Deadline deadline = defaultDeadline();
     while (storage().describe(table, defaultDeadline()).isPresent()) {
       ContractAssertions.require(
-          "DROP-6/goes-away",
+          "DROP-6/removed",
           "a DELETING table disappears without further calls",
           !deadline.hasPassed(),
           () -> "it still exists after 10 s");

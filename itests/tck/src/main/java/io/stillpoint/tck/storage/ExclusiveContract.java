@@ -37,7 +37,7 @@ public abstract class ExclusiveContract extends ContractTest {
         contenders().openInAnotherLoader());
     put(table.at(), key("p", "a"), "after");
     ContractAssertions.requireEqual(
-        "DDB-12/owner-serves-on",
+        "DDB-12/owner-keeps-serving",
         "the owner keeps serving",
         "after",
         value(table.at(), key("p", "a")));

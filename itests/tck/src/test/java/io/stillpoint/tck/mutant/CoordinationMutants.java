@@ -207,12 +207,12 @@ final class CoordinationMutants {
         Mutant.of(
                 "checkpoint does not renew the lease",
                 TEST + "Jobs#renewsLeaseOnCheckpoint",
-                "COORD-5/lease-anew")
+                "COORD-5/lease-renewed")
             .edit(JOBS, "update.setLong(2, lease.toMillis());", "update.setLong(2, 0);"),
         Mutant.of(
                 "ID of a completed job can be reused",
                 TEST + "Jobs#rejectsDuplicateJobId",
-                "COORD-5/one-job-for-ever")
+                "COORD-5/job-id-not-reused")
             .edit(
                 JOBS,
                 "ON CONFLICT (id) DO NOTHING",

@@ -26,7 +26,7 @@ final class LockTimeMutants {
         Mutant.of(
                 "slow transaction not reported",
                 WRITER + "reportsOnlyTransactionsOver50Millis",
-                "LITE-6/long-ones-told")
+                "LITE-6/long-holds-logged")
             .edit(
                 "database/Writer.java",
                 "if (ended - start > SLOW_NANOS) {",

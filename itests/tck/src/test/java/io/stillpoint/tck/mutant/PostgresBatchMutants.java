@@ -12,7 +12,7 @@ final class PostgresBatchMutants {
   private static final String LONG =
       "io.stillpoint.postgres.storage.LongKeysTest#ordersLongItemKeys";
   private static final String DATABASE = "io.stillpoint.postgres.database.DatabaseTest#";
-  private static final String KEY_STAYS_LOCKED = "DDB-11/judged";
+  private static final String KEY_STAYS_LOCKED = "DDB-11/evaluated";
   private static final String WAITS = "DDB-5/alter-waits";
   private static final String LOST = "io.stillpoint.postgres.snapshot.LostCommitTest#";
 

@@ -132,7 +132,7 @@ final class PostgresDropMutants {
         Mutant.ofPostgres(
                 "poller polls too often",
                 POLLER + "pollsEverySecondWhileExternalReaderBlocks",
-                "DROP-8/rests")
+                "DROP-8/backs-off")
             .edit(
                 "support/drop/DropPoller.java",
                 "!wakeSignal.tryAcquire(delay.toMillis(), TimeUnit.MILLISECONDS)",
@@ -299,7 +299,7 @@ final class PostgresDropMutants {
         Mutant.ofPostgres(
                 "deferred drop is not announced to other servers",
                 PACKAGE + "OtherServersTest#otherServerCompletesDeferredDrop",
-                "DROP-8/told")
+                "DROP-8/reported")
             .edit(
                 "PostgresInstance.java",
                 "if (!announced.containsAll(deferred)) {",
@@ -307,7 +307,7 @@ final class PostgresDropMutants {
         Mutant.ofPostgres(
                 "notifications from other servers are ignored",
                 PACKAGE + "OtherServersTest#notifiesOtherServersOfNewJob",
-                "COORD-5/told")
+                "COORD-5/reported")
             .edit(
                 "database/MembershipLock.java",
                 "notification.getPID() != session",

@@ -108,7 +108,7 @@ final class PostgresSeparateMutants {
         Mutant.ofPostgres(
                 "failed change is not rolled back",
                 LAYOUT + "rollsBackChangeDuringDataOutage",
-                "DDB-5/taken-back")
+                "DDB-5/rolled-back")
             .edit(
                 "catalog/DefinitionChanges.java",
                 "PendingDefinition.remove(session, id); if (outcome",
@@ -132,7 +132,7 @@ final class PostgresSeparateMutants {
         Mutant.ofPostgres(
                 "resumed change is not marked",
                 LAYOUT + "marksChangeAsResumedEvenOnFailure",
-                "DDB-5/told")
+                "DDB-5/reported")
             .edit(
                 "catalog/DefinitionChanges.java",
                 "catalog.write(own -> PendingDefinition.touch(own, id), deadline);",

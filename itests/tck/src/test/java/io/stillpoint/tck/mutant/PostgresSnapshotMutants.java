@@ -247,7 +247,7 @@ final class PostgresSnapshotMutants {
         Mutant.ofPostgres(
                 "catalog row remains after a deferred drop",
                 DELETE + "staysDeletingUntilSnapshotEnds",
-                "DROP-6/goes-away")
+                "DROP-6/removed")
             .edit("catalog/PendingDrops.java", "      Catalog.remove(session, table);\n", ""));
   }
 }
