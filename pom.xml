@@ -21,6 +21,7 @@
     <module>runtime/format</module>
     <module>sqlite-bundle</module>
     <module>postgres-bundle</module>
+    <module>mongodb-bundle</module>
     <module>runtime/plugins</module>
     <module>runtime/engine</module>
     <module>runtime/http</module>
@@ -78,6 +79,8 @@
     <!-- The tests that the postgres-16 and postgres-18 profiles run. -->
     <postgres.tests>io/stillpoint/postgres/**/*Test,io/stillpoint/tck/postgres/*Test,io/stillpoint/tck/process/*Test,SchemaParityTest,PostgresSwapTest,TwoServersTest</postgres.tests>
     <postgres.its>Postgres*IT,OutageIT,KillPostgresIT,ServersIT</postgres.its>
+    <mongodb.driver.version>5.14.0</mongodb.driver.version>
+    <embedded.mongo.version>4.21.0</embedded.mongo.version>
     <awssdk.version>2.57.8</awssdk.version>
     <pax.exam.version>4.14.0</pax.exam.version>
     <junit.version>5.13.4</junit.version>
@@ -138,6 +141,17 @@
       <dependency>
         <groupId>io.stillpoint</groupId>
         <artifactId>stillpoint-postgres</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-mongodb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-mongodb</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -331,6 +345,16 @@
         <artifactId>checker-qual</artifactId>
         <version>${checker.qual.version}</version>
         <scope>provided</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.mongodb</groupId>
+        <artifactId>mongodb-driver-sync</artifactId>
+        <version>${mongodb.driver.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.flapdoodle.embed</groupId>
+        <artifactId>de.flapdoodle.embed.mongo</artifactId>
+        <version>${embedded.mongo.version}</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>

@@ -236,6 +236,17 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-mongodb</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-console</artifactId>
       <scope>test</scope>
       <exclusions>
@@ -381,6 +392,11 @@
                 <artifactItem>
                   <groupId>io.stillpoint</groupId>
                   <artifactId>stillpoint-postgres</artifactId>
+                  <outputDirectory>${distribution}/bundles/2-storage</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.stillpoint</groupId>
+                  <artifactId>stillpoint-mongodb</artifactId>
                   <outputDirectory>${distribution}/bundles/2-storage</outputDirectory>
                 </artifactItem>
                 <artifactItem>

@@ -90,6 +90,7 @@ class ArchitectureTest {
     "support, api",
     "sqlite, api support",
     "postgres, api support",
+    "mongodb, api support",
     "vendor, api support",
     "tck, api support format",
     "engine, api support format",

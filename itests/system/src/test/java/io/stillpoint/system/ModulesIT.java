@@ -47,7 +47,8 @@ class ModulesIT {
   @Test
   @Tag("RT-7")
   void providersPinMinorVersionAndConsumersPinMajorVersion() throws Exception {
-    for (String backend : List.of("stillpoint-sqlite.jar", "stillpoint-postgres.jar")) {
+    for (String backend :
+        List.of("stillpoint-sqlite.jar", "stillpoint-postgres.jar", "stillpoint-mongodb.jar")) {
       assertEquals("[1.0,1.1)", importRange(backend, "io.stillpoint.api.storage"), backend);
       assertEquals("[1.0,2)", importRange(backend, "io.stillpoint.api.bytes"), backend);
     }

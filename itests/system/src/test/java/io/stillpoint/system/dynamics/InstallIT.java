@@ -200,7 +200,7 @@ class InstallIT {
             + "changed.",
         rejectionOf("uninstall", "sqlite", false, false));
     assertEquals(
-        "No backend 'mongodb' is installed. Nothing was changed.",
-        rejectionOf("uninstall", "mongodb", false, false));
+        "No backend 'missing' is installed. Nothing was changed.",
+        rejectionOf("uninstall", "missing", false, false));
   }
 }

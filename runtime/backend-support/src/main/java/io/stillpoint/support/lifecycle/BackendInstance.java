@@ -27,7 +27,10 @@ public interface BackendInstance extends AutoCloseable {
     return null;
   }
 
-  /** Returns the service properties that depend on this instance's settings. */
+  /**
+   * Returns the service properties of this instance. They are read again whenever it reports a
+   * status.
+   */
   default Map<String, ?> serviceProperties() {
     return Map.of();
   }

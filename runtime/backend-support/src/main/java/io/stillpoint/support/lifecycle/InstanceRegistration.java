@@ -129,6 +129,9 @@ public final class InstanceRegistration implements AutoCloseable {
       synchronized (InstanceRegistration.this) {
         properties.put(BackendProperties.STATUS, status.name());
         properties.put(BackendProperties.STATUS_REASON, reason);
+        if (!registrations.isEmpty()) {
+          properties.putAll(instance.serviceProperties());
+        }
         registrations.values().forEach(service -> service.setProperties(copyProperties()));
       }
     }

@@ -29,6 +29,12 @@ public final class ServerLog {
    */
   private static final String HIKARI_POOL_LOGGER = "com.zaxxer.hikari.pool.PoolBase";
 
+  /**
+   * At INFO, the MongoDB driver logs all its settings and a stack trace for every connection
+   * attempt.
+   */
+  private static final String MONGODB_DRIVER_LOGGER = "org.mongodb.driver";
+
   private final Path file;
   private final LoggerContext context;
   private final TerminalAppender terminal;
@@ -58,6 +64,7 @@ public final class ServerLog {
     root.addAppender(terminal);
     root.addAppender(fileAppender(context, file));
     context.getLogger(HIKARI_POOL_LOGGER).setLevel(Level.ERROR);
+    context.getLogger(MONGODB_DRIVER_LOGGER).setLevel(Level.WARN);
     return new ServerLog(file, context, terminal);
   }
 

@@ -1,0 +1,111 @@
+package io.stillpoint.mongodb.catalog;
+
+import static io.stillpoint.mongodb.database.Documents.document;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.mongodb.database.Database;
+import io.stillpoint.mongodb.database.DocumentReader;
+import io.stillpoint.mongodb.database.Transaction;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+
+/**
+ * The revision fence: documents in a table's own collection that each hold its current revision.
+ *
+ * <p>A reader fetches {@link #READ_ID} together with its entries. A writing transaction updates one
+ * of several stripes, and a definition change updates them all. The two therefore conflict, while
+ * writers rarely conflict with each other.
+ */
+public final class Fence {
+  /** The ID of the document that readers check. Fence IDs sort before all entries. */
+  public static final String READ_ID = "!fence";
+
+  private static final int STRIPES = 64;
+  private static final List<String> IDS =
+      Stream.concat(
+              IntStream.range(0, STRIPES).mapToObj(stripe -> READ_ID + stripe), Stream.of(READ_ID))
+          .toList();
+
+  /** How long writers yield to a definition change that never commits. */
+  private static final long PAUSE_MILLIS = 2_000;
+
+  private Fence() {}
+
+  /**
+   * Returns whether the {@link #READ_ID} document, which is null if missing, has the record's
+   * revision.
+   */
+  public static boolean matches(BsonDocument fence, TableRecord record) {
+    return fence != null && fence.getNumber("revision").longValue() == record.table().revision();
+  }
+
+  /** Reads the fence and returns whether it has the record's revision. */
+  public static boolean holds(DocumentReader reader, TableRecord record) {
+    return matches(reader.findById(record.collection(), READ_ID).orElse(null), record);
+  }
+
+  /** Describes a fence that contradicts the catalog. */
+  public static String describeMismatch(TableRecord record) {
+    return "MongoDB collection "
+        + record.collection()
+        + " of table "
+        + record.table().name()
+        + " is missing or does not match the catalog. Restore the whole database, or delete the table.";
+  }
+
+  /** Returns a writer's update statement. It matches one document if the writer may proceed. */
+  static BsonDocument pass(TableRecord record, int sequence) {
+    BsonDocument filter =
+        document(
+            "_id",
+            IDS.get(Math.floorMod(sequence, STRIPES)),
+            "revision",
+            record.table().revision(),
+            "$expr",
+            document("$lt", List.of("$pausedUntil", "$$NOW")));
+    return document("q", filter, "u", document("$inc", document("writes", 1L)));
+  }
+
+  /**
+   * Makes writers yield to a definition change. A transaction fails on its first conflict, so on a
+   * busy table the change would otherwise never get all stripes. This update runs outside a
+   * transaction and waits for each stripe instead. Correctness does not depend on it.
+   */
+  static void pauseWriters(Database database, TableRecord record, Deadline deadline) {
+    BsonDocument pause =
+        document("$set", document("pausedUntil", document("$add", List.of("$$NOW", PAUSE_MILLIS))));
+    BsonDocument filter =
+        document("_id", document("$in", IDS), "revision", record.table().revision());
+    database.write(
+        document(
+            "update",
+            record.collection(),
+            "updates",
+            List.of(document("q", filter, "u", List.of(pause), "multi", true))),
+        deadline);
+  }
+
+  /** Creates a new table's collection and fence. */
+  static void create(Transaction transaction, TableRecord record) {
+    transaction.insert(
+        record.collection(),
+        IDS.stream()
+            .map(id -> document("_id", id, "revision", record.table().revision()))
+            .toList());
+  }
+
+  /**
+   * Moves the fence to a new revision and ends the pause. Returns false if the fence was not at the
+   * old record's revision.
+   */
+  static boolean advance(Transaction transaction, TableRecord old, long revision) {
+    BsonDocument filter = document("_id", document("$in", IDS), "revision", old.table().revision());
+    BsonDocument change =
+        document("$set", document("revision", revision), "$unset", document("pausedUntil", 1));
+    return transaction.update(
+            old.collection(), List.of(document("q", filter, "u", change, "multi", true)))
+        == IDS.size();
+  }
+}

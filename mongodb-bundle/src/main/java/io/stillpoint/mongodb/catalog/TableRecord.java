@@ -1,0 +1,119 @@
+package io.stillpoint.mongodb.catalog;
+
+import static io.stillpoint.mongodb.database.Documents.document;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableState;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+
+/**
+ * A table's document in the catalog collection.
+ *
+ * @param collection holds the table's entries and fence. The name has a random suffix, so a delayed
+ *     drop cannot hit a later table with the same ID
+ * @param removedSpaces the spaces that were removed but may still have entries
+ * @param dropAt when the removed data may be dropped, in milliseconds since the epoch
+ */
+public record TableRecord(
+    StoredTable table, String collection, Set<Integer> removedSpaces, long dropAt) {
+  /** Matches the names that this backend gives to table collections. */
+  static final Pattern COLLECTION_NAME = Pattern.compile("t_[0-9a-f]{32}_[0-9a-f]{16}");
+
+  static TableRecord created(NewTable request) {
+    String collection =
+        "t_"
+            + request.id().toString().replace("-", "")
+            + "_"
+            + HexFormat.of().toHexDigits(UUID.randomUUID().getLeastSignificantBits());
+    return new TableRecord(StoredTable.created(request), collection, Set.of(), 0);
+  }
+
+  /** Returns the record for a new definition, scheduling the spaces that it lacks for removal. */
+  TableRecord with(StoredTable changed, Duration dropDelay) {
+    if (!Collections.disjoint(changed.spaces(), removedSpaces)) {
+      throw new TransientException(
+          "Table " + table.name() + " cannot reuse a space until its old entries are removed.");
+    }
+    Set<Integer> removed = new HashSet<>(removedSpaces);
+    removed.addAll(table.spaces());
+    removed.removeAll(changed.spaces());
+    return new TableRecord(
+        changed, collection, removed, System.currentTimeMillis() + dropDelay.toMillis());
+  }
+
+  public boolean isDeleting() {
+    return table.state() == TableState.DELETING;
+  }
+
+  /** Throws {@link InternalException} unless the table has the space. */
+  public void requireSpace(int space) {
+    if (!table.spaces().contains(space)) {
+      throw new InternalException("Table " + table.name() + " has no space " + space + ".");
+    }
+  }
+
+  static String documentId(TableId table) {
+    return "table:" + table;
+  }
+
+  BsonDocument encode() {
+    return document(
+        "_id",
+        documentId(table.id()),
+        "table",
+        table.id().toString(),
+        "account",
+        table.account(),
+        "name",
+        table.name(),
+        "revision",
+        table.revision(),
+        "state",
+        table.state().name(),
+        "spaces",
+        table.spaces(),
+        "document",
+        table.document().array(),
+        "collection",
+        collection,
+        "removedSpaces",
+        removedSpaces,
+        "dropAt",
+        dropAt);
+  }
+
+  static TableRecord decode(BsonDocument stored) {
+    StoredTable table =
+        new StoredTable(
+            TableId.of(stored.getString("table").getValue()),
+            stored.getString("account").getValue(),
+            stored.getString("name").getValue(),
+            stored.getNumber("revision").longValue(),
+            TableState.valueOf(stored.getString("state").getValue()),
+            integers(stored.getArray("spaces")),
+            Bytes.wrap(stored.getBinary("document").getData()));
+    return new TableRecord(
+        table,
+        stored.getString("collection").getValue(),
+        integers(stored.getArray("removedSpaces")),
+        stored.getNumber("dropAt").longValue());
+  }
+
+  private static Set<Integer> integers(BsonArray array) {
+    return array.stream().map(value -> value.asNumber().intValue()).collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,110 @@
+package io.stillpoint.mongodb.database;
+
+import com.mongodb.ConnectionString;
+import com.mongodb.MongoClientSettings;
+import com.mongodb.MongoCredential;
+import io.stillpoint.support.config.SecretReference;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * Locates a MongoDB database and says how to log in to it.
+ *
+ * @param uri a connection string without credentials
+ * @param user the user name, or empty to connect without authentication
+ * @param authDatabase the database in which the user is defined
+ * @param tlsRootCertificate the path of a PEM file of trusted certificates, which also enables TLS;
+ *     or empty to let the URI decide and to trust the JVM's certificates
+ */
+public record Address(
+    String uri,
+    String database,
+    String user,
+    SecretReference password,
+    String authDatabase,
+    String tlsRootCertificate) {
+  private static final Pattern CREDENTIALS =
+      Pattern.compile("(?i)@|password=|[?&;]auth(Source|Mechanism)");
+
+  /**
+   * Validates the address without network access.
+   *
+   * @throws IllegalArgumentException if a value is invalid; the message never quotes the URI
+   */
+  public Address {
+    if (CREDENTIALS.matcher(uri).find()) {
+      throw new IllegalArgumentException(
+          "uri must not contain credentials: use the keys user, password and authDatabase");
+    }
+    requireWellFormed(uri);
+    if (!database.matches("[A-Za-z0-9_-]{1,63}") || database.matches("admin|config|local")) {
+      throw new IllegalArgumentException(
+          "database='"
+              + database
+              + "': use 1 to 63 letters, digits, '-' and '_', and not admin, config or local");
+    }
+    if (user.isEmpty() != password.equals(SecretReference.NONE)) {
+      throw new IllegalArgumentException("set both user and password, or neither");
+    }
+  }
+
+  private static void requireWellFormed(String uri) {
+    try {
+      // Parsing the SRV form would query DNS, which must not block activation.
+      ConnectionString unused =
+          new ConnectionString(uri.replaceFirst("^mongodb\\+srv(://[^/?]*).*", "mongodb$1"));
+    } catch (IllegalArgumentException e) {
+      // The driver's message quotes parts of the URI, which may be a misplaced password.
+      throw new IllegalArgumentException(
+          "uri is missing or malformed: use mongodb://HOST:PORT,HOST:PORT/?replicaSet=NAME");
+    }
+  }
+
+  /** Names the database and its hosts, for messages. */
+  public String location() {
+    return "MongoDB database '" + database + "' at " + uri.replaceFirst(".*?://([^/?]*).*", "$1");
+  }
+
+  /** Reads the password and the certificates, and returns the driver's settings. */
+  MongoClientSettings.Builder clientSettings() throws IOException {
+    MongoClientSettings.Builder settings =
+        MongoClientSettings.builder().applyConnectionString(new ConnectionString(uri));
+    if (!user.isEmpty()) {
+      settings.credential(
+          MongoCredential.createCredential(user, authDatabase, password.resolve().toCharArray()));
+    }
+    if (!tlsRootCertificate.isEmpty()) {
+      SSLContext context = tlsContext();
+      settings.applyToSslSettings(tls -> tls.enabled(true).context(context));
+    }
+    return settings;
+  }
+
+  private SSLContext tlsContext() throws IOException {
+    try (InputStream file = Files.newInputStream(Path.of(tlsRootCertificate))) {
+      KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());
+      roots.load(null, null);
+      for (Certificate root : CertificateFactory.getInstance("X.509").generateCertificates(file)) {
+        roots.setCertificateEntry("root" + roots.size(), root);
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(roots);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context;
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IOException(
+          "tlsRootCertificate " + tlsRootCertificate + " is not a readable PEM file", e);
+    }
+  }
+}

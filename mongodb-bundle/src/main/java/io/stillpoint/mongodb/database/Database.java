@@ -1,0 +1,282 @@
+package io.stillpoint.mongodb.database;
+
+import static io.stillpoint.mongodb.database.Documents.document;
+
+import com.mongodb.ClientSessionOptions;
+import com.mongodb.MongoException;
+import com.mongodb.ReadPreference;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.connection.ServerDescription;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.support.concurrent.Backoff;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+
+/**
+ * A client for one database of a replica set. Every command goes to the primary and states its own
+ * read or write concern, so options in the URI cannot weaken them (MONGO-1).
+ *
+ * <p>Thread-safe. Methods with a deadline block and throw the driver's exceptions: use them inside
+ * {@link #calls}.
+ */
+public final class Database implements AutoCloseable {
+  /** The collection of table records and instance metadata. */
+  public static final String CATALOG = "catalog";
+
+  private static final Backoff RETRY_BACKOFF =
+      new Backoff(Duration.ofMillis(2), Duration.ofMillis(40));
+
+  private final Address address;
+  private final StepListener steps;
+  private final MongoClient client;
+  private final MongoDatabase data;
+  private final MongoDatabase admin;
+  private final CallExecutor calls;
+  private final LongAdder retries = new LongAdder();
+
+  /**
+   * Creates a client without waiting for a connection. The caller must close it.
+   *
+   * @throws IOException if the password or the certificates cannot be read
+   */
+  public Database(String instance, Address address, StepListener steps) throws IOException {
+    this.address = address;
+    this.steps = steps;
+    DriverBuffers.stopPruningThread();
+    client =
+        MongoClients.create(
+            address
+                .clientSettings()
+                .applicationName(applicationName())
+                .readPreference(ReadPreference.primary())
+                .build());
+    data = client.getDatabase(address.database());
+    admin = client.getDatabase("admin");
+    calls = new CallExecutor(instance);
+  }
+
+  /**
+   * Returns the name under which MongoDB lists the sessions of all servers that use this database.
+   */
+  String applicationName() {
+    return "stillpoint:" + address.database();
+  }
+
+  public CallExecutor calls() {
+    return calls;
+  }
+
+  /** Returns the number of retries after write conflicts, elections and lost connections. */
+  public long retries() {
+    return retries.sum();
+  }
+
+  /** Returns the write concern of every acknowledged change (MONGO-4). */
+  static BsonDocument durableWriteConcern() {
+    return document("w", "majority", "j", true);
+  }
+
+  /** Runs a command outside any transaction. */
+  public BsonDocument run(BsonDocument command, Deadline deadline) {
+    return send(data, null, command, deadline);
+  }
+
+  BsonDocument run(ClientSession session, BsonDocument command, Deadline deadline) {
+    return send(data, session, command, deadline);
+  }
+
+  /** Runs a command on the {@code admin} database. The session may be null. */
+  BsonDocument runAdmin(ClientSession session, BsonDocument command, Deadline deadline) {
+    return send(admin, session, command, deadline);
+  }
+
+  /** Runs an idempotent write command outside any transaction, retrying until it is durable. */
+  public BsonDocument write(BsonDocument command, Deadline deadline) {
+    command.put("writeConcern", durableWriteConcern());
+    return retry(deadline, MongoErrors::isTemporary, () -> run(command, deadline));
+  }
+
+  /**
+   * Stores a value in the catalog collection unless the ID has one, and returns the stored value.
+   */
+  public BsonValue putIfAbsent(String id, BsonValue value, Deadline deadline) {
+    BsonDocument command =
+        document(
+            "findAndModify",
+            CATALOG,
+            "query",
+            document("_id", id),
+            "update",
+            document("$setOnInsert", document("value", value)),
+            "upsert",
+            true,
+            "new",
+            true);
+    return write(command, deadline).getDocument("value").get("value");
+  }
+
+  private BsonDocument send(
+      MongoDatabase target, ClientSession session, BsonDocument command, Deadline deadline) {
+    steps.beforeCommand(command);
+    MongoDatabase bounded = withDeadline(target, deadline);
+    BsonDocument reply =
+        session == null
+            ? bounded.runCommand(command, BsonDocument.class)
+            : bounded.runCommand(session, command, BsonDocument.class);
+    steps.afterCommand(command, reply);
+    // MongoDB reports these two kinds of error inside a successful reply.
+    if (reply.containsKey("writeErrors")) {
+      throw toException(reply.getArray("writeErrors").get(0).asDocument());
+    }
+    if (reply.containsKey("writeConcernError")) {
+      throw toException(reply.getDocument("writeConcernError"));
+    }
+    return reply;
+  }
+
+  private static MongoDatabase withDeadline(MongoDatabase target, Deadline deadline) {
+    // To the driver, zero means no timeout.
+    long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline.remainingNanos()));
+    return target.withTimeout(millis, TimeUnit.MILLISECONDS);
+  }
+
+  private static MongoException toException(BsonDocument error) {
+    int code = error.getNumber("code").intValue();
+    return new MongoException(
+        code, "write error " + code + ": " + error.getString("errmsg").getValue());
+  }
+
+  /**
+   * Repeats an action with randomized backoff until it succeeds, the deadline passes or the
+   * instance is aborted.
+   */
+  public <T> T retry(Deadline deadline, Predicate<MongoException> retryable, Supplier<T> action) {
+    for (int attempt = 0; ; attempt++) {
+      try {
+        return action.get();
+      } catch (MongoException e) {
+        long delay = ThreadLocalRandom.current().nextLong(RETRY_BACKOFF.delay(attempt).toNanos());
+        if (!retryable.test(e) || deadline.remainingNanos() <= delay || calls.isAborted()) {
+          throw e;
+        }
+        retries.increment();
+        LockSupport.parkNanos(delay);
+      }
+    }
+  }
+
+  /**
+   * Runs reads that all see one majority-committed instant, restarting them after temporary errors.
+   *
+   * @param consistent whether that instant must include every commit acknowledged so far, to any
+   *     server
+   */
+  public <T> T read(boolean consistent, Deadline deadline, Function<ReadView, T> reads) {
+    return retry(
+        deadline,
+        MongoErrors::isRestartable,
+        () -> {
+          BsonTimestamp after = consistent && canFailOver() ? readBarrier(deadline) : null;
+          return reads.apply(new ReadView(this, after, null, deadline));
+        });
+  }
+
+  /** Returns false only if the replica set is known to have a single electable member. */
+  private boolean canFailOver() {
+    return members().stream()
+        .noneMatch(member -> member.isPrimary() && member.getHosts().size() == 1);
+  }
+
+  /**
+   * Returns a majority-committed cluster time that follows every earlier write. Without it, a
+   * deposed or newly elected primary could serve an outdated snapshot. A linearizable read
+   * replicates a no-op to a majority before it responds.
+   */
+  public BsonTimestamp readBarrier(Deadline deadline) {
+    return run(
+            document(
+                "find",
+                CATALOG,
+                "filter",
+                document("_id", ""),
+                "readConcern",
+                document("level", "linearizable")),
+            deadline)
+        .getTimestamp("operationTime");
+  }
+
+  /** Runs a transaction for one call. See {@link #transact(Deadline, Function)}. */
+  public <T> T transact(Call<?> call, Function<Transaction, T> body) {
+    return transact(
+        call.deadline(),
+        transaction -> {
+          if (!transaction.enlist(call)) {
+            throw new TransientException("The call has already failed.");
+          }
+          return body.apply(transaction);
+        });
+  }
+
+  /**
+   * Runs a body in a transaction and commits durably. The body runs again only if the previous
+   * attempt can no longer commit.
+   */
+  public <T> T transact(Deadline deadline, Function<Transaction, T> body) {
+    return retry(
+        deadline,
+        MongoErrors::isRestartable,
+        () -> {
+          try (ClientSession session =
+                  client.startSession(
+                      ClientSessionOptions.builder().causallyConsistent(false).build());
+              Transaction transaction = new Transaction(this, session, deadline)) {
+            T result = body.apply(transaction);
+            transaction.commit();
+            return result;
+          }
+        });
+  }
+
+  /** Lists the collections, including any whose creation is not yet durable. */
+  public List<String> collections(Deadline deadline) {
+    return withDeadline(data, deadline).listCollectionNames().into(new ArrayList<>());
+  }
+
+  /** Drops a collection if it exists. Waits for the transactions that use it. */
+  public void drop(String collection, Deadline deadline) {
+    try {
+      write(document("drop", collection), deadline);
+    } catch (MongoException e) {
+      if (e.getCode() != MongoErrors.NAMESPACE_NOT_FOUND) {
+        throw e;
+      }
+    }
+  }
+
+  /** Returns what the driver currently knows about each host. Does not block. */
+  List<ServerDescription> members() {
+    return client.getClusterDescription().getServerDescriptions();
+  }
+
+  @Override
+  public void close() {
+    calls.close();
+    client.close();
+  }
+}

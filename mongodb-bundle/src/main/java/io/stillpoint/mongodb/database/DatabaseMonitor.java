@@ -1,0 +1,168 @@
+package io.stillpoint.mongodb.database;
+
+import static io.stillpoint.mongodb.database.Documents.document;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
+import com.mongodb.connection.ServerDescription;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.api.storage.Deadline;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+
+/**
+ * Checks that a database is usable, explains why it is not, and performs periodic housekeeping.
+ * Used by the instance's background thread.
+ */
+public final class DatabaseMonitor {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** MongoDB 5.0, the first version with snapshot reads outside transactions. */
+  private static final int MIN_WIRE_VERSION = 13;
+
+  private static final int LAYOUT_VERSION = 1;
+  private static final String HISTORY_WINDOW = "minSnapshotHistoryWindowInSeconds";
+
+  private final Database database;
+  private final Address address;
+  private final TransactionReaper reaper;
+
+  public DatabaseMonitor(Database database, Address address) {
+    this.database = database;
+    this.address = address;
+    reaper = new TransactionReaper(database);
+  }
+
+  /**
+   * Verifies the deployment, and records the layout version in a new database.
+   *
+   * @return how long MongoDB keeps a snapshot, or empty if the user may not read that parameter
+   * @throws UnsupportedException if the deployment or the stored layout is not supported
+   */
+  public Optional<Duration> initialize() {
+    return database
+        .calls()
+        .run(
+            Deadline.after(TIMEOUT),
+            call -> {
+              requireReplicaSet(database.runAdmin(null, document("hello", 1), call.deadline()));
+              requireLayout(call.deadline());
+              return historyWindow(call.deadline());
+            });
+  }
+
+  private void requireReplicaSet(BsonDocument hello) {
+    if (new BsonString("isdbgrid").equals(hello.get("msg"))) {
+      throw unsupported("it is a sharded cluster. Set uri to a replica set that is not a shard.");
+    }
+    if (!hello.containsKey("setName")) {
+      throw unsupported(
+          "the server is not a replica set member. Start mongod with --replSet and run rs.initiate(); one member is enough.");
+    }
+    if (hello.getNumber("maxWireVersion").intValue() < MIN_WIRE_VERSION) {
+      throw unsupported("the server is older than 5.0. Upgrade MongoDB.");
+    }
+  }
+
+  private void requireLayout(Deadline deadline) {
+    int version =
+        database
+            .putIfAbsent("layout", new BsonInt32(LAYOUT_VERSION), deadline)
+            .asNumber()
+            .intValue();
+    if (version != LAYOUT_VERSION) {
+      throw unsupported("it has layout version " + version + ". Install a newer mongodb bundle.");
+    }
+  }
+
+  private UnsupportedException unsupported(String reason) {
+    return new UnsupportedException(
+        "The mongodb backend cannot use " + address.location() + ": " + reason);
+  }
+
+  private Optional<Duration> historyWindow(Deadline deadline) {
+    try {
+      BsonDocument reply =
+          database.runAdmin(null, document("getParameter", 1, HISTORY_WINDOW, 1), deadline);
+      return Optional.of(Duration.ofSeconds(reply.getNumber(HISTORY_WINDOW).longValue()));
+    } catch (MongoCommandException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Contacts the primary and rolls back abandoned transactions. Throws a {@code StorageException}
+   * if the primary is unavailable.
+   */
+  public void poll() {
+    DriverBuffers.prune();
+    database
+        .calls()
+        .run(
+            Deadline.after(TIMEOUT),
+            call ->
+                database.retry(
+                    call.deadline(),
+                    MongoErrors::isTemporary,
+                    () -> {
+                      reaper.poll(call.deadline());
+                      return null;
+                    }));
+  }
+
+  /**
+   * Returns whether a failure of {@link #initialize} or {@link #poll} may end without an operator's
+   * help.
+   */
+  public static boolean isOutage(StorageException failure) {
+    return failure instanceof TransientException && !isAccessDenied(failure);
+  }
+
+  private static boolean isAccessDenied(StorageException failure) {
+    return failure.getCause() instanceof MongoException cause && MongoErrors.isAccessDenied(cause);
+  }
+
+  /** Explains a failure of {@link #initialize} or {@link #poll} in one line, without secrets. */
+  public String explain(StorageException failure) {
+    if (isAccessDenied(failure)) {
+      return "Access to "
+          + address.location()
+          + " was denied ("
+          + MongoErrors.describe(failure)
+          + "). Check user, password and authDatabase; the user needs the readWrite role.";
+    }
+    if (!isOutage(failure)) {
+      return failure.getMessage();
+    }
+    String members =
+        database.members().stream()
+            .map(DatabaseMonitor::describe)
+            .sorted()
+            .collect(Collectors.joining("; "));
+    return "Cannot reach a writable primary of "
+        + address.location()
+        + " ("
+        + (members.isEmpty() ? "no host is a member of the replica set" : members)
+        + "). Check uri, the TLS settings and rs.status().";
+  }
+
+  private static String describe(ServerDescription member) {
+    String state =
+        switch (member.getType()) {
+          case REPLICA_SET_GHOST -> "replica set not initiated";
+          case UNKNOWN ->
+              member.getException() == null
+                  ? "no response"
+                  : MongoErrors.describe(member.getException());
+          default -> member.getType().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        };
+    return member.getAddress() + ": " + state;
+  }
+}

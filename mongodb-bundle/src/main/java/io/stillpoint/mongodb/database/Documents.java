@@ -1,0 +1,50 @@
+package io.stillpoint.mongodb.database;
+
+import java.util.Collection;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/** Builds BSON commands and documents. */
+public final class Documents {
+  private Documents() {}
+
+  /**
+   * Builds a document from alternating field names and values. A value is a {@code BsonValue},
+   * string, int, long, boolean, byte array, or a collection of those. Arrays are not copied.
+   */
+  public static BsonDocument document(Object... namesAndValues) {
+    BsonDocument document = new BsonDocument();
+    for (int i = 0; i < namesAndValues.length; i += 2) {
+      document.put((String) namesAndValues[i], toBson(namesAndValues[i + 1]));
+    }
+    return document;
+  }
+
+  private static BsonValue toBson(Object value) {
+    if (value instanceof BsonValue bson) {
+      return bson;
+    } else if (value instanceof String text) {
+      return new BsonString(text);
+    } else if (value instanceof Integer number) {
+      return new BsonInt32(number);
+    } else if (value instanceof Long number) {
+      return new BsonInt64(number);
+    } else if (value instanceof Boolean flag) {
+      return BsonBoolean.valueOf(flag);
+    } else if (value instanceof byte[] bytes) {
+      return new BsonBinary(bytes);
+    }
+    return new BsonArray(((Collection<?>) value).stream().map(Documents::toBson).toList());
+  }
+
+  /** Returns a document's {@code _id}, which must be a string. */
+  public static String id(BsonDocument document) {
+    return document.getString("_id").getValue();
+  }
+}

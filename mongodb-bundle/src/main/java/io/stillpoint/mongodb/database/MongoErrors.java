@@ -1,0 +1,125 @@
+package io.stillpoint.mongodb.database;
+
+import com.mongodb.MongoClientException;
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
+import com.mongodb.MongoSecurityException;
+import com.mongodb.MongoSocketException;
+import com.mongodb.MongoTimeoutException;
+import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.error.LimitExceededException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
+import java.util.Set;
+import org.bson.BSONException;
+import org.bson.BsonMaximumSizeExceededException;
+
+/** Classifies driver exceptions. The numbers are from the MongoDB manual's "Error Codes". */
+public final class MongoErrors {
+  public static final int UNAUTHORIZED = 13;
+  public static final int NAMESPACE_NOT_FOUND = 26;
+  public static final int WRITE_CONFLICT = 112;
+  public static final int DUPLICATE_KEY = 11000;
+  static final int NO_SUCH_TRANSACTION = 251;
+
+  /** SnapshotTooOld and SnapshotUnavailable. */
+  private static final Set<Integer> SNAPSHOT_EXPIRED = Set.of(239, 246);
+
+  /** TransactionTooLarge, TransactionTooLargeForCache and BSONObjectTooLarge. */
+  private static final Set<Integer> TOO_LARGE = Set.of(257, 388, 10334);
+
+  private static final Set<Integer> TEMPORARY =
+      Set.of(
+          6, // HostUnreachable
+          7, // HostNotFound
+          24, // LockTimeout
+          50, // MaxTimeMSExpired
+          64, // WriteConcernTimeout
+          89, // NetworkTimeout
+          91, // ShutdownInProgress
+          WRITE_CONFLICT,
+          134, // ReadConcernMajorityNotAvailableYet
+          175, // QueryPlanKilled
+          187, // LinearizableReadConcernError
+          189, // PrimarySteppedDown
+          NO_SUCH_TRANSACTION,
+          262, // ExceededTimeLimit
+          290, // TransactionExceededLifetimeLimitSeconds
+          365, // TemporarilyUnavailable
+          9001, // SocketException
+          10107, // NotWritablePrimary
+          11600, // InterruptedAtShutdown
+          11601, // Interrupted
+          11602, // InterruptedDueToReplStateChange
+          13435, // NotPrimaryNoSecondaryOk
+          13436); // NotPrimaryOrSecondary
+
+  /** OutOfDiskSpace and UserWritesBlocked. */
+  private static final Set<Integer> NOT_WRITABLE = Set.of(14031, 371);
+
+  private MongoErrors() {}
+
+  /** Returns whether the same command may succeed shortly, for example after an election. */
+  public static boolean isTemporary(MongoException e) {
+    return e instanceof MongoSocketException
+        || (e instanceof MongoClientException && !(e instanceof MongoSecurityException))
+        || e.hasErrorLabel(MongoException.TRANSIENT_TRANSACTION_ERROR_LABEL)
+        || TEMPORARY.contains(e.getCode())
+        || (e.getCause() instanceof MongoException cause && isTemporary(cause));
+  }
+
+  /** Returns whether work may succeed if it starts again at a newer cluster time. */
+  static boolean isRestartable(MongoException e) {
+    return isTemporary(e) || isSnapshotExpired(e);
+  }
+
+  /** Returns whether the server no longer has the history that a read asked for. */
+  public static boolean isSnapshotExpired(MongoException e) {
+    return SNAPSHOT_EXPIRED.contains(e.getCode());
+  }
+
+  /** Returns whether the server rejected the user's password or privileges. */
+  public static boolean isAccessDenied(MongoException e) {
+    return (e instanceof MongoSecurityException && !isTemporary(e)) || e.getCode() == UNAUTHORIZED;
+  }
+
+  /** Describes an error in one line, without the driver's dump of the reply (MONGO-3). */
+  public static String describe(Throwable error) {
+    if (error instanceof MongoCommandException e) {
+      // An authorization error quotes the whole command, which may contain items.
+      return e.getErrorCodeName()
+          + " ("
+          + e.getErrorCode()
+          + "): "
+          + e.getErrorMessage().replaceFirst("(?s)(to execute command) \\{ (\\w+).*", "$1 $2");
+    } else if (error.getCause() != null) {
+      return describe(error.getCause());
+    } else if (error instanceof MongoTimeoutException) {
+      return "no primary responded in time";
+    }
+    return error.getMessage() == null ? error.toString() : error.getMessage();
+  }
+
+  /** Translates the failure of a call that changed nothing. */
+  static StorageException translate(String instance, Throwable error) {
+    if (error instanceof StorageException translated) {
+      return translated;
+    }
+    String message = "Instance '" + instance + "': " + describe(error);
+    if (error instanceof BsonMaximumSizeExceededException) {
+      return new LimitExceededException(message, error);
+    } else if (error instanceof BSONException) {
+      return new InternalException(
+          "Instance '" + instance + "' read a malformed document: " + describe(error), error);
+    } else if (error instanceof MongoException e) {
+      if (TOO_LARGE.contains(e.getCode())) {
+        return new LimitExceededException(
+            message + ". Write fewer items at once, or enlarge MongoDB's cache.", e);
+      }
+      if (isRestartable(e) || isAccessDenied(e) || NOT_WRITABLE.contains(e.getCode())) {
+        return new TransientException(message, e);
+      }
+    }
+    return new InternalException(message, error);
+  }
+}

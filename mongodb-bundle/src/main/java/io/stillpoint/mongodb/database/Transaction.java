@@ -1,0 +1,168 @@
+package io.stillpoint.mongodb.database;
+
+import static io.stillpoint.mongodb.database.Documents.document;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
+import com.mongodb.client.ClientSession;
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.storage.Deadline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+
+/**
+ * One attempt at a multi-document transaction. It has snapshot isolation: it conflicts with another
+ * transaction only on documents that both write. Not thread-safe.
+ *
+ * <p>This class sends the fields of MongoDB's transactions specification itself. The driver's
+ * transaction API retries commits internally, which hides the errors that tell "not applied" from
+ * "unknown".
+ */
+public final class Transaction implements DocumentReader, AutoCloseable {
+  private static final Duration ROLLBACK_TIMEOUT = Duration.ofSeconds(1);
+
+  private final Database database;
+  private final ClientSession session;
+  private final Deadline deadline;
+  private final long number;
+  private final List<Call<?>> calls = new ArrayList<>();
+  private boolean open;
+  private int commitAttempts;
+
+  Transaction(Database database, ClientSession session, Deadline deadline) {
+    this.database = database;
+    this.session = session;
+    this.deadline = deadline;
+    number = session.getServerSession().advanceTransactionNumber();
+  }
+
+  /** Returns an exception that rolls back the transaction and runs its body again. */
+  public static MongoException restart(String reason) {
+    return new MongoException(MongoErrors.WRITE_CONFLICT, reason);
+  }
+
+  /**
+   * Makes the commit depend on a call: if the call fails first, the transaction restarts. Returns
+   * false if it has already failed, in which case the body must omit its changes.
+   */
+  public boolean enlist(Call<?> call) {
+    return !call.hasFailed() && calls.add(call);
+  }
+
+  @Override
+  public QueryResult query(BsonDocument command) {
+    return QueryResult.of(run(command));
+  }
+
+  /**
+   * Inserts documents, creating the collection if necessary. A duplicate ID ends the transaction.
+   */
+  public void insert(String collection, List<BsonDocument> documents) {
+    run(document("insert", collection, "documents", documents));
+  }
+
+  /**
+   * Runs statements of the {@code update} command and returns the number of documents matched or
+   * inserted.
+   */
+  public int update(String collection, List<BsonDocument> statements) {
+    return run(document("update", collection, "updates", statements)).getNumber("n").intValue();
+  }
+
+  /** Returns a statement for {@link #update} that inserts or replaces a document. */
+  public static BsonDocument upsert(BsonDocument replacement) {
+    return document("q", document("_id", replacement.get("_id")), "u", replacement, "upsert", true);
+  }
+
+  /** Deletes the existing documents among the given IDs. */
+  public void delete(String collection, List<String> ids) {
+    for (int from = 0; from < ids.size(); from += MAX_IDS_PER_QUERY) {
+      List<String> chunk = ids.subList(from, Math.min(ids.size(), from + MAX_IDS_PER_QUERY));
+      BsonDocument statement = document("q", document("_id", document("$in", chunk)), "limit", 0);
+      run(document("delete", collection, "deletes", List.of(statement)));
+    }
+  }
+
+  private BsonDocument run(BsonDocument command) {
+    if (!open) {
+      command.putAll(
+          document("startTransaction", true, "readConcern", document("level", "snapshot")));
+      open = true;
+    }
+    return database.run(session, identified(command), deadline);
+  }
+
+  private BsonDocument identified(BsonDocument command) {
+    return command
+        .append("txnNumber", new BsonInt64(number))
+        .append("autocommit", BsonBoolean.FALSE);
+  }
+
+  /**
+   * Commits durably. If the reply is lost, repeats the commit, which is idempotent and which any
+   * later primary can respond to.
+   *
+   * @throws MongoException only if the transaction did not commit and never will
+   * @throws OutcomeUnknownException if the outcome is still unknown at the deadline
+   */
+  void commit() {
+    if (!open) {
+      return;
+    }
+    if (!calls.stream().allMatch(Call::beginCommit)) {
+      calls.forEach(Call::rolledBack);
+      throw restart("another request in the same transaction expired");
+    }
+    try {
+      database.retry(
+          deadline, e -> MongoErrors.isTemporary(e) && !provesRollback(e), this::sendCommit);
+      open = false;
+    } catch (MongoException e) {
+      if (!provesRollback(e)) {
+        throw new OutcomeUnknownException(MongoErrors.describe(e), e);
+      }
+      calls.forEach(Call::rolledBack);
+      throw e;
+    }
+  }
+
+  private BsonDocument sendCommit() {
+    commitAttempts++;
+    return database.runAdmin(
+        session,
+        identified(
+            document("commitTransaction", 1, "writeConcern", Database.durableWriteConcern())),
+        deadline);
+  }
+
+  /**
+   * NoSuchTransaction is final once a majority confirms it. Another transient error describes only
+   * the attempt that received it, so it proves nothing after an earlier attempt.
+   */
+  private boolean provesRollback(MongoException e) {
+    return e instanceof MongoCommandException rejected
+        && !rejected.getResponse().containsKey("writeConcernError")
+        && (e.getCode() == MongoErrors.NO_SUCH_TRANSACTION
+            || (commitAttempts == 1
+                && e.hasErrorLabel(MongoException.TRANSIENT_TRANSACTION_ERROR_LABEL)));
+  }
+
+  /** Rolls back unless the transaction has committed. */
+  @Override
+  public void close() {
+    if (open) {
+      try {
+        database.runAdmin(
+            session,
+            identified(document("abortTransaction", 1, "writeConcern", document("w", 1))),
+            Deadline.after(ROLLBACK_TIMEOUT));
+      } catch (MongoException e) {
+        // Either the transaction has ended, or TransactionReaper will end it.
+      }
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.stillpoint.mongodb.database;
+
+import static io.stillpoint.mongodb.database.Documents.document;
+
+import io.stillpoint.api.storage.Deadline;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.bson.BsonDocument;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rolls back transactions that a crashed, paused or disconnected Stillpoint server left open.
+ * MongoDB would let them block their keys for a minute ({@code transactionLifetimeLimitSeconds}).
+ *
+ * <p>A mistaken rollback is harmless: the owner's commit fails with NoSuchTransaction and it starts
+ * again. Only sessions of the same MongoDB user are visible. Not thread-safe.
+ */
+final class TransactionReaper {
+  private static final Logger LOG = LoggerFactory.getLogger(TransactionReaper.class);
+  private static final Duration MAX_IDLE = Duration.ofSeconds(3);
+
+  private final Database database;
+
+  /** When to roll back each idle transaction. Any progress changes the key. */
+  private Map<BsonDocument, Deadline> idle = Map.of();
+
+  TransactionReaper(Database database) {
+    this.database = database;
+  }
+
+  /** Rolls back the transactions that have made no progress over several polls. */
+  void poll(Deadline deadline) {
+    Map<BsonDocument, Deadline> stillIdle = new HashMap<>();
+    for (BsonDocument transaction : idleTransactions(deadline)) {
+      Deadline due = idle.getOrDefault(transaction, Deadline.after(MAX_IDLE));
+      if (due.hasPassed()) {
+        LOG.info("Rolling back an abandoned transaction of {}", database.applicationName());
+        database.runAdmin(
+            null, document("killSessions", List.of(transaction.get("lsid"))), deadline);
+      } else {
+        stillIdle.put(transaction, due);
+      }
+    }
+    idle = stillIdle;
+  }
+
+  private List<BsonDocument> idleTransactions(Deadline deadline) {
+    List<BsonDocument> pipeline =
+        List.of(
+            document("$currentOp", document("idleSessions", true)),
+            document(
+                "$match", document("type", "idleSession", "appName", database.applicationName())),
+            document(
+                "$project",
+                document(
+                    "lsid.id",
+                    1,
+                    "transaction.parameters.txnNumber",
+                    1,
+                    "transaction.timeActiveMicros",
+                    1)));
+    BsonDocument command =
+        document(
+            "aggregate",
+            1,
+            "pipeline",
+            pipeline,
+            "cursor",
+            document("batchSize", Integer.MAX_VALUE),
+            "readConcern",
+            document("level", "local"));
+    return QueryResult.of(database.runAdmin(null, command, deadline)).documents();
+  }
+}

@@ -1,0 +1,112 @@
+package io.stillpoint.mongodb.entry;
+
+import static io.stillpoint.mongodb.database.Documents.document;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.mongodb.database.Documents;
+import java.util.HexFormat;
+import org.bson.BSONException;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+
+/**
+ * Converts between entries and documents.
+ *
+ * <p>The {@code _id} is the space number and the joined key in hexadecimal. It is text because
+ * MongoDB orders binary values by length first (MONGO-4). A query cannot look inside a binary
+ * value, so the parts of the {@link EntryHeader} that queries need are repeated in fields of their
+ * own.
+ */
+public final class EntryDocuments {
+  /** The size from the entry's header. */
+  public static final String SIZE = "n";
+
+  /** The unsigned hash from the entry's header. */
+  static final String HASH = "h";
+
+  /** The write ID, followed by the header. */
+  static final String VERSION = "w";
+
+  private static final String VALUE = "v";
+  private static final HexFormat HEX = HexFormat.of();
+  private static final int SPACE_DIGITS = 8;
+
+  private EntryDocuments() {}
+
+  /** Returns the ID of an entry's document. IDs sort by space and then by key. */
+  public static String id(int space, EntryKey key) {
+    return spaceStart(space) + key.joined().hex();
+  }
+
+  static String spaceStart(int space) {
+    return HEX.toHexDigits(space);
+  }
+
+  /** Returns a query filter for the entries of a space. */
+  public static BsonDocument inSpace(int space) {
+    return document("_id", document("$gte", spaceStart(space), "$lt", spaceStart(space + 1)));
+  }
+
+  /** Returns an entry's document, which shares the value's array. */
+  public static BsonDocument encode(String id, Entry entry) {
+    Bytes value = entry.value();
+    BsonDocument encoded =
+        document(
+            "_id",
+            id,
+            VERSION,
+            entry.writeId().bytes().concat(Fetch.HEADERS.of(value)).array(),
+            VALUE,
+            value.array());
+    if (value.length() >= EntryHeader.LENGTH && value.at(0) == EntryHeader.FORMAT) {
+      EntryHeader header = EntryHeader.read(value);
+      encoded
+          .append(SIZE, new BsonInt32(header.size()))
+          .append(HASH, new BsonInt64(Integer.toUnsignedLong(header.hash())));
+    }
+    return encoded;
+  }
+
+  /**
+   * Decodes a document, or returns null for null.
+   *
+   * @param collection the document's collection, for the error message
+   * @throws InternalException if the document is malformed
+   */
+  public static Entry decode(String collection, BsonDocument stored, Fetch fetch) {
+    if (stored == null) {
+      return null;
+    }
+    try {
+      EntryKey key =
+          EntryKey.split(Bytes.wrap(HEX.parseHex(Documents.id(stored).substring(SPACE_DIGITS))));
+      Bytes version = Bytes.wrap(stored.getBinary(VERSION).getData());
+      Bytes header = version.slice(WriteId.LENGTH, version.length());
+      Bytes value =
+          fetch == Fetch.VALUES ? Bytes.wrap(stored.getBinary(VALUE).getData()) : fetch.of(header);
+      return new Entry(key, WriteId.of(version.slice(0, WriteId.LENGTH).array()), value);
+    } catch (BSONException | IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new InternalException(
+          "Document "
+              + Documents.id(stored)
+              + " in MongoDB collection "
+              + collection
+              + " is damaged ("
+              + e.getMessage()
+              + "). Restore it or remove it.",
+          e);
+    }
+  }
+
+  /** Returns the size of an entry's key and value, as the SPI's limits count it. */
+  public static int bytes(Entry entry) {
+    return entry.key().partition().length() + entry.key().sort().length() + entry.value().length();
+  }
+}

@@ -1,0 +1,113 @@
+package io.stillpoint.mongodb.entry;
+
+import static io.stillpoint.mongodb.database.Documents.document;
+
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.mongodb.database.DocumentReader;
+import io.stillpoint.mongodb.database.QueryResult;
+import java.util.ArrayList;
+import java.util.List;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+
+/**
+ * Reads a key range in chunks. Each chunk is a separate query that resumes after the previous one,
+ * so a failed query can be repeated. Not thread-safe.
+ */
+public final class EntryScan {
+  /** The entry size to assume before any has been seen. */
+  public static final int DEFAULT_ENTRY_BYTES = 32 * 1024;
+
+  private final String collection;
+  private final KeyRange range;
+  private final Fetch fetch;
+  private final String purpose;
+  private final BsonDocument bounds;
+  private int entryBytes;
+  private boolean exhausted;
+
+  /**
+   * Creates a scan.
+   *
+   * @param entryBytes the expected size of an entry, at least 1. MongoDB limits queries only by
+   *     count
+   * @param purpose labels the queries in MongoDB's log and profiler
+   */
+  public EntryScan(
+      String collection, int space, KeyRange range, Fetch fetch, int entryBytes, String purpose) {
+    this.collection = collection;
+    this.range = range;
+    this.fetch = fetch;
+    this.entryBytes = entryBytes;
+    this.purpose = purpose;
+    String end =
+        range.end() == null
+            ? EntryDocuments.spaceStart(space + 1)
+            : EntryDocuments.id(space, range.end());
+    bounds = document("$gte", EntryDocuments.id(space, range.first()), "$lt", end);
+  }
+
+  /** Returns whether the last chunk has been read. */
+  public boolean isExhausted() {
+    return exhausted;
+  }
+
+  /** Returns the mean entry size in the latest chunk. */
+  public int entryBytes() {
+    return entryBytes;
+  }
+
+  /**
+   * Reads the next chunk, which is empty only if it is the last.
+   *
+   * @param targetBytes the intended size. If entries are larger than expected, the chunk can reach
+   *     16 MiB
+   */
+  public List<Entry> next(DocumentReader reader, int maxEntries, long targetBytes) {
+    int limit = (int) Math.min(maxEntries - 2L, targetBytes / entryBytes) + 2;
+    QueryResult result = reader.query(command(limit));
+    List<Entry> entries = new ArrayList<>(result.documents().size());
+    long bytes = 0;
+    for (BsonDocument stored : result.documents()) {
+      Entry entry = EntryDocuments.decode(collection, stored, fetch);
+      entries.add(entry);
+      bytes += EntryDocuments.bytes(entry);
+    }
+    exhausted = entries.size() < limit && !result.isTruncated();
+    if (!entries.isEmpty()) {
+      entryBytes = (int) Math.max(1, bytes / entries.size());
+      bounds.put(range.backwards() ? "$lt" : "$gt", new BsonString(result.lastId()));
+    }
+    return entries;
+  }
+
+  private BsonDocument command(int limit) {
+    BsonDocument filter = document("_id", bounds);
+    if (range.segment() != null) {
+      filter.put(
+          EntryDocuments.HASH,
+          document("$gte", range.segment().firstHash(), "$lt", range.segment().endHash()));
+    }
+    // A batch size above the limit lets the server close the cursor with the first reply.
+    BsonDocument command =
+        document(
+            "find",
+            collection,
+            "filter",
+            filter,
+            "sort",
+            document("_id", range.backwards() ? -1 : 1),
+            "limit",
+            limit,
+            "batchSize",
+            limit + 1L,
+            "comment",
+            purpose);
+    if (fetch != Fetch.VALUES) {
+      command.put("projection", document(EntryDocuments.VERSION, 1));
+    }
+    return command;
+  }
+}

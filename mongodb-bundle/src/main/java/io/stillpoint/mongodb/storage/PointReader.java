@@ -1,0 +1,104 @@
+package io.stillpoint.mongodb.storage;
+
+import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.mongodb.catalog.FencedTables;
+import io.stillpoint.mongodb.catalog.StaleTableException;
+import io.stillpoint.mongodb.catalog.TableRecord;
+import io.stillpoint.mongodb.database.Call;
+import io.stillpoint.mongodb.database.Database;
+import io.stillpoint.mongodb.database.ReadView;
+import io.stillpoint.mongodb.entry.EntryDocuments;
+import io.stillpoint.support.concurrent.RequestBatcher;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.bson.BsonDocument;
+
+/** Groups concurrent reads by key into one query per table. Thread-safe. */
+final class PointReader {
+  /** The assumed size of an entry, which limits the number of keys in a group. */
+  private static final long ENTRY_BYTES = 16 * 1024;
+
+  private record Scope(List<TableRevision> tables, boolean consistent) {}
+
+  private record Read(Scope groupKey, List<ReadKey> keys, Call<List<Entry>> call)
+      implements GroupedRequest {
+    @Override
+    public long bytes() {
+      return keys.size() * ENTRY_BYTES;
+    }
+  }
+
+  /** The documents fetched from one table. */
+  private record Fetched(TableRecord record, Map<String, BsonDocument> documents) {
+    Entry entry(ReadKey key) {
+      record.requireSpace(key.space());
+      return EntryDocuments.decode(
+          record.collection(),
+          documents.get(EntryDocuments.id(key.space(), key.key())),
+          Fetch.VALUES);
+    }
+  }
+
+  private final Database database;
+  private final FencedTables tables;
+  private final RequestBatcher<Read> batcher;
+
+  PointReader(Database database, FencedTables tables) {
+    this.database = database;
+    this.tables = tables;
+    batcher =
+        new RequestBatcher<>(GroupedRequest.GROUPS_IN_FLIGHT, database.calls(), this::execute);
+  }
+
+  /** Starts a read. Does not block. */
+  Call<List<Entry>> submit(
+      List<TableRevision> revisions, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    Call<List<Entry>> call = database.calls().register(deadline);
+    batcher.submit(
+        new Read(new Scope(List.copyOf(revisions), consistent), List.copyOf(keys), call));
+    return call;
+  }
+
+  private void execute(List<Read> group) {
+    Deadline deadline = GroupedRequest.latestDeadline(group);
+    Map<TableId, Fetched> fetched;
+    try {
+      fetched =
+          database.read(
+              group.get(0).groupKey().consistent(), deadline, view -> fetch(view, group, deadline));
+    } catch (StaleTableException e) {
+      throw e.outcome().exception();
+    }
+    for (Read read : group) {
+      try {
+        read.call()
+            .complete(
+                read.keys().stream().map(key -> fetched.get(key.table()).entry(key)).toList());
+      } catch (InternalException e) {
+        read.fail(e);
+      }
+    }
+  }
+
+  private Map<TableId, Fetched> fetch(ReadView view, List<Read> group, Deadline deadline) {
+    Map<TableId, Fetched> fetched = new HashMap<>();
+    for (TableRevision table : group.get(0).groupKey().tables()) {
+      TableRecord record = tables.resolve(table, deadline);
+      List<String> ids =
+          group.stream()
+              .flatMap(read -> read.keys().stream())
+              .filter(key -> key.table().equals(table.table()))
+              .map(key -> EntryDocuments.id(key.space(), key.key()))
+              .toList();
+      fetched.put(table.table(), new Fetched(record, tables.find(view, record, ids)));
+    }
+    return fetched;
+  }
+}

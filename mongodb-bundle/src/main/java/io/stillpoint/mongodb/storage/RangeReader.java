@@ -1,0 +1,80 @@
+package io.stillpoint.mongodb.storage;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.mongodb.catalog.FencedTables;
+import io.stillpoint.mongodb.catalog.TableRecord;
+import io.stillpoint.mongodb.database.Database;
+import io.stillpoint.mongodb.database.ReadView;
+import io.stillpoint.mongodb.entry.EntryDocuments;
+import io.stillpoint.mongodb.entry.EntryScan;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+
+/** Reads pages of key ranges. Thread-safe. Use it on worker threads. */
+final class RangeReader {
+  private static final int MAX_CHUNK_ENTRIES = 16_384;
+
+  private final Database database;
+  private final FencedTables tables;
+
+  /**
+   * The entry size last seen in each space, by hash, or 0. A collision only affects the size of a
+   * query.
+   */
+  private final AtomicIntegerArray entrySizes = new AtomicIntegerArray(1024);
+
+  RangeReader(Database database, FencedTables tables) {
+    this.database = database;
+    this.tables = tables;
+  }
+
+  Page read(RangeRequest request, Deadline deadline) {
+    return database.read(
+        request.consistent(),
+        deadline,
+        view -> {
+          TableRecord record = tables.resolve(request.table(), deadline);
+          List<Entry> entries = scan(view, record, request);
+          tables.check(view, record);
+          record.requireSpace(request.space());
+          return Page.of(entries, request);
+        });
+  }
+
+  /** Reads at least one entry beyond the page, unless the range ends first. */
+  private List<Entry> scan(ReadView view, TableRecord record, RangeRequest request) {
+    int slot =
+        Math.floorMod(
+            Objects.hash(record.collection(), request.space(), request.fetch()),
+            entrySizes.length());
+    int lastSize = entrySizes.get(slot);
+    EntryScan scan =
+        new EntryScan(
+            record.collection(),
+            request.space(),
+            request.range(),
+            request.fetch(),
+            lastSize == 0 ? EntryScan.DEFAULT_ENTRY_BYTES : lastSize,
+            "range");
+    List<Entry> entries = new ArrayList<>();
+    long remainingBytes = request.maxBytes();
+    while (!scan.isExhausted()) {
+      int wanted = Math.min(MAX_CHUNK_ENTRIES, request.maxEntries() - entries.size()) + 1;
+      List<Entry> chunk = scan.next(view, wanted, Math.max(0, remainingBytes));
+      entrySizes.set(slot, scan.entryBytes());
+      for (Entry entry : chunk) {
+        entries.add(entry);
+        if (entries.size() > request.maxEntries() || remainingBytes <= 0) {
+          return entries;
+        }
+        remainingBytes -= EntryDocuments.bytes(entry);
+      }
+    }
+    return entries;
+  }
+}

@@ -1,0 +1,124 @@
+package io.stillpoint.mongodb.storage;
+
+import static io.stillpoint.mongodb.database.Documents.document;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.mongodb.catalog.FencedTables;
+import io.stillpoint.mongodb.catalog.TableRecord;
+import io.stillpoint.mongodb.database.Transaction;
+import io.stillpoint.mongodb.entry.EntryDocuments;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.bson.BsonDocument;
+
+/**
+ * The entries of one table that a group of batches reads and changes within one transaction.
+ *
+ * <p>MongoDB detects conflicts only between writes. To make commits serializable, the transaction
+ * writes every key that a batch depends on, even one that it only checks: it increments a counter
+ * in an existing document, and inserts and deletes an absent one.
+ */
+final class WriteSet {
+  private final TableRecord record;
+
+  /** The document ID of each change. */
+  private final IdentityHashMap<Change, String> ids = new IdentityHashMap<>();
+
+  /** The documents that existed when the transaction started, among those that had to be read. */
+  private final Map<String, BsonDocument> stored;
+
+  /** The result of the batches applied so far. A null value is a deletion. */
+  private final Map<String, Entry> changed = new HashMap<>();
+
+  /** Reads the entries that the changes need. Unconditional writes need none. */
+  WriteSet(Transaction transaction, TableRecord record, List<Change> changes) {
+    this.record = record;
+    Set<String> needed = new HashSet<>();
+    for (Change change : changes) {
+      String id = EntryDocuments.id(change.space(), change.key());
+      ids.put(change, id);
+      if (readsEntry(change)) {
+        needed.add(id);
+      }
+    }
+    stored = transaction.findByIds(record.collection(), needed);
+  }
+
+  private static boolean readsEntry(Change change) {
+    return change.wantOld() || !change.expectation().equals(Expectation.any());
+  }
+
+  /**
+   * Returns the entry that a change sees, or null if it is absent or the change does not depend on
+   * it.
+   */
+  Entry current(Change change) {
+    record.requireSpace(change.space());
+    if (!readsEntry(change)) {
+      return null;
+    }
+    String id = ids.get(change);
+    return changed.containsKey(id)
+        ? changed.get(id)
+        : EntryDocuments.decode(record.collection(), stored.get(id), Fetch.VALUES);
+  }
+
+  /** Applies a change in memory, so that later batches of the group see it. */
+  void apply(Change change, WriteId writeId) {
+    if (change.kind() != Change.Kind.CHECK) {
+      changed.put(
+          ids.get(change),
+          change.kind() == Change.Kind.PUT
+              ? new Entry(change.key(), writeId, change.value())
+              : null);
+    }
+  }
+
+  /** Passes the table's fence and writes the final state of each key. */
+  void write(Transaction transaction, FencedTables tables) {
+    // A common order means that of two conflicting transactions, usually only one has to restart.
+    Set<String> written = new TreeSet<>(changed.keySet());
+    ids.forEach(
+        (change, id) -> {
+          if (readsEntry(change)) {
+            written.add(id);
+          }
+        });
+    WriteChunks updates = new WriteChunks();
+    List<String> deletes = new ArrayList<>();
+    for (String id : written) {
+      Entry entry = changed.get(id);
+      if (entry != null) {
+        updates.add(Transaction.upsert(EntryDocuments.encode(id, entry)), id, entry.value());
+      } else if (!stored.containsKey(id)) {
+        updates.add(Transaction.upsert(document("_id", id)), id, Bytes.EMPTY);
+        deletes.add(id);
+      } else if (changed.containsKey(id)) {
+        deletes.add(id);
+      } else {
+        updates.add(touch(id), id, Bytes.EMPTY);
+      }
+    }
+    List<List<BsonDocument>> chunks = updates.list();
+    tables.update(transaction, record, chunks.get(0));
+    chunks
+        .subList(1, chunks.size())
+        .forEach(chunk -> transaction.update(record.collection(), chunk));
+    transaction.delete(record.collection(), deletes);
+  }
+
+  private static BsonDocument touch(String id) {
+    return document("q", document("_id", id), "u", document("$inc", document("c", 1L)));
+  }
+}
