@@ -1,5 +1,6 @@
 package io.stillpoint.system;
 
+import io.stillpoint.mongodb.testing.MongoTestServer;
 import io.stillpoint.postgres.TestServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +21,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
  * JUnit extension that injects a server and an SDK client shared between test classes. Tables are
- * on SQLite, or on PostgreSQL for classes marked {@link OnPostgres}. Each test must use unique
+ * on SQLite unless the class is marked {@link OnPostgres} or {@link OnMongo}. Each test must use unique
  * table names.
  */
 public final class SharedServer implements BeforeAllCallback, ParameterResolver {
@@ -47,14 +48,10 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
   }
 
   private static Fixture fixture(ExtensionContext context) {
-    boolean onPostgres = AnnotationSupport.isAnnotated(context.getTestClass(), OnPostgres.class);
-    return context
-        .getRoot()
-        .getStore(NAMESPACE)
-        .getOrComputeIfAbsent(
-            onPostgres,
-            key -> onPostgres ? Fixture.onPostgres() : Fixture.onSqlite(),
-            Fixture.class);
+    ExtensionContext.Store store = context.getRoot().getStore(NAMESPACE);
+if (AnnotationSupport.isAnnotated(context.getTestClass(), OnPostgres.class)) { return store.getOrComputeIfAbsent("postgres", key -> Fixture.onPostgres(), Fixture.class); }
+if (AnnotationSupport.isAnnotated(context.getTestClass(), OnMongo.class)) { return store.getOrComputeIfAbsent("mongodb", key -> Fixture.onMongo(), Fixture.class); }
+return store.getOrComputeIfAbsent("sqlite", key -> Fixture.onSqlite(), Fixture.class);
   }
 
   /** Builds an SDK client with retries disabled, so that tests see every error. */
@@ -74,13 +71,12 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
     private final FelixServer server;
     private final DynamoDbClient client;
 
-    /** The PostgreSQL database that holds the tables, or null on SQLite. */
-    private final String database;
+    private final Runnable dropDatabase;
 
-    private Fixture(Path data, FelixServer server, String database) {
+    private Fixture(Path data, FelixServer server, Runnable dropDatabase) {
       this.data = data;
       this.server = server;
-      this.database = database;
+      this.dropDatabase = dropDatabase;
       client = client(server.endpoint());
     }
 
@@ -95,22 +91,21 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
     static Fixture onSqlite() {
       Path data = folder();
       return new Fixture(
-          data, FelixServer.start(data, "path=" + data.resolve("data/local.db")), null);
+          data, FelixServer.start(data, "path=" + data.resolve("data/local.db")), () -> {});
     }
 
     static Fixture onPostgres() {
       Path data = folder();
       String database = TestServer.createDatabase();
-      return new Fixture(data, PostgresServers.start(data, database), database);
-    }
+      return new Fixture(data, PostgresServers.start(data, database), () -> TestServer.dropDatabase(database)); }
+
+static Fixture onMongo() { String database = MongoTestServer.createDatabase(); Path data = folder(); return new Fixture(data, MongoServers.start(data, database), () -> MongoTestServer.dropDatabase(database)); }
 
     @Override
     public void close() throws IOException {
       client.close();
       server.close();
-      if (database != null) {
-        TestServer.dropDatabase(database);
-      }
+      dropDatabase.run();
       try (Stream<Path> files = Files.walk(data)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(file);

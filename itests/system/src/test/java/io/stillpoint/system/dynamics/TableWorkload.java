@@ -1,5 +1,6 @@
 package io.stillpoint.system.dynamics;
 
+import java.net.URI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.system.FelixServer;
@@ -49,7 +50,9 @@ final class TableWorkload implements AutoCloseable {
 
   /** Creates the table and starts the workload. */
   static TableWorkload start(FelixServer server, String name, int connections) {
-    DynamoDbClient sdk = SdkClient.connect(server.endpoint(), TIMEOUT, connections);
+    return start(server.endpoint(), name, connections); }
+
+static TableWorkload start(URI endpoint, String name, int connections) { DynamoDbClient sdk = SdkClient.connect(endpoint, TIMEOUT, connections);
     return new TableWorkload(sdk, SdkTable.create(sdk, name, TIMEOUT), connections);
   }
 

@@ -62,7 +62,7 @@ public final class ServerProcess implements AutoCloseable {
    *
    * @param files the lines of each file in {@code etc/}, keyed by file name
    */
-  static ServerProcess start(Path data, Map<String, List<String>> files)
+  public static ServerProcess start(Path data, Map<String, List<String>> files)
       throws IOException, InterruptedException {
     Path etc = Files.createDirectories(data.resolve("etc"));
     for (Map.Entry<String, List<String>> file : files.entrySet()) {

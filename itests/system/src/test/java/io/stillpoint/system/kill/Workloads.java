@@ -95,7 +95,7 @@ public final class Workloads {
   }
 
   /** Polls until the condition holds, and fails on timeout. */
-  static void await(String what, Callable<Boolean> state) throws Exception {
+  public static void await(String what, Callable<Boolean> state) throws Exception {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!state.call()) {
       if (System.nanoTime() - end > 0) {

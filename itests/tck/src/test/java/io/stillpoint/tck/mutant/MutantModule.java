@@ -12,18 +12,19 @@ import java.util.Set;
 public enum MutantModule {
   SQLITE("sqlite", "sqlite-bundle"),
   POSTGRES("postgres", "postgres-bundle"),
-  ENGINE("engine", "runtime/engine");
+  MONGODB("mongodb", "mongodb-bundle"),
+ENGINE("engine", "runtime/engine");
 
   /** The project root. Modules that run mutants are two folders below it. */
   static final Path ROOT = Path.of("..", "..");
 
   /**
-   * Classes that are never reloaded. All mutants share one PostgreSQL server, so the class that
+   * Classes that are never reloaded. All mutants share one server per database, so the class that
    * starts it and the types in its signatures must be loaded only once.
    */
   static final Set<String> SHARED =
       Set.of(
-          "io.stillpoint.postgres.TestServer",
+          "io.stillpoint.mongodb.testing.FailPoint","io.stillpoint.mongodb.testing.MongoBinaries","io.stillpoint.mongodb.testing.MongoTestServer","io.stillpoint.postgres.TestServer",
           "io.stillpoint.postgres.database.Address",
           "io.stillpoint.support.config.SecretReference");
 

@@ -28,7 +28,7 @@ class MutantsTest {
           OwnerMutants.all(),
           VendorMutants.all(),
           CoordinationMutants.all(),
-          PostgresBatchMutants.all(),
+          MongoMutants.all(), PostgresBatchMutants.all(),
           PostgresCoordinationMutants.all(),
           PostgresSnapshotMutants.all(),
           PostgresDropMutants.all(),
