@@ -9,6 +9,14 @@ local operations = {
           .. '"},"data":{"S":"' .. string.rep("x", 433) .. '"}}}'
     end,
   },
+  update = {
+    target = "UpdateItem",
+    body = function(partition, sort)
+      return '{"TableName":"bench","Key":{"pk":{"S":"' .. partition .. '"},"sk":{"S":"' .. sort .. '"}},'
+          .. '"UpdateExpression":"ADD hits :one","ConditionExpression":"attribute_exists(pk)",'
+          .. '"ExpressionAttributeValues":{":one":{"N":"1"}}}'
+    end,
+  },
   get = {
     target = "GetItem",
     body = function(partition, sort)

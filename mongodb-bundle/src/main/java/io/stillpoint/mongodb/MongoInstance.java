@@ -210,6 +210,7 @@ public final class MongoInstance extends ReconnectingInstance<MongoInstance.Sess
   @Override
   protected void abortSession(Session open, String reason) {
     beginClose();
+    poller.stop();
     open.snapshots().abort(reason);
     open.storage().abort();
   }

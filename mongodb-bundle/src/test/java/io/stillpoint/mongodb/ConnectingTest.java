@@ -1,5 +1,8 @@
 package io.stillpoint.mongodb;
 
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import org.bson.BsonDocument;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.StorageEngine;
@@ -87,7 +90,7 @@ class ConnectingTest {
     Path keyFile = Files.setPosixFilePermissions(Files.writeString(folder.resolve("members"), "sharedkey"), PosixFilePermissions.fromString("rw-------"));
     Path password = Files.writeString(folder.resolve("password"), SECRET + "-old");
     try (ReplicaSet replicas = new ReplicaSet(1, "--keyFile=" + keyFile, "--tlsMode=allowTLS", "--tlsCertificateKeyFile=" + certificate + ".key", "--tlsCAFile=" + certificate, "--tlsAllowConnectionsWithoutCertificates")) {
-      replicas.primary().admin("{createUser: 'app', pwd: '%s', roles: [{role: 'readWrite', db: '%s'}]}".formatted(SECRET, database));
+      createUser(replicas.primary());
       assertUnavailable(start(replicas.uri() + "&tls=true"), "CONNECTING .*certification path.*");
       assertUnavailable(start(replicas.uri()), "FAILED Access .*Unauthorized.*");
       try (MongoInstance instance = start(replicas.uri(), "user=app", "password=file:" + password, "tlsRootCertificate=" + certificate)) {
@@ -105,7 +108,13 @@ class ConnectingTest {
     }
   }
 
-  private void assertUnavailable(MongoInstance instance, String status) {
+  /** An unauthenticated client may only create the first administrator, who then creates the user. */
+private void createUser(MongoProcess server) {
+server.admin("{createUser: 'root', pwd: 'root', roles: ['root']}");
+try (MongoClient root = MongoClients.create("mongodb://root:root@" + server.host())) {
+root.getDatabase("admin").runCommand(BsonDocument.parse("{createUser: 'app', pwd: '%s', roles: [{role: 'readWrite', db: '%s'}]}".formatted(SECRET, database))); } }
+
+private void assertUnavailable(MongoInstance instance, String status) {
     try (instance) {
       awaitStatus(status);
       assertThrows(TransientException.class, () -> instance.storage().tables(TableFixture.deadline()));

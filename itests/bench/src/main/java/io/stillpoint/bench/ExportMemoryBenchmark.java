@@ -1,5 +1,7 @@
 package io.stillpoint.bench;
 
+import io.stillpoint.bench.server.MongoServer;
+import io.stillpoint.mongodb.MongoInstance;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.bench.load.BulkLoader;
 import io.stillpoint.bench.measure.Goal;
@@ -63,7 +65,9 @@ record ExportMemoryBenchmark(Report report, TableLoader loader) {
     }
   }
 
-  private void run() throws Exception {
+  static void runOnMongo(Report report) throws Exception { try (MongoServer mongo = new MongoServer()) { TableLoader loader = (folder, items, order) -> { mongo.configureAsDefault(folder); BulkLoader.createTable(folder); try (MongoInstance instance = mongo.open()) { BulkLoader.load(instance.storage(), BulkLoader.table(instance.storage()), items, order); } }; new ExportMemoryBenchmark(report, loader).run(); } }
+
+private void run() throws Exception {
     report.heading("export: snapshot:export on a server with %s", HEAP);
     report.line("%,d items of 450 bytes:", ITEMS);
     List<Double> heaps =
@@ -96,7 +100,7 @@ record ExportMemoryBenchmark(Report report, TableLoader loader) {
     try (Scratch folder = Scratch.create("export")) {
       loader.load(folder, items, order);
       try (ServerProcess server = ServerProcess.startOn(folder, HEAP)) {
-        Consumer<String> sampler =
+        server.shell().awaitInstances(); Consumer<String> sampler =
             line -> {
               if (heaps.size() < sampleAt.length && itemCount(line) >= sampleAt[heaps.size()]) {
                 double megabytes = HeapProbe.liveBytes(server.pid()) / (double) (1 << 20);

@@ -68,7 +68,7 @@ public final class EntryDocuments {
     if (value.length() >= EntryHeader.LENGTH && value.at(0) == EntryHeader.FORMAT) {
       EntryHeader header = EntryHeader.read(value);
       encoded
-          .append(SIZE, new BsonInt32(header.size()))
+          .append(SIZE, new BsonInt32(Math.max(0, header.size())))
           .append(HASH, new BsonInt64(Integer.toUnsignedLong(header.hash())));
     }
     return encoded;

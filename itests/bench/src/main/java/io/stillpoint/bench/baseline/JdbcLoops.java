@@ -18,16 +18,11 @@ public final class JdbcLoops {
 
   private static final int SQLITE_CALLERS = 32;
 
-  private interface Loop {
-    /** Runs until a {@link System#nanoTime} value and returns the number of operations. */
-    long run(SplittableRandom random, long endNanos) throws Exception;
-  }
-
   private JdbcLoops() {}
 
   /** Returns a workload of 32 threads that each submit a row and wait for its group commit. */
   public static Contender.TimedWorkload sqlite(SqliteRowStore rows, int keys) {
-    return inParallel(
+    return ParallelLoops.of(
         SQLITE_CALLERS,
         (random, end) -> {
           Semaphore committed = new Semaphore(0);
@@ -44,7 +39,7 @@ public final class JdbcLoops {
    * Returns a workload with one thread per connection, on the table of {@link PostgresRowStore}.
    */
   public static Contender.TimedWorkload postgres(PostgresServer server, boolean puts, int keys) {
-    return inParallel(
+    return ParallelLoops.of(
         POSTGRES_CONNECTIONS,
         (random, end) -> {
           long count = 0;
@@ -57,20 +52,4 @@ public final class JdbcLoops {
         });
   }
 
-  private static Contender.TimedWorkload inParallel(int threads, Loop loop) {
-    return time -> {
-      long start = System.nanoTime();
-      List<FutureTask<Long>> tasks = new ArrayList<>();
-      for (int i = 0; i < threads; i++) {
-        SplittableRandom random = new SplittableRandom(i);
-        tasks.add(new FutureTask<>(() -> loop.run(random, start + time.toNanos())));
-        Threads.start("jdbc-loop-" + i, tasks.get(i));
-      }
-      long count = 0;
-      for (FutureTask<Long> task : tasks) {
-        count += task.get(time.plusMinutes(1).toSeconds(), TimeUnit.SECONDS);
-      }
-      return Measurement.rate(count, start);
-    };
-  }
 }
