@@ -1,5 +1,6 @@
 package io.stillpoint.system;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Nested;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
@@ -23,7 +24,7 @@ class MongoIT {
 
   @Nested
   @OnMongo
-  class Concurrency extends ConcurrencyIT {
+  @Tag("slow") class Concurrency extends ConcurrencyIT {
     Concurrency(DynamoDbClient client) {
       super(client);
     }
@@ -63,7 +64,7 @@ class MongoIT {
 
   @Nested
   @OnMongo
-  class RacingReads extends RacingReadsIT {
+  @Tag("slow") class RacingReads extends RacingReadsIT {
     RacingReads(DynamoDbClient client) {
       super(client);
     }

@@ -90,7 +90,7 @@ class MongoBundleIT {
     }
   }
 
-  @Test @Tag("MONGO-2") @Tag("OPS-9") void explainsEachFailureInOneLineWithoutSecrets() throws Exception {
+  @Test @Tag("MONGO-2") @Tag("OPS-9") @Tag("slow") void explainsEachFailureInOneLineWithoutSecrets() throws Exception {
     Path password = Files.writeString(data.resolve("password"), "s3cr3t");
     try (MongoProcess standalone = MongoProcess.mongod()) {
       addInstance("alone", "uri=" + standalone.uri());
