@@ -1,5 +1,11 @@
 package io.stillpoint.mongodb;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TransientException;
@@ -18,32 +24,38 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+
 /** Tests interrupted deletes, removed spaces, orphans and tables too large for one reply. */
 class CatalogTest extends TableFixture {
-  @ParameterizedTest @ValueSource(strings = {"drop", "delete"}) @Tag("DROP-3")
+  @ParameterizedTest
+  @ValueSource(strings = {"drop", "delete"})
+  @Tag("DROP-3")
   void otherServerFinishesInterruptedDelete(String interruptedCommand) {
-    beforeNext(interruptedCommand, () -> { storage.abort(); throw new TransientException("crashed"); });
+    beforeNext(
+        interruptedCommand,
+        () -> {
+          storage.abort();
+          throw new TransientException("crashed");
+        });
     assertEquals(TableState.DELETING, storage.delete(table.at(), deadline()).orElseThrow().state());
     StorageEngine other = otherServer();
     MongoProcess.await("the table is gone", () -> other.tables(deadline()).isEmpty());
     assertEquals(List.of(), tableCollections());
   }
 
-  @Test void reusesIdOnlyAtHigherRevision() {
+  @Test
+  void reusesIdOnlyAtHigherRevision() {
     commit(storage, insert("a"));
     storage.delete(table.at(), deadline());
     MongoProcess.await("the table is gone", () -> storage.tables(deadline()).isEmpty());
-    assertThrows(TableInUseException.class, () -> storage.create(newTable(table.id(), 1), deadline()));
+    assertThrows(
+        TableInUseException.class, () -> storage.create(newTable(table.id(), 1), deadline()));
     table = storage.create(newTable(table.id(), 3), deadline());
     assertNull(read("a"));
   }
 
-  @Test void deletesOnlyEntriesOfRemovedSpace() {
+  @Test
+  void deletesOnlyEntriesOfRemovedSpace() {
     commit(storage, insert("a"));
     long before = collection().countDocuments();
     load(Spaces.FIRST_INDEX, 1_200, 20);
@@ -52,32 +64,45 @@ class CatalogTest extends TableFixture {
     assertNotNull(read("a"));
   }
 
-  @Test @Tag("DROP-11") void reclaimsOnlyOrphanedTableCollections() {
+  @Test
+  @Tag("DROP-11")
+  void reclaimsOnlyOrphanedTableCollections() {
     String live = tableCollections().get(0);
     String orphan = "t_" + "0".repeat(32) + "_" + "0".repeat(16);
     MongoTestServer.database(database).createCollection(orphan);
-    assertEquals(List.of(orphan), storage.diagnostics().orphans(deadline()).stream().map(Orphan::name).toList());
-    assertEquals(List.of(orphan), storage.diagnostics().reclaim(List.of(live, orphan, "catalog"), deadline()));
+    assertEquals(
+        List.of(orphan),
+        storage.diagnostics().orphans(deadline()).stream().map(Orphan::name).toList());
+    assertEquals(
+        List.of(orphan),
+        storage.diagnostics().reclaim(List.of(live, orphan, "catalog"), deadline()));
     assertEquals(List.of(live), tableCollections());
   }
 
-  @Test void failsClosedIfCollectionIsMissing() {
+  @Test
+  void failsClosedIfCollectionIsMissing() {
     commit(storage, insert("a"));
     collection().drop();
     assertInstanceOf(CommitOutcome.Transient.class, commit(storage, insert("a")));
-    assertContains("does not match the catalog", assertThrows(TransientException.class, () -> read("a")).getMessage());
+    assertContains(
+        "does not match the catalog",
+        assertThrows(TransientException.class, () -> read("a")).getMessage());
     assertThrows(TransientException.class, this::snapshot);
     storage.delete(table.at(), deadline());
     MongoProcess.await("the table is gone", () -> storage.tables(deadline()).isEmpty());
   }
 
-  @Test void evaluatesEntriesBeyondOneReply() {
+  @Test
+  void evaluatesEntriesBeyondOneReply() {
     load(Spaces.ITEMS, 45, 400_000);
-    CommitOutcome outcome = commit(storage, IntStream.range(0, 45).mapToObj(i -> insert("" + i)).toArray(Change[]::new));
+    CommitOutcome outcome =
+        commit(
+            storage, IntStream.range(0, 45).mapToObj(i -> insert("" + i)).toArray(Change[]::new));
     assertEquals(45, assertInstanceOf(CommitOutcome.Mismatch.class, outcome).failed().size());
   }
 
-  @Test void estimatesSizeOfLargeSpace() {
+  @Test
+  void estimatesSizeOfLargeSpace() {
     load(Spaces.ITEMS, 15_000, 20);
     SpaceSize size = storage.measure(table.at(), Spaces.ITEMS, deadline());
     assertEquals(15_000, (double) size.entries(), 1_000);

@@ -1,10 +1,18 @@
 package io.stillpoint.mongodb;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.CommitOutcome.Applied;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Gauge;
@@ -21,53 +29,72 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import io.stillpoint.api.storage.CommitOutcome.Applied;
+
 /** Tests commits that lose their connection, expire, or race with another server. */
 @Tag("DDB-12")
 class CommitFaultsTest extends TableFixture {
   private static final String COMMIT = "commitTransaction";
-  private static final String UNREPLICATED = "writeConcernError: {code: 64, errmsg: 'waiting for replication timed out'}";
+  private static final String UNREPLICATED =
+      "writeConcernError: {code: 64, errmsg: 'waiting for replication timed out'}";
 
-  private static Deadline shortDeadline() { return Deadline.after(Duration.ofSeconds(2)); }
-
-  @Test @Tag("MONGO-4") void commitsWithJournaledMajority() {
-    List<BsonValue> concerns = new CopyOnWriteArrayList<>();
-    onCommand = command -> { if (command.containsKey(COMMIT)) { concerns.add(command.get("writeConcern")); } };
-    commit(storage, insert("a"));
-    assertEquals(List.of(BsonDocument.parse("{w: 'majority', j: true}")), concerns, "[MONGO-4/write-concern]");
+  private static Deadline shortDeadline() {
+    return Deadline.after(Duration.ofSeconds(2));
   }
 
-  @Test void resendsCommitAfterLostConnection() {
+  @Test
+  @Tag("MONGO-4")
+  void commitsWithJournaledMajority() {
+    List<BsonValue> concerns = new CopyOnWriteArrayList<>();
+    onCommand =
+        command -> {
+          if (command.containsKey(COMMIT)) {
+            concerns.add(command.get("writeConcern"));
+          }
+        };
+    commit(storage, insert("a"));
+    assertEquals(
+        List.of(BsonDocument.parse("{w: 'majority', j: true}")),
+        concerns,
+        "[MONGO-4/write-concern]");
+  }
+
+  @Test
+  void resendsCommitAfterLostConnection() {
     failCommand(COMMIT, 2, "closeConnection: true");
     assertInstanceOf(Applied.class, commit(storage, insert("a")));
     assertNotNull(read("a"));
   }
 
-  @Test void confirmsCommitWithoutRepeatingItsChanges() {
+  @Test
+  void confirmsCommitWithoutRepeatingItsChanges() {
     failCommand(COMMIT, 2, UNREPLICATED);
     assertInstanceOf(Applied.class, commit(storage, insert("a")), "[DDB-12/applied-once]");
   }
 
-  @Test void reportsUnconfirmedCommitAsUnknown() {
+  @Test
+  void reportsUnconfirmedCommitAsUnknown() {
     failCommand(COMMIT, ALWAYS, UNREPLICATED);
-    assertInstanceOf(CommitOutcome.Unknown.class, begin(storage, shortDeadline(), insert("a")).join(), "[DDB-12/unconfirmed]");
+    assertInstanceOf(
+        CommitOutcome.Unknown.class,
+        begin(storage, shortDeadline(), insert("a")).join(),
+        "[DDB-12/unconfirmed]");
   }
 
-  @Test void neverAppliesCallThatFailedBeforeCommit() {
+  @Test
+  void neverAppliesCallThatFailedBeforeCommit() {
     beforeNext("update", storage::abort);
     assertInstanceOf(CommitOutcome.Transient.class, commit(storage, insert("a")));
     instance.close();
-    assertInstanceOf(Applied.class, commit(otherServer(), insert("a")), "[DDB-12/transient-is-final]");
+    assertInstanceOf(
+        Applied.class, commit(otherServer(), insert("a")), "[DDB-12/transient-is-final]");
   }
 
-  /** The first server pauses with an open transaction. MongoDB alone would keep its key for a minute. */
-  @Test void rollsBackAbandonedTransaction() {
+  /**
+   * The first server pauses with an open transaction. MongoDB alone would keep its key for a
+   * minute.
+   */
+  @Test
+  void rollsBackAbandonedTransaction() {
     StorageEngine other = otherServer();
     AtomicReference<CommitOutcome> theirs = new AtomicReference<>();
     beforeNext(COMMIT, () -> theirs.set(commit(other, insert("a"))));
@@ -76,35 +103,54 @@ class CommitFaultsTest extends TableFixture {
     assertInstanceOf(CommitOutcome.Mismatch.class, ours);
   }
 
-  @Test @Tag("DDB-5") void rejectsWriterThatStartedBeforeAlter() {
+  @Test
+  @Tag("DDB-5")
+  void rejectsWriterThatStartedBeforeAlter() {
     StorageEngine other = otherServer();
     beforeNext("update", () -> other.alter(table.id(), 1, Bytes.EMPTY, table.spaces(), deadline()));
-    assertInstanceOf(CommitOutcome.Stale.class, commit(storage, insert("a")), "[DDB-5/paused-writer]");
+    assertInstanceOf(
+        CommitOutcome.Stale.class, commit(storage, insert("a")), "[DDB-5/paused-writer]");
   }
 
-  @Test @Tag("DDB-11") void detectsInsertOfCheckedKey() {
+  @Test
+  @Tag("DDB-11")
+  void detectsInsertOfCheckedKey() {
     StorageEngine other = otherServer();
     beforeNext("update", () -> commit(other, insert("a")));
     assertCheckFails(Expectation.absent());
   }
 
-  @Test @Tag("DDB-11") void detectsDeleteOfCheckedKey() {
+  @Test
+  @Tag("DDB-11")
+  void detectsDeleteOfCheckedKey() {
     StorageEngine other = otherServer();
     commit(storage, insert("a"));
-    beforeNext("update", () -> commit(other, Change.delete(table.id(), Spaces.ITEMS, key("a"), Expectation.any())));
+    beforeNext(
+        "update",
+        () -> commit(other, Change.delete(table.id(), Spaces.ITEMS, key("a"), Expectation.any())));
     assertCheckFails(Expectation.unchanged(read("a")));
   }
 
   private void assertCheckFails(Expectation expectation) {
-    assertInstanceOf(CommitOutcome.Mismatch.class, commit(storage, Change.check(table.id(), Spaces.ITEMS, key("a"), expectation), insert("b")), "[DDB-11/checked-key]");
+    assertInstanceOf(
+        CommitOutcome.Mismatch.class,
+        commit(storage, Change.check(table.id(), Spaces.ITEMS, key("a"), expectation), insert("b")),
+        "[DDB-11/checked-key]");
   }
 
-  @Test void groupsQueuedBatchesAndIsolatesTheirFailures() {
+  @Test
+  void groupsQueuedBatchesAndIsolatesTheirFailures() {
     CompletableFuture<Void> queued = new CompletableFuture<>();
     onCommand = command -> queued.join();
-    var first = List.of(begin(storage, deadline(), insert("x")), begin(storage, deadline(), insert("y")));
+    var first =
+        List.of(begin(storage, deadline(), insert("x")), begin(storage, deadline(), insert("y")));
     var winner = begin(storage, deadline(), insert("a"));
-    var invalid = begin(storage, deadline(), insert("b"), Change.delete(table.id(), 99, key("b"), Expectation.any()));
+    var invalid =
+        begin(
+            storage,
+            deadline(),
+            insert("b"),
+            Change.delete(table.id(), 99, key("b"), Expectation.any()));
     var loser = begin(storage, deadline(), insert("a"));
     queued.complete(null);
     first.forEach(commit -> assertInstanceOf(Applied.class, commit.join()));
@@ -112,22 +158,34 @@ class CommitFaultsTest extends TableFixture {
     assertInstanceOf(CommitOutcome.Mismatch.class, loser.join(), "[DDB-11/within-group]");
     assertThrows(CompletionException.class, invalid::join);
     assertNull(read("b"));
-    assertTrue(storage.diagnostics().gauges().contains(new Gauge("write_transactions", 3, "Write transactions")));
+    assertTrue(
+        storage
+            .diagnostics()
+            .gauges()
+            .contains(new Gauge("write_transactions", 3, "Write transactions")));
   }
 
-  @Test void reportsTransactionTooLargeForCache() {
+  @Test
+  void reportsTransactionTooLargeForCache() {
     failCommand("update", 1, "errorCode: 388");
-    assertInstanceOf(LimitExceededException.class, assertThrows(CompletionException.class, () -> commit(storage, insert("a"))).getCause());
+    assertInstanceOf(
+        LimitExceededException.class,
+        assertThrows(CompletionException.class, () -> commit(storage, insert("a"))).getCause());
   }
 
   /** A primary that cannot replicate may already have been replaced. */
-  @Test @Tag("slow") @Tag("MONGO-4") void needsMajorityForWritesAndConsistentReads() {
+  @Test
+  @Tag("slow")
+  @Tag("MONGO-4")
+  void needsMajorityForWritesAndConsistentReads() {
     ReplicaSet replicas = closeLater(new ReplicaSet(2));
     openWithTable(replicas.uri());
     commit(storage, insert("a"));
     replicas.secondary().admin("{configureFailPoint: 'stopReplProducer', mode: 'alwaysOn'}");
-    assertInstanceOf(CommitOutcome.Unknown.class, begin(storage, shortDeadline(), insert("b")).join());
+    assertInstanceOf(
+        CommitOutcome.Unknown.class, begin(storage, shortDeadline(), insert("b")).join());
     assertNull(read("b", false, deadline()));
-    assertThrows(TransientException.class, () -> read("a", true, shortDeadline()), "[DDB-12/read-barrier]");
+    assertThrows(
+        TransientException.class, () -> read("a", true, shortDeadline()), "[DDB-12/read-barrier]");
   }
 }

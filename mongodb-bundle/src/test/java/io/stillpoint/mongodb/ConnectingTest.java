@@ -1,8 +1,12 @@
 package io.stillpoint.mongodb;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
-import org.bson.BsonDocument;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.StorageEngine;
@@ -17,9 +21,11 @@ import io.stillpoint.mongodb.testing.ReplicaSet;
 import io.stillpoint.support.config.SecretReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.bson.BsonDocument;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,13 +33,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import java.nio.file.attribute.PosixFilePermissions;
+
 /** Tests the status that an instance reports for each kind of deployment and configuration. */
-@Tag("OPS-9") @Timeout(180)
+@Tag("OPS-9")
+@Timeout(180)
 class ConnectingTest {
   private static final String SECRET = "s3cr3t";
 
@@ -42,40 +45,78 @@ class ConnectingTest {
 
   private MongoInstance start(String uri, String... more) {
     statuses.clear();
-    return MongoInstance.start(MongoInstances.settings(List.of("instance=test", "uri=" + uri, "database=" + database), more), (status, reason) -> statuses.add(status + " " + reason), StepListener.NONE);
+    return MongoInstance.start(
+        MongoInstances.settings(
+            List.of("instance=test", "uri=" + uri, "database=" + database), more),
+        (status, reason) -> statuses.add(status + " " + reason),
+        StepListener.NONE);
   }
 
   private void awaitStatus(String regex) {
-    assertDoesNotThrow(() -> MongoProcess.await(regex, () -> !statuses.isEmpty() && statuses.get(statuses.size() - 1).matches(regex)), statuses::toString);
+    assertDoesNotThrow(
+        () ->
+            MongoProcess.await(
+                regex,
+                () -> !statuses.isEmpty() && statuses.get(statuses.size() - 1).matches(regex)),
+        statuses::toString);
     assertFalse(statuses.toString().contains(SECRET), statuses::toString);
   }
 
   private void assertUnsupported(MongoProcess server, String reason) {
-    try (server; MongoInstance instance = start(server.uri())) {
+    try (server;
+        MongoInstance instance = start(server.uri())) {
       awaitStatus("FAILED The mongodb backend cannot use .*" + reason + ".*");
-      UnsupportedException thrown = assertThrows(UnsupportedException.class, () -> instance.snapshots().openTableSnapshot("0", "Music", TableFixture.deadline()));
+      UnsupportedException thrown =
+          assertThrows(
+              UnsupportedException.class,
+              () -> instance.snapshots().openTableSnapshot("0", "Music", TableFixture.deadline()));
       TableFixture.assertContains(reason, thrown.getMessage());
     }
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"uri=mongodb://app:s3cr3t@host", "uri=mongodb://app:s3cr3t", "uri=s3cr3t", "uri=mongodb://host/?proxyPassword=s3cr3t", "password=s3cr3t", "database=admin", "user=app"})
+  @ValueSource(
+      strings = {
+        "uri=mongodb://app:s3cr3t@host",
+        "uri=mongodb://app:s3cr3t",
+        "uri=s3cr3t",
+        "uri=mongodb://host/?proxyPassword=s3cr3t",
+        "password=s3cr3t",
+        "database=admin",
+        "user=app"
+      })
   void rejectsInvalidSettingWithoutQuotingSecret(String line) {
-    String message = assertThrows(IllegalArgumentException.class, () -> start("mongodb://host", line)).getMessage();
+    String message =
+        assertThrows(IllegalArgumentException.class, () -> start("mongodb://host", line))
+            .getMessage();
     TableFixture.assertContains(line.substring(0, line.indexOf('=')), message);
     assertFalse(message.contains(SECRET), message);
   }
 
-  @Test @Tag("MONGO-2") void rejectsStandaloneServer() { assertUnsupported(MongoProcess.mongod(), "not a replica set member"); }
-
-  @Test @Tag("slow") void rejectsShardedCluster() {
-    try (ReplicaSet configServers = new ReplicaSet(1, "--configsvr")) { assertUnsupported(MongoProcess.mongos(configServers), "sharded cluster"); }
+  @Test
+  @Tag("MONGO-2")
+  void rejectsStandaloneServer() {
+    assertUnsupported(MongoProcess.mongod(), "not a replica set member");
   }
 
-  @Test @Tag("slow") void recoversFromDatabaseCrash() {
-    try (ReplicaSet replicas = new ReplicaSet(1); MongoInstance instance = start(replicas.uri())) {
+  @Test
+  @Tag("slow")
+  void rejectsShardedCluster() {
+    try (ReplicaSet configServers = new ReplicaSet(1, "--configsvr")) {
+      assertUnsupported(MongoProcess.mongos(configServers), "sharded cluster");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void recoversFromDatabaseCrash() {
+    try (ReplicaSet replicas = new ReplicaSet(1);
+        MongoInstance instance = start(replicas.uri())) {
       awaitStatus("SERVING.*");
-      StoredTable table = instance.storage().create(TableFixture.newTable(TableId.random(), 1), TableFixture.deadline());
+      StoredTable table =
+          instance
+              .storage()
+              .create(TableFixture.newTable(TableId.random(), 1), TableFixture.deadline());
       MongoProcess server = replicas.primary();
       server.kill();
       awaitStatus("CONNECTING Cannot reach .*Connection refused.*");
@@ -85,46 +126,91 @@ class ConnectingTest {
     }
   }
 
-  @Test @Tag("slow") void worksOverTlsWithOnlyReadWriteRole(@TempDir Path folder) throws Exception {
+  @Test
+  @Tag("slow")
+  void worksOverTlsWithOnlyReadWriteRole(@TempDir Path folder) throws Exception {
     Path certificate = selfSignedCertificate(folder);
-    Path keyFile = Files.setPosixFilePermissions(Files.writeString(folder.resolve("members"), "sharedkey"), PosixFilePermissions.fromString("rw-------"));
+    Path keyFile =
+        Files.setPosixFilePermissions(
+            Files.writeString(folder.resolve("members"), "sharedkey"),
+            PosixFilePermissions.fromString("rw-------"));
     Path password = Files.writeString(folder.resolve("password"), SECRET + "-old");
-    try (ReplicaSet replicas = new ReplicaSet(1, "--keyFile=" + keyFile, "--tlsMode=allowTLS", "--tlsCertificateKeyFile=" + certificate + ".key", "--tlsCAFile=" + certificate, "--tlsAllowConnectionsWithoutCertificates")) {
+    try (ReplicaSet replicas =
+        new ReplicaSet(
+            1,
+            "--keyFile=" + keyFile,
+            "--tlsMode=allowTLS",
+            "--tlsCertificateKeyFile=" + certificate + ".key",
+            "--tlsCAFile=" + certificate,
+            "--tlsAllowConnectionsWithoutCertificates")) {
       createUser(replicas.primary());
       assertUnavailable(start(replicas.uri() + "&tls=true"), "CONNECTING .*certification path.*");
       assertUnavailable(start(replicas.uri()), "FAILED Access .*Unauthorized.*");
-      try (MongoInstance instance = start(replicas.uri(), "user=app", "password=file:" + password, "tlsRootCertificate=" + certificate)) {
+      try (MongoInstance instance =
+          start(
+              replicas.uri(),
+              "user=app",
+              "password=file:" + password,
+              "tlsRootCertificate=" + certificate)) {
         awaitStatus("FAILED Access .*AuthenticationFailed.*");
         Files.writeString(password, SECRET);
         awaitStatus("SERVING.*");
         StorageEngine storage = instance.storage();
-        StoredTable table = storage.create(TableFixture.newTable(TableId.random(), 1), TableFixture.deadline());
+        StoredTable table =
+            storage.create(TableFixture.newTable(TableId.random(), 1), TableFixture.deadline());
         assertEquals(List.of(), storage.diagnostics().orphans(TableFixture.deadline()));
         storage.delete(table.at(), TableFixture.deadline());
-        MongoProcess.await("the table is gone", () -> storage.tables(TableFixture.deadline()).isEmpty());
+        MongoProcess.await(
+            "the table is gone", () -> storage.tables(TableFixture.deadline()).isEmpty());
       }
-      Address address = new Address(replicas.uri(), database, "app", SecretReference.parse("password", "file:" + password), "admin", "");
-      try (Database client = new Database("test", address, StepListener.NONE)) { new DatabaseMonitor(client, address).poll(); }
+      Address address =
+          new Address(
+              replicas.uri(),
+              database,
+              "app",
+              SecretReference.parse("password", "file:" + password),
+              "admin",
+              "");
+      try (Database client = new Database("test", address, StepListener.NONE)) {
+        new DatabaseMonitor(client, address).poll();
+      }
     }
   }
 
-  /** An unauthenticated client may only create the first administrator, who then creates the user. */
-private void createUser(MongoProcess server) {
-server.admin("{createUser: 'root', pwd: 'root', roles: ['root']}");
-try (MongoClient root = MongoClients.create("mongodb://root:root@" + server.host())) {
-root.getDatabase("admin").runCommand(BsonDocument.parse("{createUser: 'app', pwd: '%s', roles: [{role: 'readWrite', db: '%s'}]}".formatted(SECRET, database))); } }
+  /**
+   * An unauthenticated client may only create the first administrator, who then creates the user.
+   */
+  private void createUser(MongoProcess server) {
+    server.admin("{createUser: 'root', pwd: 'root', roles: ['root']}");
+    try (MongoClient root = MongoClients.create("mongodb://root:root@" + server.host())) {
+      root.getDatabase("admin")
+          .runCommand(
+              BsonDocument.parse(
+                  "{createUser: 'app', pwd: '%s', roles: [{role: 'readWrite', db: '%s'}]}"
+                      .formatted(SECRET, database)));
+    }
+  }
 
-private void assertUnavailable(MongoInstance instance, String status) {
+  private void assertUnavailable(MongoInstance instance, String status) {
     try (instance) {
       awaitStatus(status);
-      assertThrows(TransientException.class, () -> instance.storage().tables(TableFixture.deadline()));
+      assertThrows(
+          TransientException.class, () -> instance.storage().tables(TableFixture.deadline()));
     }
   }
 
-  /** Writes a certificate for the loopback address, and a ".key" file with both the key and the certificate. */
+  /**
+   * Writes a certificate for the loopback address, and a ".key" file with both the key and the
+   * certificate.
+   */
   private static Path selfSignedCertificate(Path folder) throws Exception {
-    String script = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1 -keyout cert.key -out cert && cat cert >> cert.key";
-    Process openssl = new ProcessBuilder("sh", "-c", script).directory(folder.toFile()).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    String script =
+        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1 -keyout cert.key -out cert && cat cert >> cert.key";
+    Process openssl =
+        new ProcessBuilder("sh", "-c", script)
+            .directory(folder.toFile())
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
     Assumptions.assumeTrue(openssl.waitFor() == 0, "not run: needs openssl");
     return folder.resolve("cert");
   }

@@ -1,5 +1,7 @@
 package io.stillpoint.mongodb;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.mongodb.client.MongoCollection;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.snapshot.TableSnapshot;
@@ -37,7 +39,7 @@ import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** Opens an instance with one table for each test, and lets the test intercept its commands. */
 @Timeout(120)
 abstract class TableFixture implements StepListener {
@@ -51,70 +53,133 @@ abstract class TableFixture implements StepListener {
   StorageEngine storage;
   StoredTable table;
 
-  @BeforeEach void openOnSharedServer() { openWithTable(MongoTestServer.uri()); }
+  @BeforeEach
+  void openOnSharedServer() {
+    openWithTable(MongoTestServer.uri());
+  }
 
   final void openWithTable(String uri) {
-    instance = closeLater(MongoInstances.open(MongoInstances.settings(MongoTestServer.config("test", database), "uri=" + uri), this));
+    instance =
+        closeLater(
+            MongoInstances.open(
+                MongoInstances.settings(MongoTestServer.config("test", database), "uri=" + uri),
+                this));
     storage = instance.storage();
     table = storage.create(newTable(TableId.random(), 1), deadline());
   }
 
-  @AfterEach void closeAll() throws Exception {
-    for (AutoCloseable resource : resources) { resource.close(); }
+  @AfterEach
+  void closeAll() throws Exception {
+    for (AutoCloseable resource : resources) {
+      resource.close();
+    }
     MongoTestServer.dropDatabase(database);
   }
 
-  @Override public void beforeCommand(BsonDocument command) { onCommand.accept(command); }
+  @Override
+  public void beforeCommand(BsonDocument command) {
+    onCommand.accept(command);
+  }
 
-  @Override public void afterCommand(BsonDocument command, BsonDocument reply) { onReply.accept(command, reply); }
+  @Override
+  public void afterCommand(BsonDocument command, BsonDocument reply) {
+    onReply.accept(command, reply);
+  }
 
-  final <T extends AutoCloseable> T closeLater(T resource) { resources.push(resource); return resource; }
+  final <T extends AutoCloseable> T closeLater(T resource) {
+    resources.push(resource);
+    return resource;
+  }
 
-  final StorageEngine otherServer() { return closeLater(MongoInstances.open("other", database)).storage(); }
+  final StorageEngine otherServer() {
+    return closeLater(MongoInstances.open("other", database)).storage();
+  }
 
-  final void failCommand(String command, int times, String fault) { closeLater(new FailPoint(database, command, times, fault)); }
+  final void failCommand(String command, int times, String fault) {
+    closeLater(new FailPoint(database, command, times, fault));
+  }
 
   /** Runs an action once, just before the instance next sends a command that has the field. */
   final void beforeNext(String field, Runnable action) {
     AtomicBoolean pending = new AtomicBoolean(true);
-    onCommand = command -> { if (command.containsKey(field) && pending.getAndSet(false)) { action.run(); } };
+    onCommand =
+        command -> {
+          if (command.containsKey(field) && pending.getAndSet(false)) {
+            action.run();
+          }
+        };
   }
 
-  static Deadline deadline() { return Deadline.after(Duration.ofSeconds(20)); }
+  static Deadline deadline() {
+    return Deadline.after(Duration.ofSeconds(20));
+  }
 
-  static NewTable newTable(TableId id, long revision) { return new NewTable(id, "0", "Music", Set.of(Spaces.FIRST_INDEX), Bytes.EMPTY, revision); }
+  static NewTable newTable(TableId id, long revision) {
+    return new NewTable(id, "0", "Music", Set.of(Spaces.FIRST_INDEX), Bytes.EMPTY, revision);
+  }
 
-  static EntryKey key(String name) { return new EntryKey(Bytes.utf8(name), Bytes.EMPTY); }
+  static EntryKey key(String name) {
+    return new EntryKey(Bytes.utf8(name), Bytes.EMPTY);
+  }
 
   /** Returns a change that fails if it is applied twice. */
-  final Change insert(String key) { return Change.put(table.id(), Spaces.ITEMS, key(key), Expectation.absent(), Bytes.utf8(key)); }
-
-  final CompletableFuture<CommitOutcome> begin(StorageEngine on, Deadline deadline, Change... changes) {
-    return on.commit(new Batch(WriteId.fresh(), List.of(table.at()), List.of(changes)), deadline).toCompletableFuture();
+  final Change insert(String key) {
+    return Change.put(table.id(), Spaces.ITEMS, key(key), Expectation.absent(), Bytes.utf8(key));
   }
 
-  final CommitOutcome commit(StorageEngine on, Change... changes) { return begin(on, deadline(), changes).join(); }
+  final CompletableFuture<CommitOutcome> begin(
+      StorageEngine on, Deadline deadline, Change... changes) {
+    return on.commit(new Batch(WriteId.fresh(), List.of(table.at()), List.of(changes)), deadline)
+        .toCompletableFuture();
+  }
 
-  final Entry read(String key) { return read(key, true, deadline()); }
+  final CommitOutcome commit(StorageEngine on, Change... changes) {
+    return begin(on, deadline(), changes).join();
+  }
+
+  final Entry read(String key) {
+    return read(key, true, deadline());
+  }
 
   final Entry read(String key, boolean consistent, Deadline deadline) {
-    return storage.read(List.of(table.at()), List.of(new ReadKey(table.id(), Spaces.ITEMS, key(key))), consistent, deadline).get(0);
+    return storage
+        .read(
+            List.of(table.at()),
+            List.of(new ReadKey(table.id(), Spaces.ITEMS, key(key))),
+            consistent,
+            deadline)
+        .get(0);
   }
 
   /** Loads entries with the keys "0", "1" and so on, whose headers declare 100 bytes. */
   final void load(int space, int count, int valueBytes) {
     ByteBuffer value = ByteBuffer.allocate(valueBytes);
     EntryHeader.of(100, Bytes.EMPTY).write(value);
-    storage.load(table.at(), space, IntStream.range(0, count).mapToObj(i -> new Entry(key("" + i), WriteId.fresh(), Bytes.wrap(value.array()))).toList(), deadline());
+    storage.load(
+        table.at(),
+        space,
+        IntStream.range(0, count)
+            .mapToObj(i -> new Entry(key("" + i), WriteId.fresh(), Bytes.wrap(value.array())))
+            .toList(),
+        deadline());
   }
 
-  final TableSnapshot snapshot() { return instance.snapshots().openTableSnapshot("0", "Music", deadline()); }
+  final TableSnapshot snapshot() {
+    return instance.snapshots().openTableSnapshot("0", "Music", deadline());
+  }
 
   final List<String> tableCollections() {
-    return MongoTestServer.database(database).listCollectionNames().into(new ArrayList<>()).stream().filter(name -> name.startsWith("t_")).toList();
+    return MongoTestServer.database(database).listCollectionNames().into(new ArrayList<>()).stream()
+        .filter(name -> name.startsWith("t_"))
+        .toList();
   }
 
-  final MongoCollection<BsonDocument> collection() { return MongoTestServer.database(database).getCollection(tableCollections().get(0), BsonDocument.class); }
+  final MongoCollection<BsonDocument> collection() {
+    return MongoTestServer.database(database)
+        .getCollection(tableCollections().get(0), BsonDocument.class);
+  }
 
-  static void assertContains(String expected, String actual) { assertTrue(actual.contains(expected), actual); }
+  static void assertContains(String expected, String actual) {
+    assertTrue(actual.contains(expected), actual);
+  }
 }

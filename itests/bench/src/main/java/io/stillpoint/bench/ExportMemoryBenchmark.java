@@ -1,15 +1,15 @@
 package io.stillpoint.bench;
 
-import io.stillpoint.bench.server.MongoServer;
-import io.stillpoint.mongodb.MongoInstance;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.bench.load.BulkLoader;
 import io.stillpoint.bench.measure.Goal;
 import io.stillpoint.bench.server.HeapProbe;
+import io.stillpoint.bench.server.MongoServer;
 import io.stillpoint.bench.server.PostgresServer;
 import io.stillpoint.bench.server.Scratch;
 import io.stillpoint.bench.server.ServerProcess;
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.mongodb.MongoInstance;
 import io.stillpoint.postgres.PostgresInstance;
 import io.stillpoint.postgres.snapshot.StepListener;
 import java.io.IOException;
@@ -65,9 +65,22 @@ record ExportMemoryBenchmark(Report report, TableLoader loader) {
     }
   }
 
-  static void runOnMongo(Report report) throws Exception { try (MongoServer mongo = new MongoServer()) { TableLoader loader = (folder, items, order) -> { mongo.configureAsDefault(folder); BulkLoader.createTable(folder); try (MongoInstance instance = mongo.open()) { BulkLoader.load(instance.storage(), BulkLoader.table(instance.storage()), items, order); } }; new ExportMemoryBenchmark(report, loader).run(); } }
+  static void runOnMongo(Report report) throws Exception {
+    try (MongoServer mongo = new MongoServer()) {
+      TableLoader loader =
+          (folder, items, order) -> {
+            mongo.configureAsDefault(folder);
+            BulkLoader.createTable(folder);
+            try (MongoInstance instance = mongo.open()) {
+              BulkLoader.load(
+                  instance.storage(), BulkLoader.table(instance.storage()), items, order);
+            }
+          };
+      new ExportMemoryBenchmark(report, loader).run();
+    }
+  }
 
-private void run() throws Exception {
+  private void run() throws Exception {
     report.heading("export: snapshot:export on a server with %s", HEAP);
     report.line("%,d items of 450 bytes:", ITEMS);
     List<Double> heaps =
@@ -100,7 +113,8 @@ private void run() throws Exception {
     try (Scratch folder = Scratch.create("export")) {
       loader.load(folder, items, order);
       try (ServerProcess server = ServerProcess.startOn(folder, HEAP)) {
-        server.shell().awaitInstances(); Consumer<String> sampler =
+        server.shell().awaitInstances();
+        Consumer<String> sampler =
             line -> {
               if (heaps.size() < sampleAt.length && itemCount(line) >= sampleAt[heaps.size()]) {
                 double megabytes = HeapProbe.liveBytes(server.pid()) / (double) (1 << 20);

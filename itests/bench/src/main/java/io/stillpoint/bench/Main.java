@@ -45,7 +45,10 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("postgres-requests", PostgresRequestBenchmark::run);
     benchmarks.put("postgres-drop", DeferredDropBenchmark::run);
     benchmarks.put("postgres-export", ExportMemoryBenchmark::runOnPostgres);
-    benchmarks.put("mongodb-requests", MongoRequestBenchmark::run);benchmarks.put("mongodb-snapshot", SnapshotBenchmark::runOnMongo);benchmarks.put("mongodb-export", ExportMemoryBenchmark::runOnMongo);benchmarks.put("swap", SwapBenchmark::run);
+    benchmarks.put("mongodb-requests", MongoRequestBenchmark::run);
+    benchmarks.put("mongodb-snapshot", SnapshotBenchmark::runOnMongo);
+    benchmarks.put("mongodb-export", ExportMemoryBenchmark::runOnMongo);
+    benchmarks.put("swap", SwapBenchmark::run);
     benchmarks.put("update", BundleUpdateBenchmark::run);
   }
 

@@ -1,16 +1,16 @@
 package io.stillpoint.bench;
 
-import io.stillpoint.bench.baseline.MongoLoops;
-import io.stillpoint.bench.server.MongoServer;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.bench.baseline.MongoLoops;
 import io.stillpoint.bench.baseline.SqliteFiles;
 import io.stillpoint.bench.load.BulkLoader;
 import io.stillpoint.bench.measure.Contender;
 import io.stillpoint.bench.measure.Goal;
 import io.stillpoint.bench.server.Instances;
+import io.stillpoint.bench.server.MongoServer;
 import io.stillpoint.bench.server.PostgresServer;
 import io.stillpoint.bench.server.Scratch;
 import io.stillpoint.postgres.PostgresInstance;
@@ -31,7 +31,8 @@ import org.sqlite.jdbc4.JDBC4Connection;
 final class SnapshotBenchmark {
   private static final int SQLITE_ITEMS = 200_000;
   private static final int POSTGRES_ITEMS = 300_000;
-  private static final int MONGO_ITEMS = 300_000;private static final int FETCH_SIZE = 1000;
+  private static final int MONGO_ITEMS = 300_000;
+  private static final int FETCH_SIZE = 1000;
   private static final String BY_KEY = "Snapshot in key order";
   private static final String ANY_ORDER = "Snapshot in any order";
   private static final String SELECT = "SELECT k, w, v FROM ";
@@ -102,17 +103,27 @@ final class SnapshotBenchmark {
   }
 
   /** Compares with a driver cursor over the same collection. */
-static void runOnMongo(Report report) throws Exception {
-report.heading("mongodb-snapshot: %,d items of 450 bytes", MONGO_ITEMS);
-try (Scratch folder = Scratch.create("snapshot"); MongoServer mongo = new MongoServer()) {
-mongo.configureAsDefault(folder); BulkLoader.createTable(folder);
-try (BackendInstance instance = mongo.open()) {
-StoredTable table = BulkLoader.table(instance.storage());
-BulkLoader.load(instance.storage(), table, BulkLoader::item, BulkLoader.inOrder(MONGO_ITEMS));
-compare(report, Contender.scan(BY_KEY, MONGO_ITEMS, () -> readSnapshot(instance, table, true)), Contender.scan("driver cursor", MONGO_ITEMS, () -> MongoLoops.readCursor(mongo.database())), 0.8);
-}}}
+  static void runOnMongo(Report report) throws Exception {
+    report.heading("mongodb-snapshot: %,d items of 450 bytes", MONGO_ITEMS);
+    try (Scratch folder = Scratch.create("snapshot");
+        MongoServer mongo = new MongoServer()) {
+      mongo.configureAsDefault(folder);
+      BulkLoader.createTable(folder);
+      try (BackendInstance instance = mongo.open()) {
+        StoredTable table = BulkLoader.table(instance.storage());
+        BulkLoader.load(
+            instance.storage(), table, BulkLoader::item, BulkLoader.inOrder(MONGO_ITEMS));
+        compare(
+            report,
+            Contender.scan(BY_KEY, MONGO_ITEMS, () -> readSnapshot(instance, table, true)),
+            Contender.scan(
+                "driver cursor", MONGO_ITEMS, () -> MongoLoops.readCursor(mongo.database())),
+            0.8);
+      }
+    }
+  }
 
-private static void compare(Report report, Contender snapshot, Contender baseline, double goal)
+  private static void compare(Report report, Contender snapshot, Contender baseline, double goal)
       throws Exception {
     report.evaluate(Goal.atLeast(snapshot.name(), baseline.name(), goal), snapshot, baseline);
   }

@@ -1,7 +1,7 @@
 package io.stillpoint.system;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /** Repeats the SDK tests with tables on MongoDB. */
@@ -24,7 +24,8 @@ class MongoIT {
 
   @Nested
   @OnMongo
-  @Tag("slow") class Concurrency extends ConcurrencyIT {
+  @Tag("slow")
+  class Concurrency extends ConcurrencyIT {
     Concurrency(DynamoDbClient client) {
       super(client);
     }
@@ -64,7 +65,8 @@ class MongoIT {
 
   @Nested
   @OnMongo
-  @Tag("slow") class RacingReads extends RacingReadsIT {
+  @Tag("slow")
+  class RacingReads extends RacingReadsIT {
     RacingReads(DynamoDbClient client) {
       super(client);
     }

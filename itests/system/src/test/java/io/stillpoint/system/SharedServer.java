@@ -21,8 +21,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
  * JUnit extension that injects a server and an SDK client shared between test classes. Tables are
- * on SQLite unless the class is marked {@link OnPostgres} or {@link OnMongo}. Each test must use unique
- * table names.
+ * on SQLite unless the class is marked {@link OnPostgres} or {@link OnMongo}. Each test must use
+ * unique table names.
  */
 public final class SharedServer implements BeforeAllCallback, ParameterResolver {
   private static final ExtensionContext.Namespace NAMESPACE =
@@ -49,9 +49,13 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
 
   private static Fixture fixture(ExtensionContext context) {
     ExtensionContext.Store store = context.getRoot().getStore(NAMESPACE);
-if (AnnotationSupport.isAnnotated(context.getTestClass(), OnPostgres.class)) { return store.getOrComputeIfAbsent("postgres", key -> Fixture.onPostgres(), Fixture.class); }
-if (AnnotationSupport.isAnnotated(context.getTestClass(), OnMongo.class)) { return store.getOrComputeIfAbsent("mongodb", key -> Fixture.onMongo(), Fixture.class); }
-return store.getOrComputeIfAbsent("sqlite", key -> Fixture.onSqlite(), Fixture.class);
+    if (AnnotationSupport.isAnnotated(context.getTestClass(), OnPostgres.class)) {
+      return store.getOrComputeIfAbsent("postgres", key -> Fixture.onPostgres(), Fixture.class);
+    }
+    if (AnnotationSupport.isAnnotated(context.getTestClass(), OnMongo.class)) {
+      return store.getOrComputeIfAbsent("mongodb", key -> Fixture.onMongo(), Fixture.class);
+    }
+    return store.getOrComputeIfAbsent("sqlite", key -> Fixture.onSqlite(), Fixture.class);
   }
 
   /** Builds an SDK client with retries disabled, so that tests see every error. */
@@ -97,9 +101,16 @@ return store.getOrComputeIfAbsent("sqlite", key -> Fixture.onSqlite(), Fixture.c
     static Fixture onPostgres() {
       Path data = folder();
       String database = TestServer.createDatabase();
-      return new Fixture(data, PostgresServers.start(data, database), () -> TestServer.dropDatabase(database)); }
+      return new Fixture(
+          data, PostgresServers.start(data, database), () -> TestServer.dropDatabase(database));
+    }
 
-static Fixture onMongo() { String database = MongoTestServer.createDatabase(); Path data = folder(); return new Fixture(data, MongoServers.start(data, database), () -> MongoTestServer.dropDatabase(database)); }
+    static Fixture onMongo() {
+      String database = MongoTestServer.createDatabase();
+      Path data = folder();
+      return new Fixture(
+          data, MongoServers.start(data, database), () -> MongoTestServer.dropDatabase(database));
+    }
 
     @Override
     public void close() throws IOException {

@@ -51,13 +51,13 @@ public final class ReadView implements DocumentReader {
     }
     BsonDocument reply = database.run(command.append("readConcern", concern), deadline);
     time = reply.getDocument("cursor").getTimestamp("atClusterTime", time);
-QueryResult result = QueryResult.of(reply);
-// A query on a missing collection reports no time, and no documents either.
-if (time == null && !result.documents().isEmpty()) {
+    QueryResult result = QueryResult.of(reply);
+    // A query on a missing collection reports no time, and no documents either.
+    if (time == null && !result.documents().isEmpty()) {
       throw new UnsupportedException(
           "The mongodb backend needs read concern 'snapshot', but the server reported no snapshot time. Use a MongoDB replica set.");
     }
-    
+
     if (result.isTruncated()) {
       // Callers resume after the last ID. Unlike a cursor, that survives a failover.
       database.run(

@@ -49,9 +49,11 @@ public final class ReplicaSet implements AutoCloseable {
     return found.get(0);
   }
 
-  public MongoProcess secondary() { return membersThatAre("secondary").get(0); }
+  public MongoProcess secondary() {
+    return membersThatAre("secondary").get(0);
+  }
 
-/** Waits until one member is primary and all others are secondaries. */
+  /** Waits until one member is primary and all others are secondaries. */
   public void awaitHealthy() {
     MongoProcess.await(
         "all members are up",

@@ -106,7 +106,9 @@ class OperatorIT {
     Files.writeString(file, "instance=far\n");
     StillpointProcess diag = awaitDiagnosis("far", "No installed backend reads");
     assertTrue(
-        diag.transcript().contains("begin with io.stillpoint.mongodb- or io.stillpoint.postgres- or io.stillpoint.sqlite-."),
+        diag.transcript()
+            .contains(
+                "begin with io.stillpoint.mongodb- or io.stillpoint.postgres- or io.stillpoint.sqlite-."),
         diag::transcript);
     assertShows(
         shell(0, "backend:list"),

@@ -1,15 +1,8 @@
 package io.stillpoint.bench.baseline;
 
 import io.stillpoint.bench.measure.Contender;
-import io.stillpoint.bench.measure.Contender.Measurement;
 import io.stillpoint.bench.server.PostgresServer;
-import io.stillpoint.support.concurrent.Threads;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.SplittableRandom;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /** Measures database throughput without HTTP: threads put or get random rows, one at a time. */
 public final class JdbcLoops {
@@ -51,5 +44,4 @@ public final class JdbcLoops {
           return count;
         });
   }
-
 }

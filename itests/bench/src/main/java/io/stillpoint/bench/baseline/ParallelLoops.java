@@ -2,13 +2,11 @@ package io.stillpoint.bench.baseline;
 
 import io.stillpoint.bench.measure.Contender;
 import io.stillpoint.bench.measure.Contender.Measurement;
-import io.stillpoint.bench.server.PostgresServer;
 import io.stillpoint.support.concurrent.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** Runs a loop on several threads and measures their combined rate. */
@@ -18,7 +16,7 @@ final class ParallelLoops {
     long run(SplittableRandom random, long endNanos) throws Exception;
   }
 
-private ParallelLoops() {}
+  private ParallelLoops() {}
 
   static Contender.TimedWorkload of(int threads, Loop loop) {
     return time -> {

@@ -41,7 +41,8 @@ public final class BulkLoader {
   /** Creates the empty table on the default instance by starting the server briefly. */
   public static void createTable(Scratch folder) throws IOException, InterruptedException {
     try (ServerProcess server = ServerProcess.startOn(folder, "")) {
-      server.shell().awaitInstances(); BenchTable.createTable(server.client());
+      server.shell().awaitInstances();
+      BenchTable.createTable(server.client());
     }
   }
 

@@ -10,29 +10,49 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-/** Runs a temporary one-member replica set. Methods that need a database use the one most recently created by {@link #configureAsDefault}. */
+
+/**
+ * Runs a temporary one-member replica set. Methods that need a database use the one most recently
+ * created by {@link #configureAsDefault}.
+ */
 public final class MongoServer implements AutoCloseable {
   private final ReplicaSet replicas = new ReplicaSet(1, "--wiredTigerCacheSizeGB=2");
   private int databaseCount;
 
-  /** Makes a new database the default instance of a Stillpoint server. The home instance stays on SQLite. */
+  /**
+   * Makes a new database the default instance of a Stillpoint server. The home instance stays on
+   * SQLite.
+   */
   public void configureAsDefault(Scratch serverFolder) throws IOException {
     databaseCount++;
     Path etc = Files.createDirectories(ServerKind.dataFolder(serverFolder.path()).resolve("etc"));
-    Files.write(etc.resolve("io.stillpoint.sqlite-local.cfg"), List.of("instance=local", "path=" + serverFolder.sqliteFile()));
+    Files.write(
+        etc.resolve("io.stillpoint.sqlite-local.cfg"),
+        List.of("instance=local", "path=" + serverFolder.sqliteFile()));
     Files.write(etc.resolve("io.stillpoint.mongodb-main.cfg"), configuration());
     Files.writeString(etc.resolve("stillpoint.cfg"), "default=main\n");
   }
 
-  private List<String> configuration() { return List.of("instance=main", "uri=" + replicas.uri(), "database=" + database().getName()); }
+  private List<String> configuration() {
+    return List.of("instance=main", "uri=" + replicas.uri(), "database=" + database().getName());
+  }
 
   /** Returns a direct handle with the same write concern as the backend. */
   public MongoDatabase database() {
-    return replicas.primary().client().getDatabase("bench" + databaseCount).withWriteConcern(WriteConcern.MAJORITY.withJournal(true));
+    return replicas
+        .primary()
+        .client()
+        .getDatabase("bench" + databaseCount)
+        .withWriteConcern(WriteConcern.MAJORITY.withJournal(true));
   }
 
   /** Opens the database as a backend instance in this JVM. The caller must close it. */
-  public MongoInstance open() { return MongoInstances.open(MongoInstances.settings(configuration()), StepListener.NONE); }
+  public MongoInstance open() {
+    return MongoInstances.open(MongoInstances.settings(configuration()), StepListener.NONE);
+  }
 
-  @Override public void close() { replicas.close(); }
+  @Override
+  public void close() {
+    replicas.close();
+  }
 }

@@ -82,10 +82,18 @@ public final class Shell {
     awaitExports(0);
   }
 
-/** Waits up to a minute until every instance serves. A starting server waits only for its home instance. */
-public void awaitInstances() throws IOException, InterruptedException { Deadline deadline = Deadline.after(Duration.ofMinutes(1));
-while (!run("backend:list").stream().skip(1).allMatch(row -> row.contains("SERVING"))) { if (deadline.hasPassed()) { throw new IOException("Not all instances are serving: " + run("backend:list")); } } }
-
+  /**
+   * Waits up to a minute until every instance serves. A starting server waits only for its home
+   * instance.
+   */
+  public void awaitInstances() throws IOException, InterruptedException {
+    Deadline deadline = Deadline.after(Duration.ofMinutes(1));
+    while (!run("backend:list").stream().skip(1).allMatch(row -> row.contains("SERVING"))) {
+      if (deadline.hasPassed()) {
+        throw new IOException("Not all instances are serving: " + run("backend:list"));
+      }
+    }
+  }
 
   /** Waits up to 30 seconds until exactly the given number of exports hold a snapshot. */
   public void awaitExports(int count) throws IOException, InterruptedException {

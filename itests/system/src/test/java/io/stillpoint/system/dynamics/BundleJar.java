@@ -29,16 +29,23 @@ final class BundleJar {
 
   /** Writes the bundle with a different version. */
   static Path withVersion(Path to, String version) throws IOException {
-    return withVersion(SQLITE, to, version); }
+    return withVersion(SQLITE, to, version);
+  }
 
-/** Writes another bundle of the distribution with a different version. */
-static Path withVersion(String bundle, Path to, String version) throws IOException { return withHeaders(bundle, to, Map.of("Bundle-Version", version), component -> component); }
+  /** Writes another bundle of the distribution with a different version. */
+  static Path withVersion(String bundle, Path to, String version) throws IOException {
+    return withHeaders(bundle, to, Map.of("Bundle-Version", version), component -> component);
+  }
 
   /**
    * Writes the bundle as a third-party backend, with its own symbolic name and configuration PID.
    */
   static Path asVendor(Path to, String symbolicName) throws IOException {
-    return withHeaders(SQLITE, to, Map.of("Bundle-SymbolicName",
+    return withHeaders(
+        SQLITE,
+        to,
+        Map.of(
+            "Bundle-SymbolicName",
             symbolicName,
             "Provide-Capability",
             "stillpoint.backend;pid=\"" + symbolicName + "\";stillpoint.backend=vendor"),
@@ -50,8 +57,9 @@ static Path withVersion(String bundle, Path to, String version) throws IOExcepti
     return withHeaders(SQLITE, to, headers, component -> component);
   }
 
-  private static Path withHeaders(String bundle, 
-      Path to, Map<String, String> headers, UnaryOperator<String> components) throws IOException {
+  private static Path withHeaders(
+      String bundle, Path to, Map<String, String> headers, UnaryOperator<String> components)
+      throws IOException {
     try (JarFile from = new JarFile(inDistribution(bundle).toFile())) {
       Manifest manifest = new Manifest(from.getManifest());
       headers.forEach(

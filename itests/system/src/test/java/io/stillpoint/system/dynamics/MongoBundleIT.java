@@ -1,14 +1,18 @@
 package io.stillpoint.system.dynamics;
 
-import io.stillpoint.system.MongoServers;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.stillpoint.api.snapshot.SnapshotEngine;
-import io.stillpoint.system.kill.ServerProcess;
 import io.stillpoint.mongodb.MongoInstance;
 import io.stillpoint.mongodb.testing.MongoProcess;
 import io.stillpoint.mongodb.testing.MongoTestServer;
 import io.stillpoint.system.FelixServer;
+import io.stillpoint.system.MongoServers;
 import io.stillpoint.system.ServiceHandle;
 import io.stillpoint.system.Waits;
+import io.stillpoint.system.kill.ServerProcess;
 import io.stillpoint.system.kill.Workloads;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** Installs, updates, swaps to and diagnoses the MongoDB bundle in a running server. */
 class MongoBundleIT {
   private static final String BUNDLE = "io.stillpoint.mongodb";
@@ -30,11 +32,15 @@ class MongoBundleIT {
   private static final int CONNECTIONS = 8;
 
   private final String database = MongoTestServer.createDatabase();
-  private final Map<String, List<String>> config = MongoServers.config(MongoTestServer.uri(), database, "local");
+  private final Map<String, List<String>> config =
+      MongoServers.config(MongoTestServer.uri(), database, "local");
 
   @TempDir private Path data;
 
-  @AfterEach void dropDatabase() { MongoTestServer.dropDatabase(database); }
+  @AfterEach
+  void dropDatabase() {
+    MongoTestServer.dropDatabase(database);
+  }
 
   private static void assertCorrect(TableWorkload load) throws Exception {
     load.awaitAcknowledged();
@@ -43,7 +49,10 @@ class MongoBundleIT {
     load.checkHistory();
   }
 
-  @Test @Tag("RT-2") @Tag("RT-3") @Tag("cycles")
+  @Test
+  @Tag("RT-2")
+  @Tag("RT-3")
+  @Tag("cycles")
   void installsAndUpdatesUnderLoadWithoutLeaks(@TempDir Path jars) throws Exception {
     ProcessResources resources = new ProcessResources();
     config.put("stillpoint.cfg", List.of("place.documents=mongo"));
@@ -56,27 +65,49 @@ class MongoBundleIT {
         server.awaitServing("mongo");
         assertCorrect(load);
       }
-      assertEquals(300_000L, server.context().getAllServiceReferences(SnapshotEngine.class.getName(), "(stillpoint.instance=mongo)")[0].getProperty(MongoInstance.SNAPSHOT_LIFETIME));
+      assertEquals(
+          300_000L,
+          server
+              .context()
+              .getAllServiceReferences(
+                  SnapshotEngine.class.getName(), "(stillpoint.instance=mongo)")[0]
+              .getProperty(MongoInstance.SNAPSHOT_LIFETIME));
       BundleControl bundle = new BundleControl(server, BUNDLE);
       try (TableWorkload load = TableWorkload.start(server, "documents", CONNECTIONS)) {
         for (int i = 1; i <= UPDATES; i++) {
           load.awaitAcknowledged();
           bundle.trackLoader();
-          plugins.call("update", BundleJar.withVersion(JAR, jars.resolve(i + ".jar"), "0.1." + i), false);
+          plugins.call(
+              "update", BundleJar.withVersion(JAR, jars.resolve(i + ".jar"), "0.1." + i), false);
           assertEquals("0.1." + i, bundle.version());
         }
         assertCorrect(load);
       }
-      assertEquals(1, MongoTestServer.database(database).getCollection("catalog").countDocuments(BsonDocument.parse("{name: 'documents'}")));
+      assertEquals(
+          1,
+          MongoTestServer.database(database)
+              .getCollection("catalog")
+              .countDocuments(BsonDocument.parse("{name: 'documents'}")));
       bundle.stop();
-      Waits.until("the threads of the backend and its driver have exited", () -> resources.threads().keySet().stream().noneMatch(name -> name.matches(".*(mongo|cluster-|MaintenanceTimer|BufferPoolPruner).*")));
+      Waits.until(
+          "the threads of the backend and its driver have exited",
+          () ->
+              resources.threads().keySet().stream()
+                  .noneMatch(
+                      name ->
+                          name.matches(".*(mongo|cluster-|MaintenanceTimer|BufferPoolPruner).*")));
       bundle.assertOldLoadersCollected();
     }
   }
 
-  @Test @Tag("RT-5") void swapsToMongoAndBackUnderLoad() throws Exception {
-    try (ServerProcess server = ServerProcess.start(data, config); TableWorkload load = TableWorkload.start(server.endpoint(), "load", CONNECTIONS)) {
-      Workloads.await("mongo is serving", () -> server.command("backend:list").matches("(?s).*\nmongo [^\n]*SERVING.*"));
+  @Test
+  @Tag("RT-5")
+  void swapsToMongoAndBackUnderLoad() throws Exception {
+    try (ServerProcess server = ServerProcess.start(data, config);
+        TableWorkload load = TableWorkload.start(server.endpoint(), "load", CONNECTIONS)) {
+      Workloads.await(
+          "mongo is serving",
+          () -> server.command("backend:list").matches("(?s).*\nmongo [^\n]*SERVING.*"));
       for (String target : List.of("mongo", "local")) {
         load.awaitAcknowledged();
         server.command("backend:swap", "load", "--to", target);
@@ -90,11 +121,16 @@ class MongoBundleIT {
     }
   }
 
-  @Test @Tag("MONGO-2") @Tag("OPS-9") @Tag("slow") void explainsEachFailureInOneLineWithoutSecrets() throws Exception {
+  @Test
+  @Tag("MONGO-2")
+  @Tag("OPS-9")
+  @Tag("slow")
+  void explainsEachFailureInOneLineWithoutSecrets() throws Exception {
     Path password = Files.writeString(data.resolve("password"), "s3cr3t");
     try (MongoProcess standalone = MongoProcess.mongod()) {
       addInstance("alone", "uri=" + standalone.uri());
-      addInstance("denied", "uri=" + MongoTestServer.uri() + "\nuser=app\npassword=file:" + password);
+      addInstance(
+          "denied", "uri=" + MongoTestServer.uri() + "\nuser=app\npassword=file:" + password);
       addInstance("typo", "uri=mongodb://app:s3cr3t");
       addInstance("down", "uri=mongodb://127.0.0.1:1");
       try (ServerProcess server = ServerProcess.start(data, config)) {
@@ -108,14 +144,18 @@ class MongoBundleIT {
   }
 
   private void addInstance(String name, String lines) {
-    config.put(BUNDLE + "-" + name + ".cfg", List.of("instance=" + name, "database=" + database, lines));
+    config.put(
+        BUNDLE + "-" + name + ".cfg", List.of("instance=" + name, "database=" + database, lines));
   }
 
-  private static void assertDiagnosis(ServerProcess server, String instance, String expected) throws Exception {
-    Workloads.await("backend:diag says: " + expected, () -> {
-      String output = server.command("backend:diag", instance);
-      assertFalse(output.contains("s3cr3t"), output);
-      return  output.lines().filter(line -> line.contains(expected)).count() == 1;
-    });
+  private static void assertDiagnosis(ServerProcess server, String instance, String expected)
+      throws Exception {
+    Workloads.await(
+        "backend:diag says: " + expected,
+        () -> {
+          String output = server.command("backend:diag", instance);
+          assertFalse(output.contains("s3cr3t"), output);
+          return output.lines().filter(line -> line.contains(expected)).count() == 1;
+        });
   }
 }

@@ -1,6 +1,5 @@
 package io.stillpoint.system.dynamics;
 
-import java.net.URI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.system.FelixServer;
@@ -15,6 +14,7 @@ import io.stillpoint.tck.history.load.LoadPlan;
 import io.stillpoint.tck.history.load.SdkClient;
 import io.stillpoint.tck.history.load.SdkTable;
 import io.stillpoint.tck.history.load.Workload;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -50,9 +50,11 @@ final class TableWorkload implements AutoCloseable {
 
   /** Creates the table and starts the workload. */
   static TableWorkload start(FelixServer server, String name, int connections) {
-    return start(server.endpoint(), name, connections); }
+    return start(server.endpoint(), name, connections);
+  }
 
-static TableWorkload start(URI endpoint, String name, int connections) { DynamoDbClient sdk = SdkClient.connect(endpoint, TIMEOUT, connections);
+  static TableWorkload start(URI endpoint, String name, int connections) {
+    DynamoDbClient sdk = SdkClient.connect(endpoint, TIMEOUT, connections);
     return new TableWorkload(sdk, SdkTable.create(sdk, name, TIMEOUT), connections);
   }
 

@@ -2,10 +2,12 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 import java.util.stream.Stream;
+
 /** Defects in the MongoDB backend's snapshots, transactions and error handling. */
 final class MongoMutants {
   private static final String CONTRACT = "MongoContractTest$";
-  private static final String PAUSED_OPEN = CONTRACT + "PausedOpens#staysConsistentWhenPausedAfterDefinition";
+  private static final String PAUSED_OPEN =
+      CONTRACT + "PausedOpens#staysConsistentWhenPausedAfterDefinition";
   private static final String ISOLATION = CONTRACT + "Isolation#isolatesItemsFromLaterWrites";
   private static final String COMMITS = "io.stillpoint.mongodb.CommitFaultsTest#";
   private static final String SNAPSHOT_FAULTS = "io.stillpoint.mongodb.SnapshotFaultsTest#";
@@ -16,38 +18,127 @@ final class MongoMutants {
 
   private MongoMutants() {}
 
-  static List<Mutant> all() { return Stream.concat(snapshots(), commits()).toList(); }
+  static List<Mutant> all() {
+    return Stream.concat(snapshots(), commits()).toList();
+  }
 
-  private static Mutant mutant(String name, String target, String id) { return new Mutant(MutantModule.MONGODB, name, List.of(), target, id, null); }
+  private static Mutant mutant(String name, String target, String id) {
+    return new Mutant(MutantModule.MONGODB, name, List.of(), target, id, null);
+  }
 
   private static Stream<Mutant> snapshots() {
     return Stream.of(
-      mutant("items read outside the snapshot", ISOLATION, "CONF-1/version").edit(SNAPSHOT, "ReadView.at(database, time,", "ReadView.at(database, null,"),
-      mutant("index definitions read outside the snapshot", PAUSED_OPEN, "CONF-2/index-without-write")
-        .edit(SNAPSHOTS, "new Definition(record,", "new Definition(database.read(true, Deadline.after(java.time.Duration.ofSeconds(9)), now -> Catalog.findByName(now, account, name).get()),")
-        .edit(SNAPSHOT, "!Fence.holds(reader, record)", "false"),
-      mutant("pause outside the read window", PAUSED_OPEN, "CONF-2/second-write").edit(SNAPSHOTS, "Runnable releasePermit", "steps.afterDefinitionRead(); Runnable releasePermit"),
-      mutant("page size ignored", ISOLATION, "CONF-1/paged").edit(SNAPSHOT, "pageEntries, PAGE_BYTES", "9999, PAGE_BYTES"),
-      mutant("counter counts every find", CONTRACT + "Hooks#countsOnlySnapshotFetches", "MONGO-5/counter").edit("hooks/MongoHooks.java", "if (isSnapshotFetch(command))", "if (command.containsKey(\"find\"))"),
-      mutant("description loses a field", CONTRACT + "Descriptions#reportsDefinitionFromCatalog", "CONF-3/description")
-        .edit(SNAPSHOT, "super(record.table(),", "super(record.table().altered(record.table().revision(), io.stillpoint.api.bytes.Bytes.utf8(record.table().document().utf8().replace(\"true\", \"false\")), record.table().spaces()),"),
-      mutant("short page taken for the last", CONTRACT + "KeyOrder#streamsAllLargeItems", "CONF-3/short-page").edit("entry/EntryScan.java", "!result.isTruncated()", "true"),
-      mutant("missing collection taken for the end", SNAPSHOT_FAULTS + "distinguishesMissingCollectionFromEnd", "MONGO-3/error").edit(SNAPSHOT, "!Fence.holds(reader, record)", "false"),
-      mutant("SnapshotTooOld not translated", SNAPSHOT_FAULTS + "translatesExpiryWhileOpening", "MONGO-3/too-old").edit("database/MongoErrors.java", "239, 246", "246"),
-      mutant("damaged document skipped", SNAPSHOT_FAULTS + "endsAtDamagedDocument", "MONGO-3/error").edit("entry/EntryScan.java", "Entry entry =", "if (!stored.isBinary(\"v\")) continue; Entry entry ="));
+        mutant("items read outside the snapshot", ISOLATION, "CONF-1/version")
+            .edit(SNAPSHOT, "ReadView.at(database, time,", "ReadView.at(database, null,"),
+        mutant(
+                "index definitions read outside the snapshot",
+                PAUSED_OPEN,
+                "CONF-2/index-without-write")
+            .edit(
+                SNAPSHOTS,
+                "new Definition(record,",
+                "new Definition(database.read(true, Deadline.after(java.time.Duration.ofSeconds(9)), now -> Catalog.findByName(now, account, name).get()),")
+            .edit(SNAPSHOT, "!Fence.holds(reader, record)", "false"),
+        mutant("pause outside the read window", PAUSED_OPEN, "CONF-2/second-write")
+            .edit(
+                SNAPSHOTS,
+                "Runnable releasePermit",
+                "steps.afterDefinitionRead(); Runnable releasePermit"),
+        mutant("page size ignored", ISOLATION, "CONF-1/paged")
+            .edit(SNAPSHOT, "pageEntries, PAGE_BYTES", "9999, PAGE_BYTES"),
+        mutant(
+                "counter counts every find",
+                CONTRACT + "Hooks#countsOnlySnapshotFetches",
+                "MONGO-5/counter")
+            .edit(
+                "hooks/MongoHooks.java",
+                "if (isSnapshotFetch(command))",
+                "if (command.containsKey(\"find\"))"),
+        mutant(
+                "description loses a field",
+                CONTRACT + "Descriptions#reportsDefinitionFromCatalog",
+                "CONF-3/description")
+            .edit(
+                SNAPSHOT,
+                "super(record.table(),",
+                "super(record.table().altered(record.table().revision(), io.stillpoint.api.bytes.Bytes.utf8(record.table().document().utf8().replace(\"true\", \"false\")), record.table().spaces()),"),
+        mutant(
+                "short page taken for the last",
+                CONTRACT + "KeyOrder#streamsAllLargeItems",
+                "CONF-3/short-page")
+            .edit("entry/EntryScan.java", "!result.isTruncated()", "true"),
+        mutant(
+                "missing collection taken for the end",
+                SNAPSHOT_FAULTS + "distinguishesMissingCollectionFromEnd",
+                "MONGO-3/error")
+            .edit(SNAPSHOT, "!Fence.holds(reader, record)", "false"),
+        mutant(
+                "SnapshotTooOld not translated",
+                SNAPSHOT_FAULTS + "translatesExpiryWhileOpening",
+                "MONGO-3/too-old")
+            .edit("database/MongoErrors.java", "239, 246", "246"),
+        mutant(
+                "damaged document skipped",
+                SNAPSHOT_FAULTS + "endsAtDamagedDocument",
+                "MONGO-3/error")
+            .edit(
+                "entry/EntryScan.java",
+                "Entry entry =",
+                "if (!stored.isBinary(\"v\")) continue; Entry entry ="));
   }
 
   private static Stream<Mutant> commits() {
     return Stream.of(
-      mutant("no journal", COMMITS + "commitsWithJournaledMajority", "MONGO-4/write-concern").edit(DATABASE, "\"j\", true", "\"j\", false"),
-      mutant("write concern error ignored", COMMITS + "reportsUnconfirmedCommitAsUnknown", "DDB-12/unconfirmed").edit(DATABASE, "reply.containsKey(\"writeConcernError\")", "false"),
-      mutant("unconfirmed transaction repeated", COMMITS + "confirmsCommitWithoutRepeatingItsChanges", "DDB-12/applied-once").edit("database/Transaction.java", "return e instanceof", "return true || e instanceof"),
-      mutant("failed call still commits", COMMITS + "neverAppliesCallThatFailedBeforeCommit", "DDB-12/transient-is-final").edit("database/Call.java", "committing = !failed", "committing = true"),
-      mutant("abandoned transaction kept", COMMITS + "rollsBackAbandonedTransaction", "DDB-12/abandoned").edit("database/TransactionReaper.java", "due.hasPassed()", "false"),
-      mutant("fence only read", COMMITS + "rejectsWriterThatStartedBeforeAlter", "DDB-5/paused-writer").edit("catalog/Fence.java", "\"writes\", 1L", "\"revision\", 0L"),
-      mutant("checked absent key not written", COMMITS + "detectsInsertOfCheckedKey", "DDB-11/checked-key").edit(WRITE_SET, "updates.add(Transaction.upsert(document(\"_id\", id)), id, Bytes.EMPTY);", ""),
-      mutant("checked present key not written", COMMITS + "detectsDeleteOfCheckedKey", "DDB-11/checked-key").edit(WRITE_SET, "updates.add(touch(id), id, Bytes.EMPTY);", ""),
-      mutant("batch ignores its group's changes", COMMITS + "groupsQueuedBatchesAndIsolatesTheirFailures", "DDB-11/within-group").edit(WRITE_SET, "return changed.containsKey(id)", "return false"),
-      mutant("no read barrier", COMMITS + "needsMajorityForWritesAndConsistentReads", "DDB-12/read-barrier").edit(DATABASE, "consistent && canFailOver()", "false"));
+        mutant("no journal", COMMITS + "commitsWithJournaledMajority", "MONGO-4/write-concern")
+            .edit(DATABASE, "\"j\", true", "\"j\", false"),
+        mutant(
+                "write concern error ignored",
+                COMMITS + "reportsUnconfirmedCommitAsUnknown",
+                "DDB-12/unconfirmed")
+            .edit(DATABASE, "reply.containsKey(\"writeConcernError\")", "false"),
+        mutant(
+                "unconfirmed transaction repeated",
+                COMMITS + "confirmsCommitWithoutRepeatingItsChanges",
+                "DDB-12/applied-once")
+            .edit(
+                "database/Transaction.java", "return e instanceof", "return true || e instanceof"),
+        mutant(
+                "failed call still commits",
+                COMMITS + "neverAppliesCallThatFailedBeforeCommit",
+                "DDB-12/transient-is-final")
+            .edit("database/Call.java", "committing = !failed", "committing = true"),
+        mutant(
+                "abandoned transaction kept",
+                COMMITS + "rollsBackAbandonedTransaction",
+                "DDB-12/abandoned")
+            .edit("database/TransactionReaper.java", "due.hasPassed()", "false"),
+        mutant(
+                "fence only read",
+                COMMITS + "rejectsWriterThatStartedBeforeAlter",
+                "DDB-5/paused-writer")
+            .edit("catalog/Fence.java", "\"writes\", 1L", "\"revision\", 0L"),
+        mutant(
+                "checked absent key not written",
+                COMMITS + "detectsInsertOfCheckedKey",
+                "DDB-11/checked-key")
+            .edit(
+                WRITE_SET,
+                "updates.add(Transaction.upsert(document(\"_id\", id)), id, Bytes.EMPTY);",
+                ""),
+        mutant(
+                "checked present key not written",
+                COMMITS + "detectsDeleteOfCheckedKey",
+                "DDB-11/checked-key")
+            .edit(WRITE_SET, "updates.add(touch(id), id, Bytes.EMPTY);", ""),
+        mutant(
+                "batch ignores its group's changes",
+                COMMITS + "groupsQueuedBatchesAndIsolatesTheirFailures",
+                "DDB-11/within-group")
+            .edit(WRITE_SET, "return changed.containsKey(id)", "return false"),
+        mutant(
+                "no read barrier",
+                COMMITS + "needsMajorityForWritesAndConsistentReads",
+                "DDB-12/read-barrier")
+            .edit(DATABASE, "consistent && canFailOver()", "false"));
   }
 }

@@ -24,7 +24,8 @@ public final class MutantCheck {
       List.of(
           "itests/tck/src",
           "sqlite-bundle/src/test",
-          "postgres-bundle/src/test","mongodb-bundle/src/test",
+          "postgres-bundle/src/test",
+          "mongodb-bundle/src/test",
           "runtime/engine/src/test");
 
   private MutantCheck() {}

@@ -13,7 +13,7 @@ public enum MutantModule {
   SQLITE("sqlite", "sqlite-bundle"),
   POSTGRES("postgres", "postgres-bundle"),
   MONGODB("mongodb", "mongodb-bundle"),
-ENGINE("engine", "runtime/engine");
+  ENGINE("engine", "runtime/engine");
 
   /** The project root. Modules that run mutants are two folders below it. */
   static final Path ROOT = Path.of("..", "..");
@@ -24,7 +24,10 @@ ENGINE("engine", "runtime/engine");
    */
   static final Set<String> SHARED =
       Set.of(
-          "io.stillpoint.mongodb.testing.FailPoint","io.stillpoint.mongodb.testing.MongoBinaries","io.stillpoint.mongodb.testing.MongoTestServer","io.stillpoint.postgres.TestServer",
+          "io.stillpoint.mongodb.testing.FailPoint",
+          "io.stillpoint.mongodb.testing.MongoBinaries",
+          "io.stillpoint.mongodb.testing.MongoTestServer",
+          "io.stillpoint.postgres.TestServer",
           "io.stillpoint.postgres.database.Address",
           "io.stillpoint.support.config.SecretReference");
 
