@@ -63,7 +63,12 @@ public final class MongoBinaries {
     try {
       return Optional.of(find.call());
     } catch (Exception e) {
-      failures.add(source + ": " + e.getMessage());
+      // Report only the root cause: Flapdoodle's own message lists all system properties.
+      Throwable cause = e;
+      while (cause.getCause() != null) {
+        cause = cause.getCause();
+      }
+      failures.add(source + ": " + cause);
       return Optional.empty();
     }
   }
