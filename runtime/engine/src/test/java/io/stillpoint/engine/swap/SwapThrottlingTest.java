@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -48,12 +49,14 @@ class SwapThrottlingTest {
             StorageEngine.class.getClassLoader(),
             new Class<?>[] {StorageEngine.class},
             (proxy, method, arguments) -> {
-              if (method.getName().equals("load") && !isPaused()) {
+              boolean loadsItems =
+                  method.getName().equals("load") && arguments[1].equals(Spaces.ITEMS);
+              if (loadsItems && !isPaused()) {
                 int enough = written.get() + WRITES_PER_LOAD;
                 SwapServer.await(
                     WRITES_PER_LOAD + " keys were written during a load",
                     () -> stopped || written.get() >= enough);
-              } else if (method.getName().equals("load")
+              } else if (loadsItems
                   && problems.stream()
                       .noneMatch(problem -> problem.contains("written to faster"))) {
                 // Use up the time for draining, so that the first pause leaves keys behind.
