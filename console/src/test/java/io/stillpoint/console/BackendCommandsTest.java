@@ -41,9 +41,11 @@ class BackendCommandsTest {
     TestShell shell = shell(Map.of("list", List.of(LOCAL, BROKEN)));
     assertEquals(
         """
-        INSTANCE  BACKEND  STATUS   HOME  DURABLE  BUNDLE        REASON
+        INSTANCE  BACKEND  STATUS   HOME  DURABLE  BUNDLE
         local     sqlite   SERVING  yes   yes      sqlite 0.1.0
-        pg                 FAILED         no                     No route to host.""",
+        pg                 FAILED         no
+
+        pg:  No route to host.""",
         shell.run("backend:list"));
     shell.assertPrints("backend:diag pg", "Reason: No route to host.\nNext step: Fix the cause");
     shell.assertPrints("backend:diag pg --json", "\"status\":\"FAILED\"");

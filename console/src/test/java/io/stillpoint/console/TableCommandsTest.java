@@ -91,6 +91,18 @@ class TableCommandsTest {
   }
 
   @Test
+  void describesOnDemandAndWarmThroughput() {
+    String description =
+        """
+        {"Table":{"OnDemandThroughput":{"MaxWriteRequestUnits":50},
+         "WarmThroughput":{"ReadUnitsPerSecond":12000,"WriteUnitsPerSecond":4000}}}""";
+    shell(Map.of("describeJson", description, "instanceOf", "local"))
+        .assertPrints(
+            "table:describe Music",
+            "On-demand maximum: 50 write units\nWarm throughput: 12,000 read units, 4,000 write units");
+  }
+
+  @Test
   void reportsMissingTableOfSelectedAccount() {
     TestShell.Answer missing =
         arguments -> {

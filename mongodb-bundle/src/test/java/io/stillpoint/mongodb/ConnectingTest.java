@@ -83,6 +83,7 @@ class ConnectingTest {
         "uri=mongodb://host/?proxyPassword=s3cr3t",
         "password=s3cr3t",
         "database=admin",
+        "database=",
         "user=app"
       })
   void rejectsInvalidSettingWithoutQuotingSecret(String line) {

@@ -10,7 +10,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Lists all instances, giving the reason for each one that is not serving. */
+/** Lists all instances, followed by the reason for each one that is not serving. */
 @Command(
     name = "backend:list",
     header = "Lists the backend instances and their status.",
@@ -27,8 +27,8 @@ public final class BackendList extends ReadOnlyCommand {
     if (instances.isEmpty()) {
       return "No backend instances. Configure one in a file such as etc/io.stillpoint.sqlite-local.cfg.";
     }
-    TextTable table =
-        new TextTable("INSTANCE", "BACKEND", "STATUS", "HOME", "DURABLE", "BUNDLE", "REASON");
+    TextTable table = new TextTable("INSTANCE", "BACKEND", "STATUS", "HOME", "DURABLE", "BUNDLE");
+    TextTable reasons = TextTable.fields();
     for (BackendSummary row : instances) {
       String durable = row.status().equals(Instances.ABSENT) ? "" : Formats.yesNo(row.durable());
       table.row(
@@ -37,9 +37,9 @@ public final class BackendList extends ReadOnlyCommand {
           row.status(),
           row.home() ? "yes" : "",
           durable,
-          row.bundle(),
-          row.reason());
+          row.bundle());
+      reasons.field(row.instance(), row.reason());
     }
-    return table.toString();
+    return TextTable.join(table, reasons);
   }
 }

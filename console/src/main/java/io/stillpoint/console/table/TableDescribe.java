@@ -11,6 +11,7 @@ import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.Tables;
 import java.time.Instant;
 import java.util.List;
+import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -51,6 +52,12 @@ public final class TableDescribe extends ReadOnlyCommand {
         .field("Items", Formats.count(table.path("ItemCount").asLong()))
         .field("Size", Formats.bytes(table.path("TableSizeBytes").asLong()))
         .field("Capacity", capacity(table))
+        .field(
+            "On-demand maximum",
+            units(table.path("OnDemandThroughput"), "MaxReadRequestUnits", "MaxWriteRequestUnits"))
+        .field(
+            "Warm throughput",
+            units(table.path("WarmThroughput"), "ReadUnitsPerSecond", "WriteUnitsPerSecond"))
         .field("Table class", Formats.words(table.at("/TableClassSummary/TableClass").asText()))
         .field(
             "Deletion protection",
@@ -101,10 +108,19 @@ public final class TableDescribe extends ReadOnlyCommand {
     if (table.at("/BillingModeSummary/BillingMode").asText().equals("PAY_PER_REQUEST")) {
       return "on demand";
     }
-    JsonNode throughput = table.path("ProvisionedThroughput");
-    return "provisioned, %s, %s"
-        .formatted(
-            Formats.count(throughput.path("ReadCapacityUnits").asLong(), "read unit"),
-            Formats.count(throughput.path("WriteCapacityUnits").asLong(), "write unit"));
+    return "provisioned, "
+        + units(table.path("ProvisionedThroughput"), "ReadCapacityUnits", "WriteCapacityUnits");
+  }
+
+  /** Formats the read and write members of a throughput setting, omitting any that is missing. */
+  private static String units(JsonNode throughput, String read, String write) {
+    StringJoiner units = new StringJoiner(", ");
+    if (throughput.has(read)) {
+      units.add(Formats.count(throughput.get(read).asLong(), "read unit"));
+    }
+    if (throughput.has(write)) {
+      units.add(Formats.count(throughput.get(write).asLong(), "write unit"));
+    }
+    return units.toString();
   }
 }

@@ -46,6 +46,10 @@ public record Address(
           "uri must not contain credentials: use the keys user, password and authDatabase");
     }
     requireWellFormed(uri);
+    if (database.isEmpty()) {
+      throw new IllegalArgumentException(
+          "database is missing: add the line database=NAME, even if uri names a database");
+    }
     if (!database.matches("[A-Za-z0-9_-]{1,63}") || database.matches("admin|config|local")) {
       throw new IllegalArgumentException(
           "database='"

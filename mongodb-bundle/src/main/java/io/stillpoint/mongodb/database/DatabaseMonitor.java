@@ -150,7 +150,7 @@ public final class DatabaseMonitor {
         + address.location()
         + " ("
         + (members.isEmpty() ? "no host is a member of the replica set" : members)
-        + "). Check uri, the TLS settings and rs.status().";
+        + "). Check the hosts and replicaSet in uri, the TLS settings and rs.status().";
   }
 
   private static String describe(ServerDescription member) {

@@ -69,7 +69,8 @@ class OperatorIT {
 
     StillpointProcess stopped =
         shell(1, "backend:stop sqlite --yes", "backend:list", "backend:diag local", "health:check");
-    assertShows(stopped, "local +sqlite +ABSENT.*backend:start sqlite\\.");
+    assertShows(stopped, "local +sqlite +ABSENT.*");
+    assertShows(stopped, "local: .*backend:start sqlite\\.");
     assertShows(stopped, "Stopped io\\.stillpoint\\.sqlite .* Instances: local\\..*");
     assertShows(stopped, "Bundle: +io\\.stillpoint\\.sqlite .*, STOPPED");
     assertShows(stopped, "Next step: +Run backend:start sqlite\\.");
@@ -110,9 +111,9 @@ class OperatorIT {
             .contains(
                 "begin with io.stillpoint.mongodb- or io.stillpoint.postgres- or io.stillpoint.sqlite-."),
         diag::transcript);
-    assertShows(
-        shell(0, "backend:list"),
-        "far +ABSENT +No installed backend reads .*com\\.example\\.shelves-far\\.cfg; .*");
+    StillpointProcess list = shell(0, "backend:list");
+    assertShows(list, "far +ABSENT");
+    assertShows(list, "far: +No installed backend reads .*com\\.example\\.shelves-far\\.cfg; .*");
     Files.delete(file);
     awaitDiagnosis("far", "Instance 'far' is not configured");
   }

@@ -137,7 +137,7 @@ class MongoBundleIT {
         assertDiagnosis(server, "alone", "not a replica set member. Start mongod with --replSet");
         assertDiagnosis(server, "denied", "Authentication failed.). Check user, password");
         assertDiagnosis(server, "typo", "uri is missing or malformed: use mongodb://");
-        assertDiagnosis(server, "down", "127.0.0.1:1: Connection refused). Check uri");
+        assertDiagnosis(server, "down", "127.0.0.1:1: Connection refused). Check the hosts");
         assertFalse(Files.readString(data.resolve("log/stillpoint.log")).contains("s3cr3t"));
       }
     }

@@ -126,9 +126,9 @@ public final class BackendDirectory {
     return unavailable("No backend instance '" + instance + "' is running.");
   }
 
+  /** Adds no advice to retry, because shell commands and job statuses also show the message. */
   private static ServiceException unavailable(String reason) {
-    return new ServiceException(
-        ErrorType.SERVICE_UNAVAILABLE, reason + " The request was not applied; send it again.");
+    return new ServiceException(ErrorType.SERVICE_UNAVAILABLE, reason);
   }
 
   /**

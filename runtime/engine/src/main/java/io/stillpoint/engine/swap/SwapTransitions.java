@@ -18,7 +18,7 @@ final class SwapTransitions {
   enum Goal {
     /** The table belongs on the target. */
     MOVE,
-    /** The table has arrived. */
+    /** The table has cut over to its destination. */
     STAY,
     /** The table stays, and capture continues for a later {@code swap:back}. */
     KEEP_BOTH,

@@ -168,7 +168,7 @@ final class SwappedTable {
     progress.watermark = 0;
   }
 
-  /** Raises the watermarks of both copies over the work done so far, then saves the progress. */
+  /** Raises both copies' watermarks to record the work done so far, then saves the progress. */
   void checkpoint() {
     Watermark onSource = watermark(source);
     Watermark onTarget = watermark(target);

@@ -87,8 +87,7 @@ class BackendDirectoryTest {
     assertEquals(ErrorType.SERVICE_UNAVAILABLE, error.type());
     assertEquals(
         "The backend instance 'mem' has no coordination store, so it cannot be the home"
-            + " instance; set home= in etc/stillpoint.cfg to another instance. The request "
-            + "was not applied; send it again.",
+            + " instance; set home= in etc/stillpoint.cfg to another instance.",
         error.getMessage());
   }
 
@@ -224,7 +223,7 @@ class BackendDirectoryTest {
     ServiceException error =
         assertThrows(ServiceException.class, () -> directory.lease(instance).close());
     assertEquals(ErrorType.SERVICE_UNAVAILABLE, error.type());
-    assertEquals(reason + " The request was not applied; send it again.", error.getMessage());
+    assertEquals(reason, error.getMessage());
   }
 
   private static Map<String, Object> properties(String instance) {

@@ -113,7 +113,8 @@ public final class RecoveryAdmin implements Recovery {
     } else if (!copy.isComplete()) {
       return "an incomplete copy";
     }
-    return "a copy as of "
+    // The data can be older than this time: recovery also retires restored copies.
+    return "an old copy that was retired at "
         + time(copy.swap().generation())
         + (copy.hasRole(Role.COPY) ? ", possibly with parts of later writes" : "");
   }
