@@ -31,8 +31,8 @@ import java.util.Optional;
 
 /**
  * Runs one configured MongoDB instance. A background thread connects, retrying until it succeeds,
- * and then monitors the replica set. The driver follows elections and recovers from outages itself,
- * so the thread only reports them.
+ * and then monitors the replica set. The driver follows elections and recovers from short outages
+ * itself, so the thread only reports them.
  */
 public final class MongoInstance extends ReconnectingInstance<MongoInstance.Session> {
   /**
@@ -50,6 +50,12 @@ public final class MongoInstance extends ReconnectingInstance<MongoInstance.Sess
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+  /**
+   * The length of an outage after which the client is replaced. The driver remembers the replica
+   * set's election term, and would reject the primary of a restored set forever.
+   */
+  private static final Duration RECONNECT_AFTER = Duration.ofSeconds(30);
 
   /** The services that live as long as one client. */
   public record Session(MongoStorage storage, MongoSnapshots snapshots) {}
@@ -177,11 +183,12 @@ public final class MongoInstance extends ReconnectingInstance<MongoInstance.Sess
   }
 
   /**
-   * Polls until the instance closes. Any failure other than an outage ends the session, so that the
-   * next one reads the password again.
+   * Polls until the instance closes. Any failure other than a short outage ends the session, so
+   * that the next one reads the password again.
    */
   private void reportOutages(DatabaseMonitor monitor) {
     boolean available = true;
+    Deadline reconnect = Deadline.after(RECONNECT_AFTER);
     for (awaitWakeup(POLL_INTERVAL); !isClosing(); awaitWakeup(POLL_INTERVAL)) {
       try {
         monitor.poll();
@@ -189,8 +196,9 @@ public final class MongoInstance extends ReconnectingInstance<MongoInstance.Sess
           report(InstanceStatus.SERVING, null);
         }
         available = true;
+        reconnect = Deadline.after(RECONNECT_AFTER);
       } catch (StorageException e) {
-        if (!DatabaseMonitor.isOutage(e)) {
+        if (!DatabaseMonitor.isOutage(e) || reconnect.hasPassed()) {
           throw e;
         }
         available = false;

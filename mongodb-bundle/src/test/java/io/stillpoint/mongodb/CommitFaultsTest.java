@@ -14,8 +14,10 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.CommitOutcome.Applied;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.mongodb.testing.ReplicaSet;
@@ -25,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.junit.jupiter.api.Tag;
@@ -163,6 +166,35 @@ class CommitFaultsTest extends TableFixture {
             .diagnostics()
             .gauges()
             .contains(new Gauge("write_transactions", 3, "Write transactions")));
+  }
+
+  /**
+   * A slow transaction would never commit if every quicker writer of one of its keys restarted it.
+   */
+  @Test
+  void keepsLaterWriterOfSameKeyFromOvertaking() {
+    AtomicReference<CommitOutcome> otherKey = new AtomicReference<>();
+    beforeNext(
+        "update",
+        () -> {
+          otherKey.set(commit(storage, insert("b")));
+          begin(storage, shortDeadline(), insert("a")).join();
+        });
+    assertInstanceOf(Applied.class, commit(storage, insert("a")));
+    assertInstanceOf(Applied.class, otherKey.get());
+  }
+
+  /** An index entry's key contains the item's key, and the encoding doubles each zero byte. */
+  @Test
+  void splitsCommandWithManyLongestKeys() {
+    Bytes partition = Bytes.wrap(new byte[2048]);
+    Bytes sort = Bytes.wrap(new byte[2 * (1024 + 2048 + 1024)]);
+    List<ReadKey> keys =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> new EntryKey(partition, Bytes.utf8("" + i).concat(sort)))
+            .map(key -> new ReadKey(table.id(), Spaces.FIRST_INDEX, key))
+            .toList();
+    assertEquals(keys.size(), storage.read(List.of(table.at()), keys, true, deadline()).size());
   }
 
   @Test

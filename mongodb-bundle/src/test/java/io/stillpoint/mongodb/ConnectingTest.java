@@ -80,6 +80,8 @@ class ConnectingTest {
         "uri=mongodb://app:s3cr3t@host",
         "uri=mongodb://app:s3cr3t",
         "uri=s3cr3t",
+        "uri=mongodb+srv://a.b.invalid/?maxPoolSize=s3cr3t",
+        "uri=mongodb://host/?compressors=zstd",
         "uri=mongodb://host/?proxyPassword=s3cr3t",
         "password=s3cr3t",
         "database=admin",
@@ -124,6 +126,25 @@ class ConnectingTest {
       server.start();
       awaitStatus("SERVING.*");
       assertEquals(List.of(table), instance.storage().tables(TableFixture.deadline()));
+    }
+  }
+
+  /** A restored or recreated replica set has an older election term than the driver has seen. */
+  @Test
+  @Tag("slow")
+  void reconnectsToReplicaSetWithOlderElectionTerm() {
+    try (ReplicaSet replicas = new ReplicaSet(1)) {
+      MongoProcess server = replicas.primary();
+      server.admin("{replSetStepDown: 1, secondaryCatchUpPeriodSecs: 0, force: true}");
+      replicas.awaitHealthy();
+      try (MongoInstance instance = start(replicas.uri())) {
+        awaitStatus("SERVING.*");
+        server.restartEmpty();
+        server.admin("{replSetInitiate: {}}");
+        awaitStatus("CONNECTING.*");
+        awaitStatus("SERVING.*");
+        assertEquals(List.of(), instance.storage().tables(TableFixture.deadline()));
+      }
     }
   }
 

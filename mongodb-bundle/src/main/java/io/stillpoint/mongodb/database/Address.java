@@ -12,6 +12,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.util.List;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -45,7 +46,11 @@ public record Address(
       throw new IllegalArgumentException(
           "uri must not contain credentials: use the keys user, password and authDatabase");
     }
-    requireWellFormed(uri);
+    if (parseOffline(uri).getCompressorList().stream()
+        .anyMatch(compressor -> !compressor.getName().equals("zlib"))) {
+      throw new IllegalArgumentException(
+          "uri names an unsupported compressor: use compressors=zlib");
+    }
     if (database.isEmpty()) {
       throw new IllegalArgumentException(
           "database is missing: add the line database=NAME, even if uri names a database");
@@ -61,11 +66,10 @@ public record Address(
     }
   }
 
-  private static void requireWellFormed(String uri) {
+  private static ConnectionString parseOffline(String uri) {
     try {
       // Parsing the SRV form would query DNS, which must not block activation.
-      ConnectionString unused =
-          new ConnectionString(uri.replaceFirst("^mongodb\\+srv(://[^/?]*).*", "mongodb$1"));
+      return new ConnectionString(uri, /* dnsClient= */ (name, type) -> List.of());
     } catch (IllegalArgumentException e) {
       // The driver's message quotes parts of the URI, which may be a misplaced password.
       throw new IllegalArgumentException(

@@ -13,8 +13,8 @@ import org.bson.BsonString;
 
 /** Reads documents, all as of one instant. Methods block and throw the driver's exceptions. */
 public interface DocumentReader {
-  /** Keeps a command with the longest keys below MongoDB's limit of 16 MiB. */
-  int MAX_IDS_PER_QUERY = 1_000;
+  /** Keeps a command with the longest IDs, about 25 KB, below MongoDB's limit of 16 MiB. */
+  int MAX_IDS_PER_QUERY = 500;
 
   /** Runs a find command, which this method may modify. */
   QueryResult query(BsonDocument command);

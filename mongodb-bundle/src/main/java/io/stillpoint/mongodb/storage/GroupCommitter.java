@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /**
  * Commits concurrent batches for the same tables in one transaction, so that they share its round
@@ -45,6 +46,7 @@ final class GroupCommitter {
   private final Database database;
   private final FencedTables tables;
   private final RequestBatcher<Commit> batcher;
+  private final KeyQueues keyQueues = new KeyQueues();
   private final LongAdder transactions = new LongAdder();
   private final LongAdder batches = new LongAdder();
 
@@ -79,7 +81,11 @@ final class GroupCommitter {
     Deadline deadline = GroupedRequest.latestDeadline(group);
     try {
       Map<Call<CommitOutcome>, CommitOutcome> outcomes =
-          database.transact(deadline, transaction -> apply(transaction, group, deadline));
+          keyQueues.runInOrder(
+              changes(group).toList(),
+              deadline,
+              () ->
+                  database.transact(deadline, transaction -> apply(transaction, group, deadline)));
       if (!outcomes.isEmpty()) {
         transactions.increment();
         batches.add(outcomes.size());
@@ -115,14 +121,15 @@ final class GroupCommitter {
     Map<TableId, WriteSet> writeSets = new HashMap<>();
     for (TableRevision table : group.get(0).batch().tables()) {
       List<Change> changes =
-          group.stream()
-              .flatMap(commit -> commit.batch().changes().stream())
-              .filter(change -> change.table().equals(table.table()))
-              .toList();
+          changes(group).filter(change -> change.table().equals(table.table())).toList();
       writeSets.put(
           table.table(), new WriteSet(transaction, tables.resolve(table, deadline), changes));
     }
     return writeSets;
+  }
+
+  private static Stream<Change> changes(List<Commit> group) {
+    return group.stream().flatMap(commit -> commit.batch().changes().stream());
   }
 
   private static CommitOutcome evaluate(Batch batch, Map<TableId, WriteSet> writeSets) {

@@ -117,6 +117,14 @@ public final class MongoProcess implements AutoCloseable {
     supervisor.onExit().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
+  /** Kills the process, deletes its data and starts it again on the same port. */
+  public void restartEmpty() {
+    kill();
+    deleteFolder();
+    assertTrue(folder.toFile().mkdir());
+    start();
+  }
+
   boolean isAlive() {
     return supervisor.isAlive();
   }
@@ -161,6 +169,10 @@ public final class MongoProcess implements AutoCloseable {
   public void close() {
     client.close();
     kill();
+    deleteFolder();
+  }
+
+  private void deleteFolder() {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
