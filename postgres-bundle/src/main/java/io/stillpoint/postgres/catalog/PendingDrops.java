@@ -81,6 +81,14 @@ final class PendingDrops {
     return checkRemaining(session, table);
   }
 
+  /** Cancels a relation's pending drop, if it has one. */
+  static void cancel(Session session, String relation) throws SQLException {
+    try (PreparedStatement delete = session.prepare("DELETE FROM reclaim WHERE relation = ?")) {
+      delete.setString(1, relation);
+      delete.executeUpdate();
+    }
+  }
+
   /** Reports whether any relation of the table is still waiting to be dropped. */
   static DropAttempt checkRemaining(Session session, TableId table) throws SQLException {
     try (PreparedStatement select =

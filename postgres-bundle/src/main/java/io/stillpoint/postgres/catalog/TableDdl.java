@@ -25,6 +25,8 @@ final class TableDdl {
   /** Limits each lock wait of a definition change, because new writers queue behind it. */
   private static final String SHORT_LOCK_TIMEOUT = "SET LOCAL lock_timeout = '500ms'";
 
+  private static final String DUPLICATE_TABLE = "42P07";
+
   private TableDdl() {}
 
   static StoredTable create(Session session, NewTable table) throws SQLException {
@@ -54,12 +56,36 @@ final class TableDdl {
     return new TableNotFoundException("no table " + id);
   }
 
+  /**
+   * Creates the relations of a new table.
+   *
+   * @throws TableInUseException if a restore left orphans with the table's ID. They may hold the
+   *     only copy of some items, so only an operator may drop them.
+   */
   static void createRelations(Session session, StoredTable table) throws SQLException {
-    for (String relation : Relation.names(table.id(), table.spaces())) {
-      for (String statement : Relation.createStatements(relation)) {
-        session.execute(statement);
+    try {
+      for (String relation : Relation.names(table.id(), table.spaces())) {
+        createRelation(session, relation);
       }
+    } catch (SQLException e) {
+      if (DUPLICATE_TABLE.equals(e.getSQLState())) {
+        throw inUse(table.name());
+      }
+      throw e;
     }
+  }
+
+  private static void createRelation(Session session, String relation) throws SQLException {
+    for (String statement : Relation.createStatements(relation)) {
+      session.execute(statement);
+    }
+  }
+
+  /** Creates an empty index relation. A restore may have left one with the same name. */
+  private static void replaceRelation(Session session, String relation) throws SQLException {
+    PendingDrops.cancel(session, relation);
+    session.execute("DROP TABLE IF EXISTS " + relation);
+    createRelation(session, relation);
   }
 
   static StoredTable alter(
@@ -97,9 +123,7 @@ final class TableDdl {
     List<String> after = Relation.names(id, altered.spaces());
     for (String relation : after) {
       if (!before.contains(relation)) {
-        for (String statement : Relation.createStatements(relation)) {
-          session.execute(statement);
-        }
+        replaceRelation(session, relation);
       }
     }
     String items = Relation.items(id);

@@ -275,7 +275,7 @@ public final class Database implements AutoCloseable {
 
   /** Translates a driver exception into the exception that the caller should throw. */
   public RuntimeException translate(SQLException e) {
-    if (SqlErrors.isUndefinedRelation(e)) {
+    if (SqlErrors.isUndefinedRelation(e) && !SqlErrors.isSchemaIncomplete(e)) {
       return new UndefinedRelationException(e);
     }
     return SqlErrors.isTransient(e)

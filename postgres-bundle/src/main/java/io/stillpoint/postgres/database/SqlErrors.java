@@ -2,6 +2,7 @@ package io.stillpoint.postgres.database;
 
 import java.sql.SQLException;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Classifies PostgreSQL errors by SQLSTATE, never by message text. See the appendix "PostgreSQL
@@ -34,6 +35,11 @@ public final class SqlErrors {
    * configured.
    */
   private static final Set<String> LOGIN = Set.of(INVALID_AUTHORIZATION, "28P01", "08004");
+
+  /**
+   * Matches the name of a table's relation. PostgreSQL reports a missing name only in the message.
+   */
+  private static final Pattern DATA_RELATION = Pattern.compile("t_[0-9a-f]{32}_");
 
   private SqlErrors() {}
 
@@ -71,6 +77,11 @@ public final class SqlErrors {
     return UNDEFINED_TABLE.equals(state(e));
   }
 
+  /** Returns whether one of the schema's fixed relations is missing, as it is during a restore. */
+  static boolean isSchemaIncomplete(SQLException e) {
+    return isUndefinedRelation(e) && !DATA_RELATION.matcher(String.valueOf(e.getMessage())).find();
+  }
+
   /** Returns whether PostgreSQL rejected the value of a setting. */
   static boolean isInvalidValue(SQLException e) {
     return INVALID_VALUE.equals(state(e));
@@ -86,7 +97,8 @@ public final class SqlErrors {
         || isConflict(e)
         || QUERY_CANCELED.equals(state(e))
         || READ_ONLY_TRANSACTION.equals(state(e))
-        || state(e).startsWith("53");
+        || state(e).startsWith("53")
+        || isSchemaIncomplete(e);
   }
 
   /**

@@ -1,8 +1,11 @@
 package io.stillpoint.postgres.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.error.TableInUseException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Orphan;
 import io.stillpoint.api.storage.Spaces;
@@ -15,7 +18,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -108,6 +113,65 @@ class OrphansTest {
     assertItemCount(kept, 20, "[DROP-11/kept] the other table keeps its items");
     assertEquals(relations(kept), allRelations().stream().sorted().toList());
     assertEquals(List.of(), orphans());
+  }
+
+  /** {@code pg_restore --clean} leaves the relations that were created after the dump. */
+  @Test
+  void rejectsCreationOverOrphansUntilReclaimed() {
+    StoredTable lost = createOrphaned("Lost");
+    TestServer.execute(fixture.database, "DELETE FROM stillpoint.fence");
+    assertThrows(TableInUseException.class, () -> create(lost, lost.id(), "Lost"));
+    assertEquals(relations(lost), orphans());
+
+    fixture.storage().diagnostics().reclaim(relations(lost), TableFixture.defaultDeadline());
+    NewTable again =
+        new NewTable(lost.id(), lost.account(), lost.name(), lost.spaces(), lost.document(), 100);
+    assertItemCount(
+        fixture.storage().create(again, TableFixture.defaultDeadline()),
+        0,
+        "the new table is empty");
+  }
+
+  @Test
+  void replacesIndexRelationLeftByRestore() {
+    StoredTable table = fixture.create("Cities");
+    fixture.load(table, 0, 20, 10);
+    int index = Spaces.FIRST_INDEX + 1;
+    TestServer.execute(
+        fixture.database,
+        "CREATE TABLE %s AS TABLE %s"
+            .formatted(
+                TableFixture.relation(table, index), TableFixture.relation(table, Spaces.ITEMS)));
+    Set<Integer> spaces = new HashSet<>(table.spaces());
+    spaces.add(index);
+    StoredTable altered =
+        fixture
+            .storage()
+            .alter(
+                table.id(),
+                table.revision(),
+                table.document(),
+                spaces,
+                TableFixture.defaultDeadline());
+    assertEquals(
+        0,
+        fixture.storage().measure(altered.at(), index, TableFixture.defaultDeadline()).entries());
+    assertItemCount(altered, 20, "the items are kept");
+  }
+
+  /** Any other exception would break the contract and get the instance quarantined. */
+  @Test
+  void failsTransientlyWhileRestoreHasDroppedSchemaRelations() {
+    StoredTable table = fixture.create("Cities");
+    TestServer.execute(fixture.catalog, "DROP TABLE stillpoint.tables CASCADE");
+    TestServer.execute(fixture.database, "DROP TABLE stillpoint.fence CASCADE");
+    assertThrows(
+        TransientException.class,
+        () -> fixture.storage().describe(table.id(), TableFixture.defaultDeadline()));
+    assertThrows(
+        TransientException.class,
+        () -> fixture.storage().measure(table.at(), Spaces.ITEMS, TableFixture.defaultDeadline()));
+    assertThrows(TransientException.class, () -> fixture.load(table, 0, 1, 10));
   }
 
   @Test

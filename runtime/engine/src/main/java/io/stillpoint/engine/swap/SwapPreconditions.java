@@ -101,13 +101,21 @@ public final class SwapPreconditions {
     return "'" + target + "' has another table named '" + table + "'; see table:orphans.";
   }
 
-  /** Checks that a move leaves behind no table that transactions write together with a member. */
-  public List<String> checkColocation(SwapRecord record) {
+  /**
+   * Checks that a move leaves behind no table that transactions write together with a member.
+   *
+   * @param simultaneous the swaps that move at the same time; may include {@code record}
+   */
+  public List<String> checkColocation(SwapRecord record, List<SwapRecord> simultaneous) {
     Set<TableId> members = record.members().stream().map(Member::table).collect(Collectors.toSet());
     Set<TableId> related =
         new TransactionAffinity(context.registry(), InstantSource.system())
             .relatedTables(members, defaultDeadline());
     related.removeAll(members);
+    simultaneous.stream()
+        .flatMap(swap -> swap.members().stream())
+        .filter(other -> record.members().stream().allMatch(m -> m.target().equals(other.target())))
+        .forEach(other -> related.remove(other.table()));
     if (related.isEmpty()) {
       return List.of();
     }

@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.SwapPhase;
+import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.swap.SwapTransitions.Action;
 import io.stillpoint.engine.swap.SwapTransitions.Goal;
@@ -223,8 +224,14 @@ final class TableMover {
     // Once one table of a group has moved, the others must follow.
     if (table.record.state() == State.MOVING
         && table.record.members().stream().noneMatch(other -> other.phase() == SwapPhase.DONE)) {
+      List<SwapRecord> ready =
+          table.context.records().listOpen().stream()
+              .filter(swap -> swap.state() == State.MOVING)
+              .filter(swap -> swap.currentMember().phase() == SwapPhase.CUTTING_OVER)
+              .toList();
       table.waitReason =
-          String.join(" ", new SwapPreconditions(table.context).checkColocation(table.record));
+          String.join(
+              " ", new SwapPreconditions(table.context).checkColocation(table.record, ready));
     }
     boolean proceed = table.waitReason.isEmpty() && cutover.run(table, until);
     owned = table.target;

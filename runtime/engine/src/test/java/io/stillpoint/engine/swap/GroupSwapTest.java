@@ -174,6 +174,26 @@ class GroupSwapTest {
     awaitTogether("left");
   }
 
+  /** Version 0.1 also left one swap per table of a group. */
+  @Test
+  void movesRelatedTablesOfSeparateSwapsBackTogether() {
+    swap(BOTH);
+    server.create("Other");
+    swap(List.of("Other"));
+    List<String> all = List.of(FIRST, LAST, "Other");
+    awaitTogether(all, "right");
+    server.client.ok("TransactWriteItems", write(1, "1").replace(LAST, "Other"));
+    assertThrows(AdminException.class, () -> server.swaps.back(SwapServer.ACCOUNT, BOTH));
+
+    List<SwapStep> steps = new CopyOnWriteArrayList<>();
+    onStep = (table, step) -> steps.add(step);
+    server.swaps.back(SwapServer.ACCOUNT, all);
+    awaitTogether(all, "left");
+    assertTrue(
+        steps.lastIndexOf(SwapStep.VERIFIED) < steps.indexOf(SwapStep.PAUSED),
+        "[RT-5/cutover-barrier] " + steps);
+  }
+
   /** Two servers can accept overlapping swaps at once. Only the first to start capture proceeds. */
   @Test
   void abortsSwapThatOverlapsAnother() {

@@ -112,6 +112,14 @@ class RecoveryTest {
   }
 
   @Test
+  void doesNotSuggestForgettingTableWhileOldCopyIsUnreachable() {
+    cutOver();
+    server.loseTable("right", TABLE);
+    server.disconnect("left");
+    assertEquals(List.of("backend:diag left"), server.recovery.disagreements().get(0).remedies());
+  }
+
+  @Test
   void keepsOldCopyIfServingCopyIsLostDuringFinish() {
     cutOver();
     runOnceAt(Map.of(SwapStep.RELEASED, () -> server.loseTable("right", TABLE)));

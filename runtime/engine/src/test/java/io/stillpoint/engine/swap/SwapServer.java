@@ -316,6 +316,11 @@ final class SwapServer implements AutoCloseable {
     return LocatedTable.of(instance, stored(instance, table));
   }
 
+  /** Keeps an instance installed, but makes it unavailable. */
+  void disconnect(String instance) {
+    instances.get(instance).storage().abort();
+  }
+
   /** Changes one service property of an instance. */
   void setProperty(String instance, String key, Object value) {
     Map<String, Object> properties = properties(instance);

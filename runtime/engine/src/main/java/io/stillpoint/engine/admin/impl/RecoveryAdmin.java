@@ -76,7 +76,11 @@ public final class RecoveryAdmin implements Recovery {
       }
     }
     if (table.registration() != null && remedies.isEmpty()) {
-      remedies.add(command + " --forget --discard-writes");
+      // An unreachable instance may hold the last complete copy.
+      table.unreachable().forEach(instance -> remedies.add("backend:diag " + instance));
+      if (remedies.isEmpty()) {
+        remedies.add(command + " --forget --discard-writes");
+      }
     }
     return new Disagreement(table.account(), table.name(), problem(table), safeInstance, remedies);
   }
@@ -99,7 +103,7 @@ public final class RecoveryAdmin implements Recovery {
         .copies()
         .forEach(copy -> text.add("'" + copy.instance() + "' has " + describe(copy) + "."));
     table.unreachable().forEach(instance -> text.add("'" + instance + "' could not be checked."));
-    if (completeCopies(table).isEmpty()) {
+    if (completeCopies(table).isEmpty() && table.unreachable().isEmpty()) {
       text.add("No complete copy was found; restore a backup that has one.");
     }
     return text.toString();

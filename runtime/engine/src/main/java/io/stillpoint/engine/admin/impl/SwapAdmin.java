@@ -187,6 +187,11 @@ public final class SwapAdmin implements Swaps {
             .map(this::includingRecovery)
             .toList();
     records.forEach(record -> validate(record, next));
+    if (next == State.MOVING) {
+      SwapPreconditions preconditions = new SwapPreconditions(context);
+      records.forEach(
+          record -> SwapPlanner.requireNone(preconditions.checkColocation(record, records)));
+    }
     return submit(records.stream().map(record -> store(record, next)).toList());
   }
 
@@ -235,9 +240,6 @@ public final class SwapAdmin implements Swaps {
           context.locator().describe(member.target(), member.table(), defaultDeadline());
         }
       }
-    }
-    if (next == State.MOVING) {
-      SwapPlanner.requireNone(new SwapPreconditions(context).checkColocation(record));
     }
   }
 

@@ -129,7 +129,7 @@ final class SwapPlanner {
     }
     List<String> violations = new ArrayList<>(preconditions.checkSource(source));
     violations.addAll(preconditions.checkTarget(source, member.target(), allowVolatile));
-    violations.addAll(preconditions.checkColocation(record));
+    violations.addAll(preconditions.checkColocation(record, List.of()));
     return violations;
   }
 
