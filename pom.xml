@@ -650,7 +650,7 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
         <unit.test.forks>2</unit.test.forks>
         <integration.test.forks>1</integration.test.forks>
         <!-- A JUnit tag expression. -->
-        <soak.part>kills | cycles | properties | histories | mutants | matrix | slow | layouts | failover | bulkheads | guide</soak.part>
+        <soak.part>kills | restores | cycles | properties | histories | mutants | matrix | slow | layouts | failover | bulkheads | guide</soak.part>
         <soak.only>none</soak.only>
       </properties>
       <build>

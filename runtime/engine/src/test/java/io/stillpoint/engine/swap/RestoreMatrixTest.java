@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * cases with {@code -Dstillpoint.restores=REGEX}.
  */
 @Tag("RT-5")
+@Tag("restores")
 class RestoreMatrixTest {
   private static final List<List<String>> DATABASES =
       List.of(List.of("left"), List.of("right"), List.of("local"), List.of("local", "left"));
