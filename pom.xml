@@ -40,6 +40,7 @@
   <properties>
     <!-- Tags that the default build excludes. Each must also appear in soak.part. -->
     <soak.only>slow | layouts | failover | bulkheads | guide</soak.only>
+    <excluded.tags>interop | ${soak.only}</excluded.tags>
     <!-- Test JVMs are too short-lived to benefit from the C2 compiler or a parallel collector. -->
     <!-- Without C2 the code cache defaults to 48 MB, which tests that reload the engine exhaust. -->
     <short.lived.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC</short.lived.jvm>
@@ -499,7 +500,7 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
           <configuration>
             <!-- Tests mostly wait, so there are more forks than cores. Each fork starts its own PostgreSQL. -->
             <forkCount>${unit.test.forks}</forkCount>
-            <excludedGroups>${soak.only}</excludedGroups>
+            <excludedGroups>${excluded.tags}</excludedGroups>
             <systemPropertyVariables>
               <stillpoint.tck.results>${project.build.directory}/contracts</stillpoint.tck.results>
             </systemPropertyVariables>
@@ -511,7 +512,7 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
           <version>3.5.4</version>
           <configuration>
             <forkCount>${integration.test.forks}</forkCount>
-            <excludedGroups>${soak.only}</excludedGroups>
+            <excludedGroups>${excluded.tags}</excludedGroups>
           </configuration>
           <executions>
             <execution>
@@ -638,6 +639,16 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
+    <!-- Runs only the tests that need other programs. See docs/internals/testing.md. -->
+    <profile>
+      <id>interop</id>
+      <properties>
+        <groups>interop</groups>
+        <excluded.tags>none</excluded.tags>
+        <unit.test.forks>1</unit.test.forks>
+      </properties>
+    </profile>
+
     <!-- Runs the slow and randomized tests with full repetition counts. See docs/internals/testing.md. -->
     <profile>
       <id>soak</id>
