@@ -60,6 +60,7 @@
     <felix.metatype.version>1.2.4</felix.metatype.version>
     <felix.fileinstall.version>3.7.4</felix.fileinstall.version>
     <felix.gogo.runtime.version>1.1.6</felix.gogo.runtime.version>
+    <felix.healthcheck.version>2.0.4</felix.healthcheck.version>
     <felix.log.version>1.3.0</felix.log.version>
     <osgi.service.log.version>1.5.0</osgi.service.log.version>
     <osgi.util.promise.version>1.3.0</osgi.util.promise.version>
@@ -219,6 +220,17 @@
         <groupId>org.apache.felix</groupId>
         <artifactId>org.apache.felix.gogo.runtime</artifactId>
         <version>${felix.gogo.runtime.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.felix</groupId>
+        <artifactId>org.apache.felix.healthcheck.api</artifactId>
+        <version>${felix.healthcheck.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.apache.felix</groupId>

@@ -71,6 +71,11 @@
     <!-- The shipped bundles. Test scope orders the build without adding them to the compile class path. -->
     <dependency>
       <groupId>org.apache.felix</groupId>
+      <artifactId>org.apache.felix.healthcheck.api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.log</artifactId>
       <scope>test</scope>
       <exclusions>
@@ -317,6 +322,11 @@
                 <artifactItem>
                   <groupId>org.apache.felix</groupId>
                   <artifactId>org.apache.felix.log</artifactId>
+                  <outputDirectory>${distribution}/bundles/1-framework</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.felix</groupId>
+                  <artifactId>org.apache.felix.healthcheck.api</artifactId>
                   <outputDirectory>${distribution}/bundles/1-framework</outputDirectory>
                 </artifactItem>
                 <artifactItem>

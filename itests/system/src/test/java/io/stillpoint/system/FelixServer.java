@@ -107,6 +107,7 @@ public final class FelixServer implements AutoCloseable {
             "org.slf4j;version=\"2.0.17\"",
             "org.slf4j.event;version=\"2.0.17\"",
             "org.slf4j.helpers;version=\"2.0.17\"",
+            "org.slf4j;org.slf4j.helpers;version=1.7.36",
             "org.slf4j.spi;version=\"2.0.17\""),
         frameworkProperty("stillpoint.data").value(data.toString()),
         frameworkProperty("stillpoint.bundles").value(distribution.resolve("bundles").toString()),

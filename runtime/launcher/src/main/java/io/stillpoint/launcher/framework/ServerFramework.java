@@ -135,6 +135,8 @@ public final class ServerFramework {
             exported("org.slf4j.event", Logger.class),
             exported("org.slf4j.helpers", Logger.class),
             exported("org.slf4j.spi", Logger.class),
+            // For the Health Check API. SLF4J 2 makes the same compatibility export as a bundle.
+            "org.slf4j;org.slf4j.helpers;version=1.7.36",
             "org.osgi.service.log;version=\"1.5\""));
   }
 
