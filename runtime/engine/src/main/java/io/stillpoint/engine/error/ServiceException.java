@@ -41,4 +41,11 @@ public class ServiceException extends RuntimeException {
   public static ServiceException validation(String message) {
     return new ServiceException(ErrorType.VALIDATION, message);
   }
+
+  /**
+   * Creates a {@code ValidationException} with the prefix that most of DynamoDB's messages share.
+   */
+  public static ServiceException invalidParameter(String detail) {
+    return validation("One or more parameter values were invalid: " + detail);
+  }
 }

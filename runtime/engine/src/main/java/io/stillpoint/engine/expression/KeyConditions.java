@@ -61,9 +61,8 @@ public final class KeyConditions {
 
   private static void check(KeyAttribute key, AttributeValue operand) {
     if (operand.type() != key.type()) {
-      throw ServiceException.validation(
-          "One or more parameter values were invalid: Condition parameter type does not match"
-              + " schema type");
+      throw ServiceException.invalidParameter(
+          "Condition parameter type does not match" + " schema type");
     }
     boolean emptyString = operand instanceof AttributeValue.S s && s.value().isEmpty();
     boolean emptyBinary = operand instanceof AttributeValue.B b && b.value().equals(Bytes.EMPTY);

@@ -120,8 +120,8 @@ public final class IndexKeys {
       return;
     }
     if (value.type() != attribute.type()) {
-      throw ServiceException.validation(
-          "One or more parameter values were invalid: Type mismatch for Index Key "
+      throw ServiceException.invalidParameter(
+          "Type mismatch for Index Key "
               + attribute.name()
               + " Expected: "
               + attribute.type()
@@ -136,12 +136,10 @@ public final class IndexKeys {
           index, attribute, value instanceof AttributeValue.S ? "string" : "binary", updated);
     }
     if (bytes > (hash ? MAX_HASH_BYTES : MAX_RANGE_BYTES)) {
-      throw ServiceException.validation(
+      throw ServiceException.invalidParameter(
           hash
-              ? "One or more parameter values were invalid: Size of hashkey has exceeded the"
-                  + " maximum size limit of2048 bytes"
-              : "One or more parameter values were invalid: Aggregated size of all range keys has"
-                  + " exceeded the size limit of 1024 bytes");
+              ? "Size of hashkey has exceeded the" + " maximum size limit of2048 bytes"
+              : "Aggregated size of all range keys has" + " exceeded the size limit of 1024 bytes");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.model;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.json.JsonReader;
 import io.stillpoint.engine.validation.TypeCheck;
@@ -28,7 +29,6 @@ final class AttributeValues {
   /** Maximum length of an attribute name in UTF-8 bytes. */
   private static final int MAX_NAME_BYTES = 65_535;
 
-  private static final String INVALID = "One or more parameter values were invalid: ";
   private static final String NOT_NUMERIC = "The parameter cannot be converted to a numeric value";
   private static final String EMPTY =
       "Supplied AttributeValue is empty, must contain exactly one of the supported datatypes";
@@ -71,7 +71,7 @@ final class AttributeValues {
    */
   static void checkName(String name, boolean topLevel) {
     if (topLevel && name.isEmpty()) {
-      throw InvalidValueException.standalone(INVALID + "The name of an attribute may not be empty");
+      throw ServiceException.invalidParameter("The name of an attribute may not be empty");
     }
     if (name.length() > MAX_NAME_BYTES / 3 && Strings.utf8Length(name) > MAX_NAME_BYTES) {
       throw InvalidValueException.standalone(
@@ -118,8 +118,7 @@ final class AttributeValues {
       case "BOOL" -> new AttributeValue.Bool(bool(json));
       case "NULL" -> {
         if (!bool(json)) {
-          throw new InvalidValueException(
-              INVALID + "Null attribute value types must have the value of true");
+          throw InvalidValueException.of("Null attribute value types must have the value of true");
         }
         yield AttributeValue.Null.INSTANCE;
       }
@@ -141,8 +140,7 @@ final class AttributeValues {
   private static AttributeValue strings(List<String> elements) {
     requireNonEmpty(elements, "An string set  may not be empty");
     if (new HashSet<>(elements).size() < elements.size()) {
-      throw new InvalidValueException(
-          INVALID + "Input collection " + elements + " contains duplicates.");
+      throw InvalidValueException.of("Input collection " + elements + " contains duplicates.");
     }
     return new AttributeValue.SS(elements);
   }
@@ -159,8 +157,8 @@ final class AttributeValues {
   private static AttributeValue binaries(List<String> elements) {
     requireNonEmpty(elements, "Binary sets should not be empty");
     if (new HashSet<>(elements).size() < elements.size()) {
-      throw new InvalidValueException(
-          INVALID + "Input collection " + elements + "of type BS contains duplicates.");
+      throw InvalidValueException.of(
+          "Input collection " + elements + "of type BS contains duplicates.");
     }
     return new AttributeValue.BS(
         elements.stream().map(text -> Bytes.wrap(Base64.getDecoder().decode(text))).toList());
@@ -168,7 +166,7 @@ final class AttributeValues {
 
   private static void requireNonEmpty(List<String> elements, String message) {
     if (elements.isEmpty()) {
-      throw new InvalidValueException(INVALID + message);
+      throw InvalidValueException.of(message);
     }
   }
 
@@ -203,7 +201,7 @@ final class AttributeValues {
     List<String> texts = new ArrayList<>();
     for (Json element : ((Json.Arr) json).elements()) {
       if (!(element instanceof Json.Str text)) {
-        throw new InvalidValueException(INVALID + "An element of a set may not be null");
+        throw InvalidValueException.of("An element of a set may not be null");
       }
       texts.add(text.value());
     }

@@ -1,7 +1,6 @@
 package io.stillpoint.engine.model;
 
-import static io.stillpoint.engine.model.TableParameters.INVALID;
-
+import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
 import io.stillpoint.format.item.AttributeValue;
@@ -105,17 +104,15 @@ public record CreateTable(
     Throughput throughput = TableParameters.throughput(input);
     if (billing == BillingMode.PAY_PER_REQUEST) {
       if (throughput.provisioned().isSet()) {
-        throw Input.invalid(
-            INVALID
-                + "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when"
+        throw ServiceException.invalidParameter(
+            "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when"
                 + " BillingMode is PAY_PER_REQUEST");
       }
       return throughput;
     }
     if (!throughput.provisioned().isSet()) {
-      throw Input.invalid(
-          INVALID
-              + "ReadCapacityUnits and WriteCapacityUnits must both be specified when BillingMode"
+      throw ServiceException.invalidParameter(
+          "ReadCapacityUnits and WriteCapacityUnits must both be specified when BillingMode"
               + " is PROVISIONED");
     }
     return throughput;
@@ -131,9 +128,8 @@ public record CreateTable(
     if (!input.has("LocalSecondaryIndexes")
         && !input.has("GlobalSecondaryIndexes")
         && names.size() != definitions.size()) {
-      throw Input.invalid(
-          INVALID
-              + "Number of attributes in KeySchema does not exactly match number of attributes"
+      throw ServiceException.invalidParameter(
+          "Number of attributes in KeySchema does not exactly match number of attributes"
               + " defined in AttributeDefinitions");
     }
     return key;
@@ -143,12 +139,11 @@ public record CreateTable(
       Input input, KeySchema key, Map<String, AttributeValue.Type> definitions, Set<String> names) {
     List<Input> inputs = input.structList("LocalSecondaryIndexes");
     if (inputs.isEmpty()) {
-      throw Input.invalid(INVALID + "List of LocalSecondaryIndexes is empty");
+      throw ServiceException.invalidParameter("List of LocalSecondaryIndexes is empty");
     }
     if (!key.hasRange()) {
-      throw Input.invalid(
-          INVALID
-              + "Table KeySchema does not have a range key, which is required when specifying a"
+      throw ServiceException.invalidParameter(
+          "Table KeySchema does not have a range key, which is required when specifying a"
               + " LocalSecondaryIndex");
     }
     List<NewIndex> indexes = new ArrayList<>();
@@ -156,15 +151,12 @@ public record CreateTable(
       IndexParameters.checkDefined(IndexParameters.keyNames(index), definitions);
       KeySchema indexKey = IndexParameters.keySchema(index, definitions);
       if (!indexKey.hasRange()) {
-        throw Input.invalid(
-            INVALID
-                + "Index KeySchema does not have a range key for index: "
-                + index.text("IndexName"));
+        throw ServiceException.invalidParameter(
+            "Index KeySchema does not have a range key for index: " + index.text("IndexName"));
       }
       if (!indexKey.hash().name().equals(key.hash().name())) {
-        throw Input.invalid(
-            INVALID
-                + "Index KeySchema does not have the same leading hash key as table KeySchema for"
+        throw ServiceException.invalidParameter(
+            "Index KeySchema does not have the same leading hash key as table KeySchema for"
                 + " index: "
                 + index.text("IndexName")
                 + ". index hash key: "
@@ -176,10 +168,8 @@ public record CreateTable(
       requireUniqueName(index, names);
     }
     if (indexes.size() > MAX_LOCAL_INDEXES) {
-      throw Input.invalid(
-          INVALID
-              + "Number of LocalSecondaryIndexes exceeds per-table limit of "
-              + MAX_LOCAL_INDEXES);
+      throw ServiceException.invalidParameter(
+          "Number of LocalSecondaryIndexes exceeds per-table limit of " + MAX_LOCAL_INDEXES);
     }
     return indexes;
   }
@@ -191,7 +181,7 @@ public record CreateTable(
       Set<String> names) {
     List<Input> inputs = input.structList("GlobalSecondaryIndexes");
     if (inputs.isEmpty()) {
-      throw Input.invalid(INVALID + "List of GlobalSecondaryIndexes is empty");
+      throw ServiceException.invalidParameter("List of GlobalSecondaryIndexes is empty");
     }
     List<NewIndex> indexes = new ArrayList<>();
     for (Input index : inputs) {
@@ -199,33 +189,29 @@ public record CreateTable(
       KeySchema indexKey = IndexParameters.globalKeySchema(index, definitions);
       indexes.add(IndexParameters.index(index, IndexDefinition.Kind.GLOBAL, indexKey));
       if (billing == BillingMode.PAY_PER_REQUEST && index.has("ProvisionedThroughput")) {
-        throw Input.invalid(
-            INVALID
-                + "ProvisionedThroughput should not be specified for index: "
+        throw ServiceException.invalidParameter(
+            "ProvisionedThroughput should not be specified for index: "
                 + index.text("IndexName")
                 + " when BillingMode is PAY_PER_REQUEST");
       }
       if (billing == BillingMode.PROVISIONED && !index.has("ProvisionedThroughput")) {
-        throw Input.invalid(
-            INVALID
-                + "ProvisionedThroughput must be specified for index: "
+        throw ServiceException.invalidParameter(
+            "ProvisionedThroughput must be specified for index: "
                 + index.text("IndexName")
                 + " when BillingMode is PROVISIONED");
       }
       requireUniqueName(index, names);
     }
     if (indexes.size() > MAX_GLOBAL_INDEXES) {
-      throw Input.invalid(
-          INVALID
-              + "GlobalSecondaryIndex count exceeds the per-table limit of "
-              + MAX_GLOBAL_INDEXES);
+      throw ServiceException.invalidParameter(
+          "GlobalSecondaryIndex count exceeds the per-table limit of " + MAX_GLOBAL_INDEXES);
     }
     return indexes;
   }
 
   private static void requireUniqueName(Input index, Set<String> names) {
     if (!names.add(index.text("IndexName"))) {
-      throw Input.invalid(INVALID + "Duplicate index name: " + index.text("IndexName"));
+      throw ServiceException.invalidParameter("Duplicate index name: " + index.text("IndexName"));
     }
   }
 }

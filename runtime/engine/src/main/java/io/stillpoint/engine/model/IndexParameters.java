@@ -1,7 +1,6 @@
 package io.stillpoint.engine.model;
 
-import static io.stillpoint.engine.model.TableParameters.INVALID;
-
+import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeyAttribute;
@@ -29,10 +28,8 @@ final class IndexParameters {
     for (Input definition : input.structList("AttributeDefinitions")) {
       AttributeValue.Type type = AttributeValue.Type.valueOf(definition.text("AttributeType"));
       if (definitions.put(definition.text("AttributeName"), type) != null) {
-        throw Input.invalid(
-            INVALID
-                + "Duplicate AttributeName in AttributeDefinitions: "
-                + definition.text("AttributeName"));
+        throw ServiceException.invalidParameter(
+            "Duplicate AttributeName in AttributeDefinitions: " + definition.text("AttributeName"));
       }
     }
     return definitions;
@@ -48,9 +45,8 @@ final class IndexParameters {
   /** Checks that AttributeDefinitions covers every key attribute. */
   static void checkDefined(List<String> keys, Map<String, AttributeValue.Type> definitions) {
     if (!definitions.keySet().containsAll(keys)) {
-      throw Input.invalid(
-          INVALID
-              + "Some index key attributes are not defined in AttributeDefinitions. Keys: "
+      throw ServiceException.invalidParameter(
+          "Some index key attributes are not defined in AttributeDefinitions. Keys: "
               + keys
               + ", AttributeDefinitions: "
               + definitions.keySet());
@@ -95,16 +91,16 @@ final class IndexParameters {
     Input projection = index.struct("Projection");
     String type = projection.text("ProjectionType");
     if (type == null) {
-      throw Input.invalid(INVALID + "Unknown ProjectionType: null");
+      throw ServiceException.invalidParameter("Unknown ProjectionType: null");
     }
     List<String> attributes = projection.textList("NonKeyAttributes");
     if (attributes != null && !type.equals("INCLUDE")) {
-      throw Input.invalid(
-          INVALID + "ProjectionType is " + type + ", but NonKeyAttributes is specified");
+      throw ServiceException.invalidParameter(
+          "ProjectionType is " + type + ", but NonKeyAttributes is specified");
     }
     if (attributes == null && type.equals("INCLUDE")) {
-      throw Input.invalid(
-          INVALID + "ProjectionType is INCLUDE, but NonKeyAttributes is not specified");
+      throw ServiceException.invalidParameter(
+          "ProjectionType is INCLUDE, but NonKeyAttributes is not specified");
     }
     return new Projection(
         Projection.Type.valueOf(type), Objects.requireNonNullElse(attributes, List.of()));
@@ -128,9 +124,8 @@ final class IndexParameters {
       }
     }
     if (!used.containsAll(definitions.keySet())) {
-      throw Input.invalid(
-          INVALID
-              + "Some AttributeDefinitions are not used. AttributeDefinitions: "
+      throw ServiceException.invalidParameter(
+          "Some AttributeDefinitions are not used. AttributeDefinitions: "
               + definitions.keySet()
               + ", keys used: "
               + used);
@@ -142,9 +137,8 @@ final class IndexParameters {
     int projected =
         indexes.stream().mapToInt(index -> index.projection().nonKeyAttributes().size()).sum();
     if (projected > MAX_NON_KEY_ATTRIBUTES) {
-      throw Input.invalid(
-          INVALID
-              + "The number of NonKeyAttributes over all secondary indexes is "
+      throw ServiceException.invalidParameter(
+          "The number of NonKeyAttributes over all secondary indexes is "
               + projected
               + ", which exceeds the per-table limit of "
               + MAX_NON_KEY_ATTRIBUTES);

@@ -21,6 +21,11 @@ final class InvalidValueException extends ServiceException {
     this(message, false);
   }
 
+  /** Creates an exception with the message of {@link #invalidParameter}. */
+  static InvalidValueException of(String detail) {
+    return new InvalidValueException(invalidParameter(detail).getMessage());
+  }
+
   /** Creates an exception whose message {@link #withContext} leaves unchanged. */
   static InvalidValueException standalone(String message) {
     return new InvalidValueException(message, true);

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.model;
 
+import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.ItemSize;
 import java.util.List;
@@ -70,10 +71,7 @@ final class Parameters {
   }
 
   static RuntimeException unsupported(String parameter) {
-    return Input.invalid(
-        "One or more parameter values were invalid: "
-            + parameter
-            + " is not supported by this version");
+    return ServiceException.invalidParameter(parameter + " is not supported by this version");
   }
 
   static ReturnConsumedCapacity consumedCapacity(Input input) {
@@ -121,7 +119,7 @@ final class Parameters {
   /** Checks that a batch does not list a table twice, once by name and once by ARN. */
   static void checkDistinct(List<TableRef> tables) {
     if (tables.stream().map(TableRef::name).distinct().count() < tables.size()) {
-      throw Input.invalid("One or more parameter values were invalid: a table is named twice");
+      throw ServiceException.invalidParameter("a table is named twice");
     }
   }
 

@@ -10,8 +10,6 @@ import io.stillpoint.format.table.Throughput.Units;
 
 /** Validates and decodes parameters that table operations share. */
 final class TableParameters {
-  /** The prefix of most of DynamoDB's validation messages. */
-  static final String INVALID = "One or more parameter values were invalid: ";
 
   private static final long MAX_UNITS = 1_000_000_000_000L;
 

@@ -1,7 +1,5 @@
 package io.stillpoint.engine.model;
 
-import static io.stillpoint.engine.model.TableParameters.INVALID;
-
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
@@ -94,13 +92,12 @@ public record UpdateTable(
     BillingMode billing = input.enumValue("BillingMode", BillingMode.class, null);
     Throughput throughput = TableParameters.throughput(input);
     if (billing == BillingMode.PROVISIONED && !throughput.provisioned().isSet()) {
-      throw Input.invalid(
-          INVALID + "ProvisionedThroughput must be specified when BillingMode is PROVISIONED");
+      throw ServiceException.invalidParameter(
+          "ProvisionedThroughput must be specified when BillingMode is PROVISIONED");
     }
     if (billing == BillingMode.PAY_PER_REQUEST && throughput.provisioned().isSet()) {
-      throw Input.invalid(
-          INVALID
-              + "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when BillingMode"
+      throw ServiceException.invalidParameter(
+          "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when BillingMode"
               + " is PAY_PER_REQUEST");
     }
     Map<String, AttributeValue.Type> definitions = IndexParameters.definitions(input);
@@ -147,17 +144,15 @@ public record UpdateTable(
     for (Input update : updates) {
       List<String> given = Stream.of("Update", "Create", "Delete").filter(update::has).toList();
       if (given.size() != 1) {
-        throw Input.invalid(
-            INVALID
-                + "One of GlobalSecondaryIndexUpdate.Update, GlobalSecondaryIndexUpdate.Create,"
+        throw ServiceException.invalidParameter(
+            "One of GlobalSecondaryIndexUpdate.Update, GlobalSecondaryIndexUpdate.Create,"
                 + " GlobalSecondaryIndexUpdate.Delete must not be null");
       }
       Input action = update.struct(given.get(0));
       String name = action.text("IndexName");
       if (!names.add(name)) {
-        throw Input.invalid(
-            INVALID
-                + "Only one global secondary index update per index is allowed simultaneously."
+        throw ServiceException.invalidParameter(
+            "Only one global secondary index update per index is allowed simultaneously."
                 + " Index: "
                 + name);
       }

@@ -155,8 +155,8 @@ public final class RangeReader {
     List<String> missing =
         filter == null ? List.of() : source.unprojected(filter.attributes().mentioned());
     if (!missing.isEmpty()) {
-      throw ServiceException.validation(
-          "One or more parameter values were invalid: Secondary index "
+      throw ServiceException.invalidParameter(
+          "Secondary index "
               + source.index().name()
               + " does not project one or more filter attributes: "
               + missing);

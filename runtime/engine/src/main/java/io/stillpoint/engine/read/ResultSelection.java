@@ -37,8 +37,8 @@ record ResultSelection(
     }
     boolean needsWholeItem = select == Select.ALL_ATTRIBUTES && !source.projectsAll();
     if (needsWholeItem && source.isGlobal()) {
-      throw ServiceException.validation(
-          "One or more parameter values were invalid: Select type ALL_ATTRIBUTES is not supported"
+      throw ServiceException.invalidParameter(
+          "Select type ALL_ATTRIBUTES is not supported"
               + " for global secondary index "
               + source.index().name()
               + " because its projection type is not ALL");
@@ -47,11 +47,8 @@ record ResultSelection(
     if (projection != null) {
       List<String> missing = source.unprojected(projection.attributes().all());
       if (!missing.isEmpty() && source.isGlobal()) {
-        throw ServiceException.validation(
-            "One or more parameter values were invalid: Global secondary index "
-                + source.index().name()
-                + " does not project "
-                + missing);
+        throw ServiceException.invalidParameter(
+            "Global secondary index " + source.index().name() + " does not project " + missing);
       }
       fetches |= !missing.isEmpty();
     }

@@ -33,7 +33,6 @@ public final class KeyValidation {
   public static final String SEVERAL_OPERATIONS =
       "Transaction request cannot include multiple operations on one item";
 
-  private static final String INVALID = "One or more parameter values were invalid: ";
   private static final String NOT_VALID = "One or more parameter values are not valid. ";
   private static final String START_KEY = "The provided starting key is invalid";
 
@@ -61,13 +60,12 @@ public final class KeyValidation {
     for (KeyAttribute attribute : schema.attributes()) {
       AttributeValue value = item.get(attribute.name());
       if (value == null) {
-        throw ServiceException.validation(
-            INVALID + "Missing the key " + attribute.name() + " in the item");
+        throw ServiceException.invalidParameter(
+            "Missing the key " + attribute.name() + " in the item");
       }
       if (value.type() != attribute.type()) {
-        throw ServiceException.validation(
-            INVALID
-                + "Type mismatch for key "
+        throw ServiceException.invalidParameter(
+            "Type mismatch for key "
                 + attribute.name()
                 + " expected: "
                 + attribute.type()
@@ -146,16 +144,12 @@ public final class KeyValidation {
 
   private static void checkLength(boolean hash, AttributeValue value) {
     if (hash && length(value) > MAX_HASH_KEY) {
-      throw ServiceException.validation(
-          INVALID
-              + "Size of hashkey has exceeded the maximum size limit of"
-              + MAX_HASH_KEY
-              + " bytes");
+      throw ServiceException.invalidParameter(
+          "Size of hashkey has exceeded the maximum size limit of" + MAX_HASH_KEY + " bytes");
     }
     if (!hash && length(value) > MAX_RANGE_KEY) {
-      throw ServiceException.validation(
-          INVALID
-              + "Aggregated size of all range keys has exceeded the size limit of "
+      throw ServiceException.invalidParameter(
+          "Aggregated size of all range keys has exceeded the size limit of "
               + MAX_RANGE_KEY
               + " bytes");
     }

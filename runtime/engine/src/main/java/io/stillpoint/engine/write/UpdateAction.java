@@ -50,10 +50,8 @@ public record UpdateAction(
   private void requireKeyUnchanged(TableDefinition table) {
     for (KeyAttribute attribute : table.key().attributes()) {
       if (program.touchedTopLevel().contains(attribute.name())) {
-        throw ServiceException.validation(
-            "One or more parameter values were invalid: Cannot update attribute "
-                + attribute.name()
-                + ". This attribute is part of the key");
+        throw ServiceException.invalidParameter(
+            "Cannot update attribute " + attribute.name() + ". This attribute is part of the key");
       }
     }
   }

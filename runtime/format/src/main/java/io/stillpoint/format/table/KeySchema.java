@@ -1,29 +1,63 @@
 package io.stillpoint.format.table;
 
 import java.util.List;
-import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
- * The key of a table or an index.
+ * The key of a table or an index. Only a global index can have more than one attribute in a list.
  *
- * @param hash the partition key
- * @param range the sort key, or null
+ * @param partition the partition key attributes; at least one
+ * @param sort the sort key attributes, most significant first; empty if there is no sort key
  */
-public record KeySchema(KeyAttribute hash, KeyAttribute range) {
+public record KeySchema(List<KeyAttribute> partition, List<KeyAttribute> sort) {
   public KeySchema {
-    Objects.requireNonNull(hash, "hash");
+    partition = List.copyOf(partition);
+    sort = List.copyOf(sort);
+    if (partition.isEmpty()) {
+      throw new IllegalArgumentException("a key needs a partition key attribute");
+    }
+  }
+
+  /** Creates a key with one partition key attribute and, unless null, one sort key attribute. */
+  public KeySchema(KeyAttribute hash, KeyAttribute range) {
+    this(List.of(hash), range == null ? List.of() : List.of(range));
+  }
+
+  /** Returns the first partition key attribute, which is the only one in a table's key. */
+  public KeyAttribute hash() {
+    return partition.get(0);
+  }
+
+  /** Returns the first sort key attribute, or null if there is no sort key. */
+  public KeyAttribute range() {
+    return sort.isEmpty() ? null : sort.get(0);
   }
 
   public boolean hasRange() {
-    return range != null;
+    return !sort.isEmpty();
   }
 
-  /** Returns the partition key attribute, followed by the sort key attribute if there is one. */
+  /** Returns whether the partition key or the sort key consists of several attributes. */
+  public boolean isMultiAttribute() {
+    return partition.size() > 1 || sort.size() > 1;
+  }
+
+  /** Returns the partition key attributes, followed by the sort key attributes. */
   public List<KeyAttribute> attributes() {
-    return range == null ? List.of(hash) : List.of(hash, range);
+    if (sort.isEmpty()) {
+      return partition;
+    }
+    return isMultiAttribute()
+        ? Stream.concat(partition.stream(), sort.stream()).toList()
+        : List.of(hash(), range());
   }
 
   public boolean contains(String attribute) {
-    return hash.name().equals(attribute) || (range != null && range.name().equals(attribute));
+    for (KeyAttribute candidate : attributes()) {
+      if (candidate.name().equals(attribute)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -22,6 +22,7 @@ import java.util.TreeSet;
  * @param dueAt the earliest time at which the pending status transition may finish, or null if
  *     there is none
  * @param swap this instance's role in the table's swap, or null if there is none
+ * @param settings the optional settings; see {@link #setting}
  */
 public record TableDefinition(
     TableId id,
@@ -38,7 +39,8 @@ public record TableDefinition(
     int nextSpace,
     Instant dueAt,
     TableSwap swap,
-    TableLineage lineage) {
+    TableLineage lineage,
+    TableSettings settings) {
   public static final String PROVISIONED = "PROVISIONED";
   public static final String PAY_PER_REQUEST = "PAY_PER_REQUEST";
 
@@ -53,6 +55,7 @@ public record TableDefinition(
     Objects.requireNonNull(throughput, "throughput");
     Objects.requireNonNull(tableClass, "tableClass");
     Objects.requireNonNull(lineage, "lineage");
+    Objects.requireNonNull(settings, "settings");
     indexes = List.copyOf(indexes);
   }
 
@@ -86,7 +89,8 @@ public record TableDefinition(
         nextSpace,
         dueAt,
         null,
-        TableLineage.INITIAL);
+        TableLineage.INITIAL,
+        TableSettings.NONE);
   }
 
   public Optional<IndexDefinition> index(String indexName) {
@@ -123,7 +127,8 @@ public record TableDefinition(
         nextSpace,
         newDueAt,
         swap,
-        lineage);
+        lineage,
+        settings);
   }
 
   public TableDefinition withIndexes(List<IndexDefinition> newIndexes, int newNextSpace) {
@@ -142,7 +147,8 @@ public record TableDefinition(
         newNextSpace,
         dueAt,
         swap,
-        lineage);
+        lineage,
+        settings);
   }
 
   public TableDefinition withSettings(
@@ -165,7 +171,8 @@ public record TableDefinition(
         nextSpace,
         dueAt,
         swap,
-        lineage);
+        lineage,
+        settings);
   }
 
   /** Returns a copy with the given swap state. Null clears it. */
@@ -190,7 +197,34 @@ public record TableDefinition(
         nextSpace,
         dueAt,
         newSwap,
-        newLineage);
+        newLineage,
+        settings);
+  }
+
+  /** Returns an optional setting, or empty if the table does not have it. */
+  public <T> Optional<T> setting(TableSetting<T> setting) {
+    return settings.get(setting);
+  }
+
+  /** Returns a copy with the given value of an optional setting. Null removes the setting. */
+  public <T> TableDefinition with(TableSetting<T> setting, T value) {
+    return new TableDefinition(
+        id,
+        account,
+        name,
+        status,
+        created,
+        key,
+        billingMode,
+        throughput,
+        tableClass,
+        deletionProtection,
+        indexes,
+        nextSpace,
+        dueAt,
+        swap,
+        lineage,
+        settings.with(setting, value));
   }
 
   /** Returns whether writes must record dirty keys for a swap. */

@@ -26,11 +26,17 @@ public final class TableDocument {
    */
   public static final int SWAP_FORMAT = 2;
 
+  /**
+   * The format number of a table with optional settings or multi-attribute keys. Earlier versions
+   * reject it, because they would ignore both.
+   */
+  public static final int SETTINGS_FORMAT = 3;
+
   private TableDocument() {}
 
   public static Bytes encode(TableDefinition table) {
     Map<String, AttributeValue> item = new LinkedHashMap<>();
-    item.put("format", AttributeValue.n(table.swap() == null ? FORMAT : SWAP_FORMAT));
+    item.put("format", AttributeValue.n(format(table)));
     item.put("id", AttributeValue.s(table.id().toString()));
     item.put("account", AttributeValue.s(table.account()));
     item.put("name", AttributeValue.s(table.name()));
@@ -55,7 +61,19 @@ public final class TableDocument {
       item.put("generation", AttributeValue.n(table.lineage().generation()));
       item.put("scanOrderSince", AttributeValue.n(table.lineage().scanOrderSince()));
     }
+    if (!table.settings().equals(TableSettings.NONE)) {
+      item.put("settings", new AttributeValue.M(table.settings().stored()));
+    }
     return CanonicalJson.encode(item);
+  }
+
+  /** Returns the oldest format that can express the definition. */
+  private static int format(TableDefinition table) {
+    if (!table.settings().equals(TableSettings.NONE)
+        || table.indexes().stream().anyMatch(index -> index.key().isMultiAttribute())) {
+      return SETTINGS_FORMAT;
+    }
+    return table.swap() == null ? FORMAT : SWAP_FORMAT;
   }
 
   private static AttributeValue swap(TableSwap swap) {
@@ -67,7 +85,7 @@ public final class TableDocument {
     return new AttributeValue.M(item);
   }
 
-  private static TableSwap swap(Fields item) {
+  private static TableSwap swap(DocumentFields item) {
     return new TableSwap(
         item.text("id"),
         TableSwap.Role.valueOf(item.text("role")),
@@ -81,20 +99,20 @@ public final class TableDocument {
    * @throws IllegalArgumentException if it is malformed or has an unsupported format
    */
   public static TableDefinition decode(Bytes document) {
-    Fields item = new Fields(CanonicalJson.decodeItem(document));
+    DocumentFields item = new DocumentFields(CanonicalJson.decodeItem(document));
     long format = item.number("format");
-    if (format != FORMAT && format != SWAP_FORMAT) {
+    if (format < FORMAT || format > SETTINGS_FORMAT) {
       throw new IllegalArgumentException(
           "the table document has format "
               + format
               + "; this version reads formats "
               + FORMAT
-              + " and "
-              + SWAP_FORMAT);
+              + " to "
+              + SETTINGS_FORMAT);
     }
     List<IndexDefinition> indexes = new ArrayList<>();
     for (AttributeValue index : item.list("indexes")) {
-      indexes.add(index(Fields.of(index)));
+      indexes.add(index(DocumentFields.of(index)));
     }
     TableSwap swap = item.has("swap") ? swap(item.map("swap")) : null;
     return new TableDefinition(
@@ -112,10 +130,13 @@ public final class TableDocument {
         Math.toIntExact(item.number("nextSpace")),
         item.has("dueAt") ? Instant.ofEpochMilli(item.number("dueAt")) : null,
         swap,
-        lineage(item, swap));
+        lineage(item, swap),
+        item.has("settings")
+            ? new TableSettings(item.map("settings").values())
+            : TableSettings.NONE);
   }
 
-  private static TableLineage lineage(Fields item, TableSwap swap) {
+  private static TableLineage lineage(DocumentFields item, TableSwap swap) {
     if (item.has("generation")) {
       return new TableLineage(item.number("generation"), item.number("scanOrderSince"));
     }
@@ -140,7 +161,7 @@ public final class TableDocument {
     return new AttributeValue.M(item);
   }
 
-  private static IndexDefinition index(Fields item) {
+  private static IndexDefinition index(DocumentFields item) {
     List<String> nonKey = new ArrayList<>();
     for (AttributeValue name : item.list("nonKeyAttributes")) {
       nonKey.add(((AttributeValue.S) name).value());
@@ -158,22 +179,37 @@ public final class TableDocument {
 
   private static AttributeValue key(KeySchema key) {
     Map<String, AttributeValue> item = new LinkedHashMap<>();
-    item.put("hash", AttributeValue.s(key.hash().name()));
-    item.put("hashType", AttributeValue.s(key.hash().type().name()));
-    if (key.hasRange()) {
-      item.put("range", AttributeValue.s(key.range().name()));
-      item.put("rangeType", AttributeValue.s(key.range().type().name()));
-    }
+    putAttributes(item, "hash", key.partition());
+    putAttributes(item, "range", key.sort());
     return new AttributeValue.M(item);
   }
 
-  private static KeySchema key(Fields item) {
-    return new KeySchema(
-        attribute(item, "hash"), item.has("range") ? attribute(item, "range") : null);
+  private static KeySchema key(DocumentFields item) {
+    return new KeySchema(attributes(item, "hash"), attributes(item, "range"));
   }
 
-  private static KeyAttribute attribute(Fields item, String role) {
-    return new KeyAttribute(item.text(role), AttributeValue.Type.valueOf(item.text(role + "Type")));
+  private static void putAttributes(
+      Map<String, AttributeValue> item, String role, List<KeyAttribute> attributes) {
+    for (int i = 0; i < attributes.size(); i++) {
+      item.put(keyField(role, i), AttributeValue.s(attributes.get(i).name()));
+      item.put(keyField(role, i) + "Type", AttributeValue.s(attributes.get(i).type().name()));
+    }
+  }
+
+  private static List<KeyAttribute> attributes(DocumentFields item, String role) {
+    List<KeyAttribute> attributes = new ArrayList<>();
+    for (int i = 0; item.has(keyField(role, i)); i++) {
+      String field = keyField(role, i);
+      attributes.add(
+          new KeyAttribute(
+              item.text(field), AttributeValue.Type.valueOf(item.text(field + "Type"))));
+    }
+    return attributes;
+  }
+
+  /** Returns "hash", "hash2", "hash3" and so on. */
+  private static String keyField(String role, int position) {
+    return position == 0 ? role : role + (position + 1);
   }
 
   private static AttributeValue throughput(Throughput throughput) {
@@ -191,58 +227,14 @@ public final class TableDocument {
     return Map.of("read", AttributeValue.n(units.read()), "write", AttributeValue.n(units.write()));
   }
 
-  private static Throughput throughput(Fields item) {
+  private static Throughput throughput(DocumentFields item) {
     return new Throughput(
         decodeUnits(item),
         item.has("onDemand") ? decodeUnits(item.map("onDemand")) : Units.UNSET,
         item.has("warm") ? decodeUnits(item.map("warm")) : Units.UNSET);
   }
 
-  private static Units decodeUnits(Fields item) {
+  private static Units decodeUnits(DocumentFields item) {
     return new Units(item.number("read"), item.number("write"));
-  }
-
-  /** Reads typed fields and reports a missing or mistyped one by name. */
-  private record Fields(Map<String, AttributeValue> values) {
-    static Fields of(AttributeValue value) {
-      if (value instanceof AttributeValue.M map) {
-        return new Fields(map.values());
-      }
-      throw new IllegalArgumentException(
-          "expected a map in the table document, found " + value.type());
-    }
-
-    boolean has(String name) {
-      return values.containsKey(name);
-    }
-
-    String text(String name) {
-      return field(name, AttributeValue.S.class).value();
-    }
-
-    long number(String name) {
-      return field(name, AttributeValue.N.class).value().longValueExact();
-    }
-
-    boolean bool(String name) {
-      return field(name, AttributeValue.Bool.class).value();
-    }
-
-    List<AttributeValue> list(String name) {
-      return field(name, AttributeValue.L.class).values();
-    }
-
-    Fields map(String name) {
-      return new Fields(field(name, AttributeValue.M.class).values());
-    }
-
-    private <T extends AttributeValue> T field(String name, Class<T> type) {
-      AttributeValue value = values.get(name);
-      if (!type.isInstance(value)) {
-        throw new IllegalArgumentException(
-            "the table document has a missing or invalid field '" + name + "': " + value);
-      }
-      return type.cast(value);
-    }
   }
 }

@@ -75,7 +75,7 @@ class TableDocumentTest {
       assertTrue(text.contains("\"format\":{\"N\":\"2\"}"), text);
       assertTrue(
           text.contains(
-              "\"swap\":{\"M\":{\"generation\":{\"N\":\"3\"},\"id\":{\"S\":\"7d1c\"},"
+              "\"swap\":{\"M\":{\"generation\":{\"N\":\"99\"},\"id\":{\"S\":\"7d1c\"},"
                   + "\"peer\":{\"S\":\"pg\"},\"role\":{\"S\":\""
                   + role
                   + "\"}}}"),
@@ -94,7 +94,7 @@ class TableDocumentTest {
                 .replace("\"format\":{\"N\":\"1\"}", "\"format\":{\"N\":\"3\"}"));
     Exception thrown =
         assertThrows(IllegalArgumentException.class, () -> TableDocument.decode(newer));
-    assertTrue(thrown.getMessage().contains("format 3"), thrown.getMessage());
+    assertTrue(thrown.getMessage().contains("format 99"), thrown.getMessage());
   }
 
   @Test

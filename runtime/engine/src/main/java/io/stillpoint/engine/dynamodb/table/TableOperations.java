@@ -38,6 +38,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -183,11 +184,33 @@ public final class TableOperations {
 
   /** Updates a table and describes it with the status UPDATING. A new index is backfilled later. */
   public Bytes updateTable(String account, UpdateTable request, Deadline deadline) {
-    while (true) {
-      TableInfo table = find(account, request.table(), deadline);
-      requireNoSwap(table);
+    TableInfo updated =
+        alter(
+            account,
+            request.table(),
+            deadline,
+            table -> TableUpdate.apply(table, request, transitionDueAt(table.instance())));
+    return description(
+        "TableDescription", updated, control.sizes().of(updated).orElse(UNKNOWN_SIZES));
+  }
 
-      TableDefinition next = TableUpdate.apply(table, request, transitionDueAt(table.instance()));
+  /**
+   * Changes a table's definition atomically and returns the result.
+   *
+   * @param change validates the table, which may be in any status, and returns its next definition;
+   *     called again after a concurrent change
+   * @throws ServiceException RESOURCE_NOT_FOUND if the table does not exist, or RESOURCE_IN_USE
+   *     during a swap
+   */
+  public TableInfo alter(
+      String account,
+      TableRef ref,
+      Deadline deadline,
+      Function<TableInfo, TableDefinition> change) {
+    while (true) {
+      TableInfo table = find(account, ref, deadline);
+      requireNoSwap(table);
+      TableDefinition next = change.apply(table);
       try (Lease<StorageEngine> lease = backends.lease(table.instance(), deadline)) {
         StoredTable stored =
             lease
@@ -200,9 +223,7 @@ public final class TableOperations {
                     deadline);
         tables.update(stored, table.instance());
         control.transitions().watch(table.instance(), stored);
-        TableInfo updated = new TableInfo(next, next.status(), stored.revision(), table.instance());
-        return description(
-            "TableDescription", updated, control.sizes().of(updated).orElse(UNKNOWN_SIZES));
+        return new TableInfo(next, next.status(), stored.revision(), table.instance());
       } catch (StaleRevisionException e) {
         // The table changed concurrently. Validate the request against the new definition.
         if (deadline.hasPassed()) {
@@ -264,7 +285,7 @@ public final class TableOperations {
    *
    * @throws ServiceException RESOURCE_NOT_FOUND if it does not exist
    */
-  TableInfo find(String account, TableRef ref, Deadline deadline) {
+  public TableInfo find(String account, TableRef ref, Deadline deadline) {
     return finder
         .find(account, ref, deadline)
         .orElseThrow(() -> TableDirectory.notFound(ref.name()));

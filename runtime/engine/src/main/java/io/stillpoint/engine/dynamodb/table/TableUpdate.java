@@ -26,7 +26,6 @@ import java.util.List;
  * The others are Stillpoint's own.
  */
 final class TableUpdate {
-  private static final String INVALID = "One or more parameter values were invalid: ";
   private static final int MAX_GLOBAL_INDEXES = 20;
 
   private final TableInfo table;
@@ -111,9 +110,8 @@ final class TableUpdate {
     Throughput current = table.definition().throughput();
     Units requested = request.throughput().provisioned();
     if (isPayPerRequest() && requested.isSet()) {
-      throw ServiceException.validation(
-          INVALID
-              + "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when"
+      throw ServiceException.invalidParameter(
+          "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when"
               + " BillingMode is PAY_PER_REQUEST");
     }
     requireThroughputChange("the table", "the table", current.provisioned(), requested);
@@ -154,9 +152,8 @@ final class TableUpdate {
     for (KeyAttribute given : index.key().attributes()) {
       for (KeyAttribute attribute : known) {
         if (given.name().equals(attribute.name()) && given.type() != attribute.type()) {
-          throw ServiceException.validation(
-              INVALID
-                  + "Attribute "
+          throw ServiceException.invalidParameter(
+              "Attribute "
                   + attribute.name()
                   + " is defined as "
                   + attribute.type()
@@ -176,23 +173,19 @@ final class TableUpdate {
     long globals =
         indexes.stream().filter(other -> other.kind() == IndexDefinition.Kind.GLOBAL).count();
     if (globals >= MAX_GLOBAL_INDEXES) {
-      throw ServiceException.validation(
-          INVALID
-              + "GlobalSecondaryIndex count exceeds the per-table limit of "
-              + MAX_GLOBAL_INDEXES);
+      throw ServiceException.invalidParameter(
+          "GlobalSecondaryIndex count exceeds the per-table limit of " + MAX_GLOBAL_INDEXES);
     }
     boolean hasThroughput = index.throughput().provisioned().isSet();
     if (isPayPerRequest() && hasThroughput) {
-      throw ServiceException.validation(
-          INVALID
-              + "ProvisionedThroughput should not be specified for index: "
+      throw ServiceException.invalidParameter(
+          "ProvisionedThroughput should not be specified for index: "
               + index.name()
               + " when BillingMode is PAY_PER_REQUEST");
     }
     if (!isPayPerRequest() && !hasThroughput) {
-      throw ServiceException.validation(
-          INVALID
-              + "Both ReadCapacityUnits and WriteCapacityUnits must be specified for index: "
+      throw ServiceException.invalidParameter(
+          "Both ReadCapacityUnits and WriteCapacityUnits must be specified for index: "
               + index.name());
     }
     indexes.add(define(index, nextSpace++, billingMode));
@@ -218,9 +211,8 @@ final class TableUpdate {
     }
     Units requested = change.throughput().provisioned();
     if (isPayPerRequest() && requested.isSet()) {
-      throw ServiceException.validation(
-          INVALID
-              + "The only Updates for index: "
+      throw ServiceException.invalidParameter(
+          "The only Updates for index: "
               + index.name()
               + " when TableThroughputMode is PAY_PER_REQUEST can be to OnDemandThroughput,"
               + " WarmThroughput");
@@ -295,10 +287,8 @@ final class TableUpdate {
             .map(IndexDefinition::name)
             .toList();
     if (!missing.isEmpty()) {
-      throw ServiceException.validation(
-          INVALID
-              + "ProvisionedThroughput must be specified for index: "
-              + String.join(",", missing));
+      throw ServiceException.invalidParameter(
+          "ProvisionedThroughput must be specified for index: " + String.join(",", missing));
     }
   }
 }

@@ -10,7 +10,6 @@ import io.stillpoint.format.table.Throughput.Units;
  * "Maximum throughput for on-demand tables" and "Understanding DynamoDB warm throughput").
  */
 final class ThroughputRules {
-  private static final String INVALID = "One or more parameter values were invalid: ";
   private static final Units ON_DEMAND_WARM_DEFAULT = new Units(12_000, 4_000);
 
   private ThroughputRules() {}
@@ -24,9 +23,8 @@ final class ThroughputRules {
     Units reported = effectiveWarm(current);
     Units warm = requested.warm().orElse(reported);
     if (!warm.atLeast(reported).equals(warm)) {
-      throw ServiceException.validation(
-          INVALID
-              + "Requested WarmThroughput is lower than current WarmThroughput, decreasing"
+      throw ServiceException.invalidParameter(
+          "Requested WarmThroughput is lower than current WarmThroughput, decreasing"
               + " WarmThroughput is not supported");
     }
     return merge(current, requested, billingMode);
@@ -46,8 +44,8 @@ final class ThroughputRules {
       return new Throughput(Units.UNSET, onDemand, warm);
     }
     if (requested.onDemand().atLeast(Units.UNSET).isSet()) {
-      throw ServiceException.validation(
-          INVALID + "OnDemandThroughput cannot be specified when BillingMode is PROVISIONED");
+      throw ServiceException.invalidParameter(
+          "OnDemandThroughput cannot be specified when BillingMode is PROVISIONED");
     }
     return new Throughput(requested.provisioned().orElse(current.provisioned()), Units.UNSET, warm);
   }
