@@ -10,11 +10,11 @@ import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.CreateTable;
 import io.stillpoint.engine.model.DeleteTable;
 import io.stillpoint.engine.model.DescribeContinuousBackups;
-import io.stillpoint.engine.model.DescribeLimits;
 import io.stillpoint.engine.model.DescribeTable;
 import io.stillpoint.engine.model.DescribeTimeToLive;
 import io.stillpoint.engine.model.ListTables;
 import io.stillpoint.engine.model.ListTagsOfResource;
+import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.model.UpdateTable;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,37 +37,58 @@ final class ControlOperations {
 
   static Map<String, Operation> of(TableOperations tables, AccountOperations account) {
     Map<String, Operation> operations = new LinkedHashMap<>();
-    operations.put("CreateTable", operation(CreateTable::from, tables::createTable));
-    operations.put("DescribeTable", operation(DescribeTable::from, tables::describeTable));
-    operations.put("ListTables", operation(ListTables::from, tables::listTables));
-    operations.put("UpdateTable", operation(UpdateTable::from, tables::updateTable));
-    operations.put("DeleteTable", operation(DeleteTable::from, tables::deleteTable));
+    operations.put(
+        "CreateTable", operation(CreateTable::from, CreateTable::table, tables::createTable));
+    operations.put(
+        "DescribeTable",
+        operation(DescribeTable::from, DescribeTable::table, tables::describeTable));
+    operations.put(
+        "ListTables",
+        (caller, json) -> {
+          ListTables request = ListTables.from(json);
+          return Call.control(
+              List.of(), (deadline, memory) -> tables.listTables(caller, request, deadline));
+        });
+    operations.put(
+        "UpdateTable", operation(UpdateTable::from, UpdateTable::table, tables::updateTable));
+    operations.put(
+        "DeleteTable", operation(DeleteTable::from, DeleteTable::table, tables::deleteTable));
     operations.put(
         "DescribeLimits",
-        operation(DescribeLimits::from, (owner, request, deadline) -> account.describeLimits()));
+        (caller, json) -> Call.control(List.of(), (deadline, memory) -> account.describeLimits()));
     operations.put(
         "DescribeEndpoints",
         (caller, json) ->
-            Call.blocking(
+            Call.control(
                 List.of(), (deadline, memory) -> account.describeEndpoints(caller.host())));
     operations.put(
-        "DescribeTimeToLive", operation(DescribeTimeToLive::from, account::describeTimeToLive));
+        "DescribeTimeToLive",
+        operation(
+            DescribeTimeToLive::from, DescribeTimeToLive::table, account::describeTimeToLive));
     operations.put(
-        "ListTagsOfResource", operation(ListTagsOfResource::from, account::listTagsOfResource));
+        "ListTagsOfResource",
+        operation(
+            ListTagsOfResource::from, ListTagsOfResource::table, account::listTagsOfResource));
     operations.put(
         "DescribeContinuousBackups",
-        operation(DescribeContinuousBackups::from, account::describeContinuousBackups));
+        operation(
+            DescribeContinuousBackups::from,
+            DescribeContinuousBackups::table,
+            account::describeContinuousBackups));
     return operations;
   }
 
   /**
-   * Creates an operation that is admitted through the home instance, which holds the name registry.
+   * Creates an operation on one table that is admitted through the home instance, which holds the
+   * name registry.
    */
-  private static <R> Operation operation(Function<Json.Obj, R> parser, Handler<R> handler) {
+  private static <R> Operation operation(
+      Function<Json.Obj, R> parser, Function<R, TableRef> table, Handler<R> handler) {
     return (caller, json) -> {
       R request = parser.apply(json);
-      return Call.blocking(
-          List.of(), (deadline, memory) -> handler.run(caller.account(), request, deadline));
+      return Call.control(
+          List.of(table.apply(request)),
+          (deadline, memory) -> handler.run(caller.account(), request, deadline));
     };
   }
 }

@@ -11,6 +11,7 @@ import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.JsonReader;
 import io.stillpoint.engine.memory.MemoryBudget;
+import io.stillpoint.engine.request.ApiOperation;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
@@ -122,6 +123,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
             operations
                 .get(request.operation())
                 .parse(request.caller(), JsonReader.parse(request.body(), memory));
+        Authorizer.check(request.caller(), ApiOperation.find(request.operation()), call);
       } catch (Throwable e) {
         reject(e);
         return;

@@ -3,8 +3,8 @@ package io.stillpoint.engine.dispatch;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.request.ApiOperation;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Looks up operations by API name. An unimplemented operation fails with {@code
@@ -12,50 +12,15 @@ import java.util.Set;
  * ValidationException} would wrongly blame the parameters.
  */
 final class OperationRegistry {
-  /** DynamoDB operations that this version does not implement. */
-  private static final Set<String> UNIMPLEMENTED =
-      Set.of(
-          "BatchExecuteStatement",
-          "CreateBackup",
-          "CreateGlobalTable",
-          "DeleteBackup",
-          "DeleteResourcePolicy",
-          "DescribeBackup",
-          "DescribeContributorInsights",
-          "DescribeExport",
-          "DescribeGlobalTable",
-          "DescribeGlobalTableSettings",
-          "DescribeImport",
-          "DescribeKinesisStreamingDestination",
-          "DescribeTableReplicaAutoScaling",
-          "DisableKinesisStreamingDestination",
-          "EnableKinesisStreamingDestination",
-          "ExecuteStatement",
-          "ExecuteTransaction",
-          "ExportTableToPointInTime",
-          "GetResourcePolicy",
-          "ImportTable",
-          "ListBackups",
-          "ListContributorInsights",
-          "ListExports",
-          "ListGlobalTables",
-          "ListImports",
-          "PutResourcePolicy",
-          "RestoreTableFromBackup",
-          "RestoreTableToPointInTime",
-          "TagResource",
-          "UntagResource",
-          "UpdateContinuousBackups",
-          "UpdateContributorInsights",
-          "UpdateGlobalTable",
-          "UpdateGlobalTableSettings",
-          "UpdateKinesisStreamingDestination",
-          "UpdateTableReplicaAutoScaling",
-          "UpdateTimeToLive");
 
   private final Map<String, Operation> operations;
 
   OperationRegistry(Map<String, Operation> operations) {
+    for (String name : operations.keySet()) {
+      if (ApiOperation.find(name) == null) {
+        throw new IllegalArgumentException(name + " has no access rule in ApiOperation");
+      }
+    }
     this.operations = Map.copyOf(operations);
   }
 
@@ -69,7 +34,7 @@ final class OperationRegistry {
     if (operation == null) {
       throw new ServiceException(
           ErrorType.UNKNOWN_OPERATION,
-          UNIMPLEMENTED.contains(name) ? name + " is not supported by this version" : "");
+          ApiOperation.find(name) != null ? name + " is not supported by this version" : "");
     }
     return operation;
   }

@@ -20,6 +20,19 @@ public interface Call {
   List<TableRef> tables();
 
   /**
+   * Returns every table that the caller must be authorized for. A stream, backup, import or export
+   * stands for the table in its ARN, which need not exist any more.
+   */
+  default List<TableRef> resources() {
+    return tables();
+  }
+
+  /** Returns true if this call only reads although its operation can write, as PartiQL can. */
+  default boolean isReadOnly() {
+    return false;
+  }
+
+  /**
    * Runs the call, blocking on backends.
    *
    * @param memory an empty reservation that the call grows for a large response; the caller closes
@@ -44,11 +57,25 @@ public interface Call {
 
   /** Returns a call that always runs on a worker thread. */
   static Call blocking(List<TableRef> tables, Body body) {
+    return of(tables, tables, body);
+  }
+
+  /** Returns a blocking call on the given {@link #resources} that the home instance admits. */
+  static Call control(List<TableRef> resources, Body body) {
+    return of(List.of(), resources, body);
+  }
+
+  private static Call of(List<TableRef> tables, List<TableRef> resources, Body body) {
     List<TableRef> copy = List.copyOf(tables);
     return new Call() {
       @Override
       public List<TableRef> tables() {
         return copy;
+      }
+
+      @Override
+      public List<TableRef> resources() {
+        return resources;
       }
 
       @Override

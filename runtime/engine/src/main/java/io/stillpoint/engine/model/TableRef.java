@@ -26,4 +26,13 @@ public record TableRef(String requested, String name, String region, String acco
         ? new TableRef(requested, requested, null, null)
         : new TableRef(requested, arn.group(3), arn.group(1), arn.group(2));
   }
+
+  /**
+   * Returns the table in the ARN of a stream, backup, import or export, which has the form {@code
+   * TABLE_ARN/KIND/ID}. Returns null if the text has another form.
+   */
+  public static TableRef owning(String arn) {
+    int end = arn.indexOf('/', arn.indexOf('/') + 1);
+    return end > 0 && TableNames.isArn(arn.substring(0, end)) ? of(arn.substring(0, end)) : null;
+  }
 }

@@ -8,13 +8,24 @@ import java.util.Objects;
  * @param account the account whose tables the request may access
  * @param host the HTTP Host header: the name or address, and optional port, by which the client
  *     reached this server
+ * @param grant the permissions of the key that signed the request; null if it is not authenticated
  */
-public record Caller(String account, String host) {
+public record Caller(String account, String host, Grant grant) {
   /** The account of all requests when no access keys are configured (DDB-10). */
   public static final String DEFAULT_ACCOUNT = "000000000000";
 
   public Caller {
     Objects.requireNonNull(account, "account");
     Objects.requireNonNull(host, "host");
+  }
+
+  /** Creates a caller that is not authenticated. */
+  public Caller(String account, String host) {
+    this(account, host, null);
+  }
+
+  /** Returns whether a List operation may show a table of this account, or its resources. */
+  public boolean maySee(String table) {
+    return grant == null || grant.covers(table);
   }
 }

@@ -6,8 +6,7 @@ import java.util.Objects;
 /**
  * A DynamoDB request, independent of its transport.
  *
- * @param operation the name that follows {@code DynamoDB_20120810.} in the target header; not
- *     validated
+ * @param operation the name that follows the service prefix in the target header; not validated
  * @param body the JSON body; not validated
  * @param id the request ID, which appears in the response and in logs
  */

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.settings;
 
+import io.stillpoint.engine.validation.TableNames;
 import java.util.Comparator;
 import java.util.Objects;
-import java.util.regex.Pattern;
 
 /**
  * A rule that assigns new tables to an instance by name.
@@ -24,7 +24,7 @@ public record Placement(String pattern, String instance) {
   }
 
   boolean matches(String table) {
-    return Pattern.matches(Pattern.quote(pattern).replace("*", "\\E.*\\Q"), table);
+    return TableNames.matches(pattern, table);
   }
 
   private int fixedCharacters() {

@@ -27,4 +27,24 @@ public final class TableNames {
     Matcher matcher = ARN.matcher(text);
     return matcher.matches() ? matcher : null;
   }
+
+  /** Returns whether a name matches a pattern in which {@code *} stands for any characters. */
+  public static boolean matches(String pattern, String name) {
+    String[] literals = pattern.split("\\*", -1);
+    if (literals.length == 1) {
+      return pattern.equals(name);
+    }
+    int end = literals[0].length();
+    for (int i = 1; i < literals.length - 1; i++) {
+      int start = name.indexOf(literals[i], end);
+      if (start < 0) {
+        return false;
+      }
+      end = start + literals[i].length();
+    }
+    String suffix = literals[literals.length - 1];
+    return name.startsWith(literals[0])
+        && name.endsWith(suffix)
+        && end <= name.length() - suffix.length();
+  }
 }

@@ -18,6 +18,7 @@ import io.stillpoint.engine.model.DeleteTable;
 import io.stillpoint.engine.model.DescribeTable;
 import io.stillpoint.engine.model.ListTables;
 import io.stillpoint.engine.model.UpdateTable;
+import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.settings.EngineSettings;
 import io.stillpoint.engine.settings.SettingsSource;
 import io.stillpoint.engine.testing.Parsed;
@@ -186,7 +187,9 @@ public final class TestEngine implements AutoCloseable {
   }
 
   public String list(String request) {
-    return operations.listTables(ACCOUNT, ListTables.from(parse(request)), deadline()).utf8();
+    return operations
+        .listTables(new Caller(ACCOUNT, "localhost"), ListTables.from(parse(request)), deadline())
+        .utf8();
   }
 
   public void awaitStatus(String table, String status) {

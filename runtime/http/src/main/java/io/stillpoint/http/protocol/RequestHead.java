@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.AsciiString;
+import io.stillpoint.engine.request.ApiOperation;
 
 /**
  * Validates a request's line and headers. HTTP framing and the Host header are checked first; the
@@ -17,8 +18,6 @@ import io.netty.util.AsciiString;
  * access keys (DDB-10).
  */
 public final class RequestHead {
-  /** The prefix of the X-Amz-Target header for the supported API version. */
-  public static final String TARGET_PREFIX = "DynamoDB_20120810.";
 
   private static final AsciiString TARGET = AsciiString.cached("x-amz-target");
 
@@ -26,7 +25,8 @@ public final class RequestHead {
 
   /** Returns the operation name of a request that passed {@link #check}. */
   public static String operation(HttpRequest request) {
-    return request.headers().get(TARGET).substring(TARGET_PREFIX.length());
+    String target = request.headers().get(TARGET);
+    return target.substring(target.indexOf('.') + 1);
   }
 
   /** Returns whether the client waits for 100 Continue before sending the body. */
@@ -79,12 +79,15 @@ public final class RequestHead {
           type, "Content-Encoding " + coding + " is not supported: send the JSON uncompressed.");
     }
     String target = headers.get(TARGET);
-    if (target == null
-        || target.length() == TARGET_PREFIX.length()
-        || !target.startsWith(TARGET_PREFIX)) {
-      return DirectResponse.unknownOperation(type);
-    }
-    return null;
+    return target != null && hasValidPrefix(target, operation(request))
+        ? null
+        : DirectResponse.unknownOperation(type);
+  }
+
+  private static boolean hasValidPrefix(String target, String name) {
+    ApiOperation known = ApiOperation.find(name);
+    return !name.isEmpty()
+        && target.startsWith(known == null ? ApiOperation.TARGET_PREFIX : known.targetPrefix());
   }
 
   private static DirectResponse checkHttp(HttpRequest request, HttpHeaders headers) {

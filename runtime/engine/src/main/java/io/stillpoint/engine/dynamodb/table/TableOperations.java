@@ -26,6 +26,7 @@ import io.stillpoint.engine.model.ListTables;
 import io.stillpoint.engine.model.NewIndex;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.model.UpdateTable;
+import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.settings.SettingsSource;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
@@ -52,6 +53,9 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = TableOperations.class)
 public final class TableOperations {
   private static final TableSizes.Sizes UNKNOWN_SIZES = new TableSizes.Sizes(Map.of());
+
+  /** One more than the largest page of ListTables, which shows whether more tables follow. */
+  private static final int LIST_PAGE_SIZE = 101;
 
   private final BackendDirectory backends;
   private final NameRegistry registry;
@@ -166,11 +170,20 @@ public final class TableOperations {
     return description("Table", table, control.sizes().of(table).orElse(UNKNOWN_SIZES));
   }
 
-  /** Returns one page of the account's table names. */
-  public Bytes listTables(String account, ListTables request, Deadline deadline) {
+  /** Returns one page of the table names that the caller may see. */
+  public Bytes listTables(Caller caller, ListTables request, Deadline deadline) {
     String after =
         request.exclusiveStartTableName() == null ? "" : request.exclusiveStartTableName();
-    List<TableRegistration> rows = registry.list(account, after, request.limit() + 1, deadline);
+    List<TableRegistration> rows = new ArrayList<>();
+    while (rows.size() <= request.limit()) {
+      List<TableRegistration> read =
+          registry.list(caller.account(), after, LIST_PAGE_SIZE, deadline);
+      read.stream().filter(row -> caller.maySee(row.name())).forEach(rows::add);
+      if (read.size() < LIST_PAGE_SIZE) {
+        break;
+      }
+      after = read.get(read.size() - 1).name();
+    }
     boolean more = rows.size() > request.limit();
     List<TableRegistration> page = more ? rows.subList(0, request.limit()) : rows;
     JsonWriter out = new JsonWriter().object();

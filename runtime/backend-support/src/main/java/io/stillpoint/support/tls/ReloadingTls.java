@@ -1,0 +1,153 @@
+package io.stillpoint.support.tls;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedKeyManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Provides a server's {@link SSLContext} from PEM files, and follows changes to the files.
+ *
+ * <p>A handshake reads the files again if they were last read over a second ago, so there is no
+ * thread and nothing to close. While the files are unusable, for example between the replacement of
+ * the first and the second, the previous certificate stays in use. Thread-safe.
+ */
+public final class ReloadingTls {
+  private static final Logger LOG = LoggerFactory.getLogger(ReloadingTls.class);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Path certificateFile;
+  private final Path keyFile;
+  private final SSLContext context;
+
+  /**
+   * The current identity and the previous one, which a handshake may just have chosen, by alias.
+   */
+  private final Map<String, PemIdentity> identities = new ConcurrentHashMap<>();
+
+  private int generation;
+  private List<String> loadedContents;
+  private long checkedNanos = System.nanoTime();
+  private String loggedProblem;
+
+  /**
+   * Loads a certificate chain, leaf first, and its unencrypted RSA or EC key. One file may hold
+   * both.
+   *
+   * @throws IOException with a message for the operator if the files are unusable
+   */
+  public ReloadingTls(Path certificateFile, Path keyFile) throws IOException {
+    this.certificateFile = certificateFile;
+    this.keyFile = keyFile;
+    load();
+    try {
+      context = SSLContext.getInstance("TLS");
+      context.init(new KeyManager[] {new CurrentKey()}, new TrustManager[0], null);
+    } catch (GeneralSecurityException e) {
+      throw new IOException("This Java runtime does not support TLS.", e);
+    }
+  }
+
+  /** Returns the context, which stays the same when the files change. */
+  public SSLContext context() {
+    return context;
+  }
+
+  private void load() throws IOException {
+    List<String> contents = List.of(read(certificateFile), read(keyFile));
+    if (contents.equals(loadedContents)) {
+      return;
+    }
+    try {
+      PemIdentity identity = PemIdentity.parse(contents.get(0), contents.get(1));
+      identities.put(Integer.toString(++generation), identity);
+      identities.remove(Integer.toString(generation - 2));
+      loadedContents = contents;
+      LOG.info("Loaded the TLS certificate {}: {}.", certificateFile, identity);
+    } catch (GeneralSecurityException e) {
+      throw new IOException(
+          "Cannot use %s and %s for TLS: %s.".formatted(certificateFile, keyFile, e.getMessage()),
+          e);
+    }
+  }
+
+  private static String read(Path file) throws IOException {
+    if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+      throw new IOException(
+          "The TLS file " + file + " is missing, or the server's user may not read it.");
+    }
+    return Files.readString(file, StandardCharsets.ISO_8859_1);
+  }
+
+  /** Returns the alias of the current identity, or null if its key is of another type. */
+  private synchronized String currentAlias(String keyType) {
+    if (System.nanoTime() - checkedNanos > CHECK_INTERVAL_NANOS) {
+      try {
+        load();
+        loggedProblem = null;
+      } catch (IOException e) {
+        if (!e.toString().equals(loggedProblem)) {
+          LOG.warn("{} The previous certificate stays in use.", e.getMessage());
+        }
+        loggedProblem = e.toString();
+      }
+      checkedNanos = System.nanoTime();
+    }
+    String alias = Integer.toString(generation);
+    return identities.get(alias).key().getAlgorithm().equals(keyType) ? alias : null;
+  }
+
+  private final class CurrentKey extends X509ExtendedKeyManager {
+    @Override
+    public String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
+      return currentAlias(keyType);
+    }
+
+    @Override
+    public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
+      return currentAlias(keyType);
+    }
+
+    @Override
+    public String[] getServerAliases(String keyType, Principal[] issuers) {
+      String alias = currentAlias(keyType);
+      return alias == null ? null : new String[] {alias};
+    }
+
+    @Override
+    public X509Certificate[] getCertificateChain(String alias) {
+      return identities.get(alias).chain().toArray(X509Certificate[]::new);
+    }
+
+    @Override
+    public PrivateKey getPrivateKey(String alias) {
+      return identities.get(alias).key();
+    }
+
+    @Override
+    public String[] getClientAliases(String keyType, Principal[] issuers) {
+      return null;
+    }
+
+    @Override
+    public String chooseClientAlias(String[] keyTypes, Principal[] issuers, Socket socket) {
+      return null;
+    }
+  }
+}

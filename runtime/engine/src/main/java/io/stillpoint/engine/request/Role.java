@@ -1,0 +1,24 @@
+package io.stillpoint.engine.request;
+
+import java.util.Locale;
+
+/** What an access key may do within its account. Each role includes the ones before it. */
+public enum Role {
+  /** Reads items and streams, and describes and lists resources. */
+  READ_ONLY,
+  /** Also writes items. */
+  READ_WRITE,
+  /** Also creates, changes and deletes tables, backups, imports and exports. */
+  ADMIN;
+
+  /** Returns whether this role may do everything that the other may. */
+  public boolean includes(Role other) {
+    return compareTo(other) >= 0;
+  }
+
+  /** Returns the name that operators use, such as {@code read-only}. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}
