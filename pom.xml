@@ -22,6 +22,8 @@
     <module>sqlite-bundle</module>
     <module>postgres-bundle</module>
     <module>mongodb-bundle</module>
+    <module>itests/cassandra-server</module>
+    <module>cassandra-bundle</module>
     <module>runtime/plugins</module>
     <module>runtime/engine</module>
     <module>runtime/http</module>
@@ -83,6 +85,8 @@
     <postgres.its>Postgres*IT,OutageIT,KillPostgresIT,ServersIT</postgres.its>
     <mongodb.driver.version>5.14.0</mongodb.driver.version>
     <embedded.mongo.version>4.21.0</embedded.mongo.version>
+    <cassandra.driver.version>4.19.4</cassandra.driver.version>
+    <cassandra.server.version>5.0.9</cassandra.server.version>
     <awssdk.version>2.57.8</awssdk.version>
     <pax.exam.version>4.14.0</pax.exam.version>
     <junit.version>5.13.4</junit.version>
@@ -145,6 +149,22 @@
         <artifactId>stillpoint-postgres</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-cassandra</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-cassandra</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-cassandra-server</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.stillpoint</groupId>
@@ -358,6 +378,26 @@
         <artifactId>checker-qual</artifactId>
         <version>${checker.qual.version}</version>
         <scope>provided</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.cassandra</groupId>
+        <artifactId>java-driver-core</artifactId>
+        <version>${cassandra.driver.version}</version>
+        <exclusions>
+          <!-- Optional features: a native clock and driver metrics. -->
+          <exclusion>
+            <groupId>com.github.jnr</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.dropwizard.metrics</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.hdrhistogram</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.mongodb</groupId>

@@ -104,6 +104,19 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-cassandra</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-cassandra</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-cassandra-server</artifactId>
+    </dependency>
     <!-- The MongoDB backend, and the fixture that installs and starts a mongod. -->
     <dependency>
       <groupId>io.stillpoint</groupId>

@@ -124,6 +124,22 @@
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-cassandra</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-cassandra</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-cassandra-server</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The MongoDB backend, and the fixture that installs and starts a mongod. -->
     <dependency>
       <groupId>io.stillpoint</groupId>

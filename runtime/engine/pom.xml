@@ -76,6 +76,22 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-cassandra</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-cassandra</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-cassandra-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-mongodb</artifactId>
       <scope>test</scope>
     </dependency>

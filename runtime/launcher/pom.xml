@@ -241,6 +241,17 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-cassandra</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-mongodb</artifactId>
       <scope>test</scope>
       <exclusions>
@@ -402,6 +413,11 @@
                 <artifactItem>
                   <groupId>io.stillpoint</groupId>
                   <artifactId>stillpoint-postgres</artifactId>
+                  <outputDirectory>${distribution}/bundles/2-storage</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.stillpoint</groupId>
+                  <artifactId>stillpoint-cassandra</artifactId>
                   <outputDirectory>${distribution}/bundles/2-storage</outputDirectory>
                 </artifactItem>
                 <artifactItem>

@@ -1,16 +1,14 @@
 package io.stillpoint.mongodb;
 
-import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.ScanOrder;
 import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.mongodb.database.StepListener;
-import io.stillpoint.support.lifecycle.InstanceRegistration;
+import io.stillpoint.support.lifecycle.BackendComponent;
 import java.util.Map;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
-import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.metatype.annotations.Designate;
 
 /** Runs one instance for each {@code etc/io.stillpoint.mongodb-NAME.cfg} file. */
@@ -21,33 +19,20 @@ import org.osgi.service.metatype.annotations.Designate;
     immediate = true,
     service = {})
 @Designate(ocd = MongoConfiguration.class, factory = true)
-public final class MongoComponent {
+public final class MongoComponent extends BackendComponent {
   /** The factory PID. */
   static final String PID = "io.stillpoint.mongodb";
-
-  private static final Map<String, ?> PROPERTIES =
-      Map.ofEntries(
-          Map.entry(BackendProperties.BACKEND, "mongodb"),
-          Map.entry(BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING.name()),
-          Map.entry(BackendProperties.DURABLE, true),
-          Map.entry(BackendProperties.SCAN_ORDER, ScanOrder.KEY.name()));
-
-  private final InstanceRegistration registration;
 
   /** Starts the instance and registers its services. Must not block. */
   @Activate
   public MongoComponent(BundleContext context, Map<String, Object> configuration) {
-    registration =
-        new InstanceRegistration(
-            context,
-            configuration,
-            PROPERTIES,
-            (values, dataFolder, listener) ->
-                MongoInstance.start(Settings.parse(values), listener, StepListener.NONE));
-  }
-
-  @Deactivate
-  void deactivate() {
-    registration.close();
+    super(
+        context,
+        configuration,
+        "mongodb",
+        UpdateMode.OVERLAPPING,
+        ScanOrder.KEY,
+        (values, dataFolder, listener) ->
+            MongoInstance.start(Settings.parse(values), listener, StepListener.NONE));
   }
 }

@@ -16,11 +16,10 @@ import io.stillpoint.mongodb.database.DatabaseMonitor;
 import io.stillpoint.mongodb.database.StepListener;
 import io.stillpoint.mongodb.snapshot.MongoSnapshots;
 import io.stillpoint.mongodb.storage.MongoStorage;
-import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Permits;
 import io.stillpoint.support.drop.DropPoller;
 import io.stillpoint.support.lifecycle.DelegatingStorage;
-import io.stillpoint.support.lifecycle.ReconnectingInstance;
+import io.stillpoint.support.lifecycle.RemoteInstance;
 import io.stillpoint.support.lifecycle.StatusListener;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,7 +33,7 @@ import java.util.Optional;
  * and then monitors the replica set. The driver follows elections and recovers from short outages
  * itself, so the thread only reports them.
  */
-public final class MongoInstance extends ReconnectingInstance<MongoInstance.Session> {
+public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
   /**
    * A service property of type Long: the milliseconds for which MongoDB keeps a snapshot readable.
    * Absent if the user may not read that server parameter.
@@ -46,16 +45,6 @@ public final class MongoInstance extends ReconnectingInstance<MongoInstance.Sess
    * entries.
    */
   private static final int MAX_BATCH_ENTRIES = 100 * (2 + 2 * 25) + 2 * 100;
-
-  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
-
-  /**
-   * The length of an outage after which the client is replaced. The driver remembers the replica
-   * set's election term, and would reject the primary of a restored set forever.
-   */
-  private static final Duration RECONNECT_AFTER = Duration.ofSeconds(30);
 
   /** The services that live as long as one client. */
   public record Session(MongoStorage storage, MongoSnapshots snapshots) {}
@@ -76,7 +65,7 @@ public final class MongoInstance extends ReconnectingInstance<MongoInstance.Sess
   private volatile Optional<Duration> snapshotLifetime = Optional.empty();
 
   private MongoInstance(Settings settings, StatusListener listener, StepListener steps) {
-    super(settings, listener, BACKOFF);
+    super(settings, listener);
     this.settings = settings;
     this.steps = steps;
     permits = new Permits(settings.instance(), settings.permits(), "permit");
@@ -174,44 +163,11 @@ public final class MongoInstance extends ReconnectingInstance<MongoInstance.Sess
     poller.start(session.storage().dropQueue());
     try {
       report(InstanceStatus.SERVING, null);
-      reportOutages(monitor);
+      reportOutages(monitor::poll, DatabaseMonitor::isOutage, monitor::explain);
     } finally {
       poller.stop();
       setSession(null);
       session.snapshots().abort("the instance disconnected from MongoDB");
-    }
-  }
-
-  /**
-   * Polls until the instance closes. Any failure other than a short outage ends the session, so
-   * that the next one reads the password again.
-   */
-  private void reportOutages(DatabaseMonitor monitor) {
-    boolean available = true;
-    Deadline reconnect = Deadline.after(RECONNECT_AFTER);
-    for (awaitWakeup(POLL_INTERVAL); !isClosing(); awaitWakeup(POLL_INTERVAL)) {
-      try {
-        monitor.poll();
-        if (!available) {
-          report(InstanceStatus.SERVING, null);
-        }
-        available = true;
-        reconnect = Deadline.after(RECONNECT_AFTER);
-      } catch (StorageException e) {
-        if (!DatabaseMonitor.isOutage(e) || reconnect.hasPassed()) {
-          throw e;
-        }
-        available = false;
-        report(InstanceStatus.CONNECTING, monitor.explain(e));
-      }
-    }
-  }
-
-  /** Ignores the errors that stopping the instance causes. */
-  @Override
-  protected void report(InstanceStatus status, String reason) {
-    if (!isClosing()) {
-      super.report(status, reason);
     }
   }
 
@@ -223,14 +179,10 @@ public final class MongoInstance extends ReconnectingInstance<MongoInstance.Sess
     open.storage().abort();
   }
 
-  /** Aborts all calls and closes all connections. */
   @Override
-  public void close() {
-    beginClose();
-    abort();
+  protected void onClose() {
     if (calls != null) {
       calls.abort(STOPPED);
     }
-    awaitClosed(CLOSE_TIMEOUT);
   }
 }

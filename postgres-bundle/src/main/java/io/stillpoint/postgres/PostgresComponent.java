@@ -1,15 +1,13 @@
 package io.stillpoint.postgres;
 
-import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.ScanOrder;
 import io.stillpoint.api.backend.UpdateMode;
-import io.stillpoint.support.lifecycle.InstanceRegistration;
+import io.stillpoint.support.lifecycle.BackendComponent;
 import java.util.Map;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
-import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.metatype.annotations.Designate;
 
 /** Runs one instance for each {@code etc/io.stillpoint.postgres-NAME.cfg} file. */
@@ -20,33 +18,20 @@ import org.osgi.service.metatype.annotations.Designate;
     immediate = true,
     service = {})
 @Designate(ocd = PostgresConfiguration.class, factory = true)
-public final class PostgresComponent {
+public final class PostgresComponent extends BackendComponent {
   /** The factory PID. */
   static final String PID = "io.stillpoint.postgres";
-
-  private static final Map<String, ?> PROPERTIES =
-      Map.ofEntries(
-          Map.entry(BackendProperties.BACKEND, "postgres"),
-          Map.entry(BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING.name()),
-          Map.entry(BackendProperties.DURABLE, true),
-          Map.entry(BackendProperties.SCAN_ORDER, ScanOrder.KEY.name()));
-
-  private final InstanceRegistration registration;
 
   /** Starts the instance and registers its services. Must not block. */
   @Activate
   public PostgresComponent(BundleContext context, Map<String, Object> configuration) {
-    registration =
-        new InstanceRegistration(
-            context,
-            configuration,
-            PROPERTIES,
-            (values, dataFolder, listener) ->
-                PostgresInstance.start(SettingsParser.parse(values, dataFolder), listener));
-  }
-
-  @Deactivate
-  void deactivate() {
-    registration.close();
+    super(
+        context,
+        configuration,
+        "postgres",
+        UpdateMode.OVERLAPPING,
+        ScanOrder.KEY,
+        (values, dataFolder, listener) ->
+            PostgresInstance.start(SettingsParser.parse(values, dataFolder), listener));
   }
 }

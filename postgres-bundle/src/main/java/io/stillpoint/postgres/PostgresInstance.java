@@ -15,12 +15,11 @@ import io.stillpoint.postgres.database.DatabasePairing;
 import io.stillpoint.postgres.snapshot.PostgresSnapshots;
 import io.stillpoint.postgres.snapshot.StepListener;
 import io.stillpoint.postgres.storage.PostgresStorage;
-import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Permits;
 import io.stillpoint.support.coordination.EpochMark;
 import io.stillpoint.support.drop.DropPoller;
 import io.stillpoint.support.drop.WakeReason;
-import io.stillpoint.support.lifecycle.ReconnectingInstance;
+import io.stillpoint.support.lifecycle.RemoteInstance;
 import io.stillpoint.support.lifecycle.StatusListener;
 import java.time.Duration;
 import java.util.Objects;
@@ -33,13 +32,7 @@ import java.util.stream.Collectors;
  * transient error. The connection pools recover from later outages themselves, so the thread only
  * reports them.
  */
-public final class PostgresInstance extends ReconnectingInstance<Databases> {
-  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
-
-  /** The interval between health checks, which also exchange notifications with other servers. */
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+public final class PostgresInstance extends RemoteInstance<Databases> {
 
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(5);
 
@@ -59,7 +52,7 @@ public final class PostgresInstance extends ReconnectingInstance<Databases> {
   private final DropPoller poller;
 
   private PostgresInstance(Settings settings, StatusListener listener, StepListener steps) {
-    super(settings, listener, BACKOFF);
+    super(settings, listener);
     this.settings = settings;
     this.steps = steps;
     this.listener = listener;
@@ -170,7 +163,7 @@ public final class PostgresInstance extends ReconnectingInstance<Databases> {
     int checksWithoutSchema = 0;
     String reportedFailure = null;
     Set<TableId> announced = Set.of();
-    awaitWakeup(CHECK_INTERVAL);
+    awaitWakeup(POLL_INTERVAL);
     while (!isClosing() && checksWithoutSchema < MAX_CHECKS_WITHOUT_SCHEMA) {
       Set<TableId> deferred =
           poller.state().deferred().stream().map(DeferredDrop::table).collect(Collectors.toSet());
@@ -196,7 +189,7 @@ public final class PostgresInstance extends ReconnectingInstance<Databases> {
         poller.wake(WakeReason.OTHER_SERVER);
         listener.coordinationChanged();
       }
-      awaitWakeup(CHECK_INTERVAL);
+      awaitWakeup(POLL_INTERVAL);
     }
   }
 
@@ -204,20 +197,8 @@ public final class PostgresInstance extends ReconnectingInstance<Databases> {
     report(e.isUnavailable() ? InstanceStatus.CONNECTING : InstanceStatus.FAILED, e.getMessage());
   }
 
-  /** Ignores the connection errors that closing the instance causes. */
   @Override
-  protected void report(InstanceStatus status, String reason) {
-    if (!isClosing()) {
-      super.report(status, reason);
-    }
-  }
-
-  /** Aborts all calls and closes all connections. */
-  @Override
-  public void close() {
-    beginClose();
-    abort();
+  protected void onClose() {
     storage.close();
-    awaitClosed(CLOSE_TIMEOUT);
   }
 }

@@ -1,16 +1,17 @@
 package io.stillpoint.mongodb.database;
 
+import io.stillpoint.support.snapshot.SnapshotListener;
 import org.bson.BsonDocument;
 
 /**
  * Observes the steps of one instance, so that tests can pause it or inject faults (SNAP-9). Methods
  * run on the thread that performs the step and may block.
  */
-public interface StepListener {
+public interface StepListener extends SnapshotListener {
   /** The listener used in production. */
   StepListener NONE = new StepListener() {};
 
-  /** Returns the maximum number of entries in a snapshot page. */
+  @Override
   default int pageEntries() {
     return 16_384;
   }
@@ -20,10 +21,4 @@ public interface StepListener {
 
   /** Runs after a command has succeeded, and may modify the reply. */
   default void afterCommand(BsonDocument command, BsonDocument reply) {}
-
-  /** Runs when an opening snapshot has read the table's record. */
-  default void afterDefinitionRead() {}
-
-  /** Runs just before an opened snapshot is returned. */
-  default void beforeItems() {}
 }

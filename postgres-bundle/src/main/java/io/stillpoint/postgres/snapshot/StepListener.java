@@ -1,6 +1,7 @@
 package io.stillpoint.postgres.snapshot;
 
 import io.stillpoint.postgres.database.Session;
+import io.stillpoint.support.snapshot.SnapshotListener;
 import java.sql.SQLException;
 import java.time.Duration;
 
@@ -8,11 +9,11 @@ import java.time.Duration;
  * Lets tests pause, count or fail the steps of snapshots and deletes, and override their limits.
  * The default methods are the production behavior.
  */
-public interface StepListener {
+public interface StepListener extends SnapshotListener {
   /** The production behavior: no callbacks and default limits. */
   StepListener NONE = new StepListener() {};
 
-  /** Returns the maximum number of entries per snapshot page. */
+  @Override
   default int pageEntries() {
     return 1000;
   }
@@ -28,19 +29,10 @@ public interface StepListener {
   }
 
   /**
-   * Called while opening a snapshot, after the catalog row is read. Only in the shared layout is
-   * the point in time already fixed.
-   */
-  default void afterDefinitionRead() {}
-
-  /**
    * Called while opening a snapshot, after its point in time is fixed and before it locks any
    * relation.
    */
   default void beforeRelationLocks() {}
-
-  /** Called while opening a snapshot, after all checks and locks and before any item is read. */
-  default void beforeItems() {}
 
   /** Called during a delete, after it has found no reader and before it drops any relation. */
   default void beforeDrop() {}

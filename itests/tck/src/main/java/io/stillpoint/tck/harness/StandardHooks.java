@@ -1,6 +1,7 @@
 package io.stillpoint.tck.harness;
 
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.support.snapshot.SnapshotListener;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -11,9 +12,10 @@ import java.util.function.Function;
 
 /**
  * A reusable implementation of {@link SnapshotHooks}. The backend's test code reports pause points,
- * fetches and drop attempts to it.
+ * fetches and drop attempts to it, or extends it to implement the backend's {@link
+ * SnapshotListener}.
  */
-public final class StandardHooks implements SnapshotHooks {
+public class StandardHooks implements SnapshotHooks, SnapshotListener {
   private final Set<PausePoint> points;
   private final Map<PausePoint, Pause> armed = new EnumMap<>(PausePoint.class);
   private final AtomicLong roundTrips = new AtomicLong();
@@ -105,6 +107,21 @@ public final class StandardHooks implements SnapshotHooks {
     if (pause != null) {
       pause.hold();
     }
+  }
+
+  @Override
+  public int pageEntries() {
+    return fetchSize;
+  }
+
+  @Override
+  public void afterDefinitionRead() {
+    reached(PausePoint.AFTER_DEFINITION);
+  }
+
+  @Override
+  public void beforeItems() {
+    reached(PausePoint.BEFORE_ITEMS);
   }
 
   /** Counts a completed fetch. */

@@ -1,10 +1,10 @@
 package io.stillpoint.tck.mongodb;
 
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.mongodb.database.StepListener;
 import io.stillpoint.tck.harness.CommitHold;
 import io.stillpoint.tck.harness.Pause;
 import io.stillpoint.tck.harness.PausePoint;
-import io.stillpoint.tck.harness.SnapshotHooks;
 import io.stillpoint.tck.harness.StandardHooks;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -13,36 +13,18 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /** Connects the TCK's snapshot hooks to the steps and commands of one MongoDB instance. */
-final class MongoHooks implements StepListener {
-  private final StandardHooks hooks =
-      new StandardHooks(
-          EnumSet.of(PausePoint.AFTER_DEFINITION, PausePoint.BEFORE_ITEMS),
-          StepListener.NONE.pageEntries(),
-          table -> Optional.of(holdCommits()));
+final class MongoHooks extends StandardHooks implements StepListener {
   private volatile Pause commitPause;
 
-  SnapshotHooks hooks() {
-    return hooks;
-  }
-
-  @Override
-  public int pageEntries() {
-    return hooks.fetchSize();
-  }
-
-  @Override
-  public void afterDefinitionRead() {
-    hooks.reached(PausePoint.AFTER_DEFINITION);
-  }
-
-  @Override
-  public void beforeItems() {
-    hooks.reached(PausePoint.BEFORE_ITEMS);
+  MongoHooks() {
+    super(
+        EnumSet.of(PausePoint.AFTER_DEFINITION, PausePoint.BEFORE_ITEMS),
+        StepListener.NONE.pageEntries());
   }
 
   @Override
   public void beforeCommand(BsonDocument command) {
-    if (isSnapshotFetch(command) && hooks.shouldFailFetch()) {
+    if (isSnapshotFetch(command) && shouldFailFetch()) {
       command.put("hint", new BsonString("an_index_that_is_not_there"));
     }
     if (commitPause != null && command.containsKey("commitTransaction")) {
@@ -53,7 +35,7 @@ final class MongoHooks implements StepListener {
   @Override
   public void afterCommand(BsonDocument command, BsonDocument reply) {
     if (isSnapshotFetch(command)) {
-      hooks.recordFetch();
+      recordFetch();
     }
   }
 
@@ -62,19 +44,21 @@ final class MongoHooks implements StepListener {
   }
 
   /** Keeps transactions open in the database after their last write. */
-  private CommitHold holdCommits() {
+  @Override
+  public Optional<CommitHold> holdCommits(TableId table) {
     Pause pause = new Pause(PausePoint.BEFORE_ITEMS);
     commitPause = pause;
-    return new CommitHold() {
-      @Override
-      public void awaitHeld(Duration timeout) {
-        pause.awaitReached(timeout);
-      }
+    return Optional.of(
+        new CommitHold() {
+          @Override
+          public void awaitHeld(Duration timeout) {
+            pause.awaitReached(timeout);
+          }
 
-      @Override
-      public void close() {
-        pause.resume();
-      }
-    };
+          @Override
+          public void close() {
+            pause.resume();
+          }
+        });
   }
 }

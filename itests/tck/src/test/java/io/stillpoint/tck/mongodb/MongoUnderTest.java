@@ -38,7 +38,7 @@ final class MongoUnderTest implements BackendUnderTest {
             MongoTestServer.config("tck", database),
             "uri=" + MongoTestServer.uri() + WEAK_OPTIONS,
             "controlPlaneDelay=" + delay.toMillis());
-    return new OpenInstance(MongoInstances.open(settings, hooks), Optional.of(hooks.hooks()));
+    return new OpenInstance(MongoInstances.open(settings, hooks), Optional.of(hooks));
   }
 
   @Override

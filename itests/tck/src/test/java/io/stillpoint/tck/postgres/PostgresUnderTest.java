@@ -190,7 +190,7 @@ final class PostgresUnderTest implements BackendUnderTest {
 
     @Override
     public Optional<SnapshotHooks> hooks() {
-      return Optional.of(observed.hooks());
+      return Optional.of(observed);
     }
 
     @Override

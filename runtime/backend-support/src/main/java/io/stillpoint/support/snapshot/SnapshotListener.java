@@ -1,0 +1,20 @@
+package io.stillpoint.support.snapshot;
+
+/**
+ * Observes the snapshots of one instance, so that tests can pause them and shorten their pages
+ * (SNAP-9). A backend extends it with its own steps. Methods run on the thread that performs the
+ * step and may block.
+ */
+public interface SnapshotListener {
+  /** Returns the maximum number of entries per snapshot page. */
+  int pageEntries();
+
+  /**
+   * Runs when an opening snapshot has read the table's definition. Its point in time may not be
+   * fixed yet.
+   */
+  default void afterDefinitionRead() {}
+
+  /** Runs when an opening snapshot has passed all checks, before it reads any item. */
+  default void beforeItems() {}
+}
