@@ -59,7 +59,7 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
   }
 
   /** Builds an SDK client with retries disabled, so that tests see every error. */
-  static DynamoDbClient client(java.net.URI endpoint) {
+  public static DynamoDbClient client(java.net.URI endpoint) {
     return DynamoDbClient.builder()
         .endpointOverride(endpoint)
         .region(Region.US_EAST_1)

@@ -11,6 +11,7 @@ import java.util.Properties;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.postgresql.Driver;
+import org.postgresql.jdbc.PreferQueryMode;
 
 /**
  * Opens and configures connections to one database. It calls the driver directly, because the
@@ -35,32 +36,29 @@ final class ConnectionFactory implements DataSource {
    * as the relation grows.
    */
   private static final String PLANNER_OPTIONS =
-      "-c jit=off -c enable_seqscan=off -c enable_bitmapscan=off -c enable_sort=off"
-          + " -c enable_hashjoin=off -c enable_mergejoin=off -c max_parallel_workers_per_gather=0"
-          + " -c plan_cache_mode=force_generic_plan";
+      "SET jit = off; SET enable_seqscan = off; SET enable_bitmapscan = off;"
+          + " SET enable_sort = off; SET enable_hashjoin = off; SET enable_mergejoin = off;"
+          + " SET max_parallel_workers_per_gather = 0; SET plan_cache_mode = force_generic_plan";
 
   /**
    * Overrides idle timeouts of the database or role. They would terminate the snapshot of a slow
    * export or swap, and the connection that holds the membership lock.
    */
   private static final String NO_IDLE_TIMEOUTS =
-      " -c idle_in_transaction_session_timeout=0 -c idle_session_timeout=0";
+      "SET idle_in_transaction_session_timeout = 0; SET idle_session_timeout = 0";
 
   /** Lets PostgreSQL detect a failed client machine and release its locks promptly. */
   private static final String KEEPALIVES =
-      " -c tcp_keepalives_idle=10 -c tcp_keepalives_interval=5 -c tcp_keepalives_count=3";
+      "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 3";
 
-  /**
-   * Disables the timeout added in PostgreSQL 17. Older versions would reject it as a startup
-   * option.
-   */
+  /** Disables the timeout added in PostgreSQL 17. Older versions would reject a SET. */
   private static final String NO_TRANSACTION_TIMEOUT =
       "SELECT set_config('transaction_timeout', '0', false)"
           + " WHERE current_setting('transaction_timeout', true) IS NOT NULL";
 
   /**
    * Ends a running statement, and releases its locks, within a second of the client disconnecting.
-   * Not a startup option, because that would fail the login on platforms that do not support it.
+   * Some platforms do not support it.
    */
   private static final String DETECT_DEAD_CLIENT = "SET client_connection_check_interval = 500";
 
@@ -126,40 +124,16 @@ final class ConnectionFactory implements DataSource {
 
   /** Opens a connection whose network timeout is still the login timeout. */
   private Connection connect() throws SQLException {
-    String password = address.resolvePassword();
-    Properties properties = new Properties();
-    properties.setProperty("user", address.user());
-    if (password != null) {
-      properties.setProperty("password", password);
-    }
-    properties.setProperty("sslmode", address.sslMode());
-    if (!address.sslRootCertificate().isEmpty()) {
-      properties.setProperty("sslrootcert", address.sslRootCertificate());
-    }
-    properties.setProperty("gssEncMode", "disable");
-    properties.setProperty("ApplicationName", application);
-    properties.setProperty("currentSchema", address.schema());
-    properties.setProperty("options", PLANNER_OPTIONS + NO_IDLE_TIMEOUTS + KEEPALIVES);
-    // Use server-side prepared statements and binary transfer from the first execution.
-    properties.setProperty("prepareThreshold", "-1");
-    properties.setProperty("binaryTransfer", "true");
-    properties.setProperty("tcpKeepAlive", "true");
-    properties.setProperty("connectTimeout", "3");
-    properties.setProperty("loginTimeout", LOGIN_TIMEOUT_SECONDS);
-    // Limit the setup statements too. If the host failed during one, the pool's only connecting
-    // thread would hang.
-    properties.setProperty("socketTimeout", LOGIN_TIMEOUT_SECONDS);
-    properties.setProperty("cancelSignalTimeout", "1");
-    Connection connection =
-        driver.connect(
-            "jdbc:postgresql://"
-                + (address.host().contains(":") ? "[" + address.host() + "]" : address.host())
-                + ":"
-                + address.port()
-                + "/"
-                + URLEncoder.encode(address.database(), StandardCharsets.UTF_8),
-            properties);
+    Connection connection = logIn(PreferQueryMode.EXTENDED);
     try (Statement statement = connection.createStatement()) {
+      // Not sent as startup parameters, which PgBouncer rejects or discards.
+      statement.execute(
+          String.join(
+              "; ",
+              "SET search_path = '" + address.schema() + "'",
+              PLANNER_OPTIONS,
+              NO_IDLE_TIMEOUTS,
+              KEEPALIVES));
       statement.execute(DURABILITY_AND_ISOLATION);
       try {
         statement.execute(NO_TRANSACTION_TIMEOUT + "; " + DETECT_DEAD_CLIENT);
@@ -175,6 +149,47 @@ final class ConnectionFactory implements DataSource {
       connection.close();
       throw e;
     }
+  }
+
+  /**
+   * Opens a connection that changes no settings and leaves no prepared statements in its session.
+   */
+  Connection openStateless() throws SQLException {
+    return logIn(PreferQueryMode.SIMPLE);
+  }
+
+  private Connection logIn(PreferQueryMode queryMode) throws SQLException {
+    String password = address.resolvePassword();
+    Properties properties = new Properties();
+    properties.setProperty("user", address.user());
+    if (password != null) {
+      properties.setProperty("password", password);
+    }
+    properties.setProperty("sslmode", address.sslMode());
+    if (!address.sslRootCertificate().isEmpty()) {
+      properties.setProperty("sslrootcert", address.sslRootCertificate());
+    }
+    properties.setProperty("gssEncMode", "disable");
+    properties.setProperty("ApplicationName", application);
+    properties.setProperty("preferQueryMode", queryMode.value());
+    // Use server-side prepared statements and binary transfer from the first execution.
+    properties.setProperty("prepareThreshold", "-1");
+    properties.setProperty("binaryTransfer", "true");
+    properties.setProperty("tcpKeepAlive", "true");
+    properties.setProperty("connectTimeout", "3");
+    properties.setProperty("loginTimeout", LOGIN_TIMEOUT_SECONDS);
+    // Limit the setup statements too. If the host failed during one, the pool's only connecting
+    // thread would hang.
+    properties.setProperty("socketTimeout", LOGIN_TIMEOUT_SECONDS);
+    properties.setProperty("cancelSignalTimeout", "1");
+    return driver.connect(
+        "jdbc:postgresql://"
+            + (address.host().contains(":") ? "[" + address.host() + "]" : address.host())
+            + ":"
+            + address.port()
+            + "/"
+            + URLEncoder.encode(address.database(), StandardCharsets.UTF_8),
+        properties);
   }
 
   @Override

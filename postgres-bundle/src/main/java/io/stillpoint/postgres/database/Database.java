@@ -40,6 +40,10 @@ public final class Database implements AutoCloseable {
   private record WriteFailure(String remedy, long nanos) {}
 
   private static final int MIN_MAJOR_VERSION = 14;
+  private static final int MIN_IDLE_CONNECTIONS = 1;
+
+  /** How long a surplus connection may be unused. HikariCP checks every 30 s. */
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(20);
 
   /**
    * How long a write failure is reported. A later success does not clear it, because only some
@@ -88,6 +92,7 @@ public final class Database implements AutoCloseable {
   public static Database open(String instance, Address address, int connections, EpochMark mark)
       throws DatabaseException {
     ConnectionFactory factory = new ConnectionFactory(instance, address);
+    SessionPooling.require(factory, address);
     try (Connection connection = factory.open()) {
       requireUsable(connection, address);
       Migrations.apply(connection, address);
@@ -98,6 +103,8 @@ public final class Database implements AutoCloseable {
     config.setDataSource(factory);
     config.setPoolName("stillpoint-postgres-" + instance);
     config.setMaximumPoolSize(connections);
+    config.setMinimumIdle(MIN_IDLE_CONNECTIONS);
+    config.setIdleTimeout(IDLE_TIMEOUT.toMillis());
     config.setInitializationFailTimeout(-1);
     config.setConnectionTimeout(ConnectionLeases.CONNECT_TIMEOUT_MILLIS);
     config.setValidationTimeout(ConnectionLeases.CONNECT_TIMEOUT_MILLIS);

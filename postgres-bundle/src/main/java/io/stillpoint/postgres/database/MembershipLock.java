@@ -48,6 +48,7 @@ public final class MembershipLock implements AutoCloseable {
   private final AtomicBoolean notified = new AtomicBoolean();
   private volatile boolean hasStandbys;
   private Connection connection;
+  private int backendPid;
 
   /** The OID in the key of the held lock. It changes when the schema is dropped or restored. */
   private String lockedRelation;
@@ -147,7 +148,7 @@ public final class MembershipLock implements AutoCloseable {
     PGNotification[] notifications = session.getNotifications();
     if (notifications != null) {
       for (PGNotification notification : notifications) {
-        if (notification.getPID() != session.getBackendPID()) {
+        if (notification.getPID() != backendPid) {
           notified.set(true);
         }
       }
@@ -163,6 +164,7 @@ public final class MembershipLock implements AutoCloseable {
       candidate.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
       statement.execute("SET lock_timeout = 3000");
       lockedRelation = lockRelation(candidate);
+      backendPid = SessionPooling.backendPid(candidate);
       boolean alone = isTrue(statement, "SELECT pg_try_advisory_lock" + LOCK);
       // Blocks while another server holds the exclusive lock to raise the epoch.
       statement.execute("SELECT pg_advisory_lock_shared" + LOCK);
