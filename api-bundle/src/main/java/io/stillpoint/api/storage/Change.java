@@ -9,6 +9,10 @@ import java.util.Objects;
  * @param table one of the batch's tables
  * @param value the new value for a put; otherwise null
  * @param wantOld whether to return the previous entry in {@link CommitOutcome.Applied#old}
+ * @param owner for a change in a {@linkplain Spaces#isDerived derived space}, the key of the entry
+ *     that it derives from: an item of the same table, or another entry that the batch changes.
+ *     Defaults to {@code key}. A backend may lock the owner instead of the derived entry, so all
+ *     changes to one derived entry must name the same owner
  */
 public record Change(
     TableId table,
@@ -17,7 +21,8 @@ public record Change(
     Expectation expectation,
     Kind kind,
     Bytes value,
-    boolean wantOld) {
+    boolean wantOld,
+    EntryKey owner) {
   /** The type of operation. */
   public enum Kind {
     /** Inserts or replaces the entry. */
@@ -36,9 +41,22 @@ public record Change(
     Objects.requireNonNull(key, "key");
     Objects.requireNonNull(expectation, "expectation");
     Objects.requireNonNull(kind, "kind");
+    Objects.requireNonNull(owner, "owner");
     if ((value != null) != (kind == Kind.PUT)) {
       throw new IllegalArgumentException("a value is required for PUT and forbidden otherwise");
     }
+  }
+
+  /** Creates a change whose owner has the same key. */
+  public Change(
+      TableId table,
+      int space,
+      EntryKey key,
+      Expectation expectation,
+      Kind kind,
+      Bytes value,
+      boolean wantOld) {
+    this(table, space, key, expectation, kind, value, wantOld, key);
   }
 
   public static Change put(
@@ -62,6 +80,11 @@ public record Change(
 
   /** Returns a copy that requests the previous entry. */
   public Change wantingOld() {
-    return new Change(table, space, key, expectation, kind, value, true);
+    return new Change(table, space, key, expectation, kind, value, true, owner);
+  }
+
+  /** Returns a copy with the given {@link #owner}. */
+  public Change ownedBy(EntryKey newOwner) {
+    return new Change(table, space, key, expectation, kind, value, wantOld, newOwner);
   }
 }

@@ -40,4 +40,23 @@ public final class Spaces {
   public static boolean isIndex(int space) {
     return space >= FIRST_INDEX;
   }
+
+  /**
+   * Returns whether a space's entries change together with an {@linkplain Change#owner owner}. A
+   * backend may reject expectations and requests for old entries in such a space, and may make an
+   * entry of a committed batch visible shortly before or after the batch's other derived entries.
+   * It makes queue entries visible first, then other derived entries, then the owners.
+   */
+  public static boolean isDerived(int space) {
+    return isIndex(space) || space == TTL || isQueue(space);
+  }
+
+  /**
+   * Returns whether a derived space is a queue. A consumer's delete may expect a write ID, and then
+   * removes only that version. A backend may deliver at least once: two such deletes can both
+   * succeed, and a deleted entry can reappear.
+   */
+  public static boolean isQueue(int space) {
+    return space == DIRTY || space == PENDING;
+  }
 }

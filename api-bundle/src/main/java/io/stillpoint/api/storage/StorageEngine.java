@@ -4,9 +4,12 @@ import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TableNotFoundException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -87,7 +90,8 @@ public interface StorageEngine {
   }
 
   /**
-   * Reads entries from one or more tables, all as of one instant.
+   * Reads entries from one or more tables, all as of one instant. A replicated backend may exempt
+   * derived entries, and reads that are not {@code consistent}, from that instant.
    *
    * @param tables the expected revision of every table that the keys refer to
    * @param consistent whether the read must see every commit acknowledged before it started
@@ -96,6 +100,15 @@ public interface StorageEngine {
    */
   List<Entry> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline);
+
+  /**
+   * Like {@link #read}, but each entry may be from a different instant. Override this method if an
+   * atomic read costs more.
+   */
+  default List<Entry> readEach(
+      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    return read(tables, keys, consistent, deadline);
+  }
 
   /**
    * Starts an asynchronous {@link #read}. This optional method must not block: the engine calls it
@@ -110,7 +123,8 @@ public interface StorageEngine {
   }
 
   /**
-   * Reads one page of a range as of one instant. The page is empty only if the range is.
+   * Reads one page of a range. The page has only committed entries, and is as of one instant if the
+   * database can provide that. The page is empty only if the range is.
    *
    * @throws StaleRevisionException as for {@link #read}
    */
@@ -166,6 +180,23 @@ public interface StorageEngine {
    * @throws io.stillpoint.api.error.OutcomeUnknownException if some entries may have been written
    */
   void load(TableRevision table, int space, List<Entry> entries, Deadline deadline);
+
+  /**
+   * Like {@link #load}, but loads items together with their derived entries. A failure must not
+   * leave a derived entry without its item. A backend that locks {@linkplain Change#owner owners}
+   * must override this method.
+   */
+  default void loadItems(TableRevision table, List<LoadedItem> items, Deadline deadline) {
+    Map<Integer, List<Entry>> derived = new TreeMap<>();
+    for (LoadedItem item : items) {
+      item.derived()
+          .forEach(
+              (space, entry) ->
+                  derived.computeIfAbsent(space, key -> new ArrayList<>()).add(entry));
+    }
+    load(table, Spaces.ITEMS, items.stream().map(LoadedItem::item).toList(), deadline);
+    derived.forEach((space, entries) -> load(table, space, entries, deadline));
+  }
 
   /**
    * Returns the size of a space. May be slow or approximate; the engine caches the result.

@@ -51,6 +51,11 @@ public final class SnapshotExport extends ShellCommand {
       description = "Skip key ordering, which is faster for large tables.")
   boolean anyOrder;
 
+  @Option(
+      names = "--logical",
+      description = "Copy without a snapshot. The result is not of one instant.")
+  boolean logical;
+
   @Option(names = "--rate", paramLabel = "N", description = "Read at most N items per second.")
   long rate;
 
@@ -62,7 +67,7 @@ public final class SnapshotExport extends ShellCommand {
       throw usageError("Specify either FILE or --discard.");
     }
     Snapshots snapshots = shell.service(Snapshots.class);
-    ExportRequest request = new ExportRequest(account.id(), table, file, rate, anyOrder);
+    ExportRequest request = new ExportRequest(account.id(), table, file, rate, anyOrder, logical);
     long total = shell.findService(Tables.class).map(this::estimateItemCount).orElse(0L);
     ProgressReporter reporter = new ProgressReporter(System.err, HINT);
     Predicate<ExportSummary> progress =
@@ -76,8 +81,8 @@ public final class SnapshotExport extends ShellCommand {
         .field(discard ? "Read" : "Exported", statistics(result))
         .field("File", discard ? "" : file.toString())
         .field("Order", result.keyOrdered() ? "by key" : "unordered")
-        .field("Snapshot time", Formats.time(result.snapshotTime()))
-        .field("Database marker", result.marker())
+        .field(logical ? "Started" : "Snapshot time", Formats.time(result.snapshotTime()))
+        .field(logical ? "Consistency" : "Database marker", result.marker())
         .toString();
   }
 

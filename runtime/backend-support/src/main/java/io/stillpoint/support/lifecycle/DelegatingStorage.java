@@ -9,6 +9,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Diagnostics;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.KeyLock;
+import io.stillpoint.api.storage.LoadedItem;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
@@ -95,6 +96,12 @@ public final class DelegatingStorage implements StorageEngine {
   }
 
   @Override
+  public List<Entry> readEach(
+      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    return current.get().readEach(tables, keys, consistent, deadline);
+  }
+
+  @Override
   public Optional<CompletionStage<List<Entry>>> beginRead(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     try {
@@ -134,6 +141,11 @@ public final class DelegatingStorage implements StorageEngine {
   @Override
   public void load(TableRevision table, int space, List<Entry> entries, Deadline deadline) {
     current.get().load(table, space, entries, deadline);
+  }
+
+  @Override
+  public void loadItems(TableRevision table, List<LoadedItem> items, Deadline deadline) {
+    current.get().loadItems(table, items, deadline);
   }
 
   @Override

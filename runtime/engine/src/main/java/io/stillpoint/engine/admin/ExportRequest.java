@@ -10,9 +10,15 @@ import java.util.Objects;
  *     read the items and discard them
  * @param itemsPerSecond the rate limit, or 0 for none
  * @param anyOrder whether to use the backend's fastest read order instead of key order
+ * @param logical whether to make a logical copy, which needs no snapshot and is not of one instant
  */
 public record ExportRequest(
-    String account, String table, Path file, long itemsPerSecond, boolean anyOrder) {
+    String account,
+    String table,
+    Path file,
+    long itemsPerSecond,
+    boolean anyOrder,
+    boolean logical) {
   public ExportRequest {
     Objects.requireNonNull(account, "account");
     Objects.requireNonNull(table, "table");
@@ -20,16 +26,21 @@ public record ExportRequest(
 
   /** Creates a request for an export in key order with no rate limit. */
   public static ExportRequest of(String account, String table, Path file) {
-    return new ExportRequest(account, table, file, 0, false);
+    return new ExportRequest(account, table, file, 0, false, false);
   }
 
   /** Returns a copy with the given rate limit. */
   public ExportRequest withRateLimit(long itemsPerSecond) {
-    return new ExportRequest(account, table, file, itemsPerSecond, anyOrder);
+    return new ExportRequest(account, table, file, itemsPerSecond, anyOrder, logical);
   }
 
   /** Returns a copy that uses the backend's fastest read order. */
   public ExportRequest inAnyOrder() {
-    return new ExportRequest(account, table, file, itemsPerSecond, true);
+    return new ExportRequest(account, table, file, itemsPerSecond, true, logical);
+  }
+
+  /** Returns a request for a logical copy. */
+  public ExportRequest asLogicalCopy() {
+    return new ExportRequest(account, table, file, itemsPerSecond, anyOrder, true);
   }
 }

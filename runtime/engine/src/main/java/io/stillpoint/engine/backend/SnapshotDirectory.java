@@ -95,7 +95,7 @@ public final class SnapshotDirectory {
                 + instance
                 + "' ("
                 + lease.properties().backend()
-                + ") does not support snapshots, so its tables can be neither exported nor backed up.");
+                + ") does not support snapshots.");
       }
       return guarded.get(engine);
     }

@@ -212,7 +212,7 @@ final class IndexBackfill {
                   Spaces.ITEMS,
                   item.key(),
                   Expectation.writtenBy(item.writeId())));
-          changes.add(entry);
+          changes.add(entry.ownedBy(item.key()));
         }
       }
       // Commit even without entries: a restore could bring back versions that need one.

@@ -2,10 +2,12 @@ package io.stillpoint.engine.read;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.index.IndexEntries;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.format.entry.IndexEntry;
 import java.util.ArrayList;
@@ -28,28 +30,28 @@ record BaseItemFetcher(
     }
     List<IndexEntry> parsed =
         entries.stream().map(entry -> IndexEntry.read(entry.value())).toList();
-    List<Entry> items = read(parsed.stream().map(this::itemKey).toList());
+    List<Entry> items =
+        storage.readEach(
+            List.of(source.table().at()),
+            parsed.stream().map(this::itemKey).toList(),
+            consistent,
+            deadline);
     List<StoredItem> result = new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
       Entry item = items.get(i);
       boolean unchanged = item != null && item.writeId().equals(parsed.get(i).baseWriteId());
-      result.add(StoredItem.of(unchanged ? item : rereadAtomically(entries.get(i), parsed.get(i))));
+      StoredItem image = StoredItem.of(item);
+      result.add(
+          unchanged || (item != null && hasEntry(item.key(), image, entries.get(i)))
+              ? image
+              : null);
     }
     return result;
   }
 
-  /**
-   * Rereads an index entry and its item atomically, because the item changed after the entry was
-   * read.
-   */
-  private Entry rereadAtomically(Entry entry, IndexEntry parsed) {
-    List<Entry> both =
-        read(List.of(new ReadKey(table(), source.space(), entry.key()), itemKey(parsed)));
-    return both.get(0) == null ? null : both.get(1);
-  }
-
-  private List<Entry> read(List<ReadKey> keys) {
-    return storage.read(List.of(source.table().at()), keys, consistent, deadline);
+  /** Returns whether another version of an item has an index entry with the same key. */
+  private boolean hasEntry(EntryKey key, StoredItem item, Entry entry) {
+    return entry.key().equals(IndexEntries.key(source.index(), key, item.attributes()));
   }
 
   private ReadKey itemKey(IndexEntry entry) {

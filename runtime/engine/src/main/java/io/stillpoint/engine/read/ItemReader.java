@@ -53,7 +53,8 @@ public final class ItemReader {
   public List<ReadItem> get(String account, KeyLookup lookup, Deadline deadline) {
     TableAccess.Callback<List<Entry>> read =
         (table, storage) ->
-            storage.read(List.of(table.at()), lookup.encode(table), lookup.consistent(), deadline);
+            storage.readEach(
+                List.of(table.at()), lookup.encode(table), lookup.consistent(), deadline);
     return lookup.project(access.withTable(account, lookup.table(), deadline, read));
   }
 
@@ -215,7 +216,8 @@ public final class ItemReader {
       if (count == 0) {
         throw memory.exhaustedError();
       }
-      List<Entry> entries = storage.read(tables, keys.subList(from, from + count), false, deadline);
+      List<Entry> entries =
+          storage.readEach(tables, keys.subList(from, from + count), false, deadline);
       storedBytes += storedBytes(entries);
       itemBytes = addItemSizes(itemBytes, entries);
       memory.close();

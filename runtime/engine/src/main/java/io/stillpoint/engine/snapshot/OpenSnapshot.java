@@ -28,6 +28,7 @@ public final class OpenSnapshot implements AutoCloseable {
   /**
    * Takes ownership of a snapshot and opens its cursor.
    *
+   * @param openedBy null for a {@link LogicalCopy}
    * @param anyOrder whether to read in the fastest order instead of key order
    * @param onClosed called after each {@link #close}
    */

@@ -4,18 +4,18 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.LoadedItem;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.write.WriteContributors;
 import io.stillpoint.format.table.TableDefinition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.ObjIntConsumer;
 
 /**
  * Writes the entries of one space to a copy that no client writes to. Entries keep their write IDs,
@@ -30,10 +30,7 @@ public final class EntryLoader {
   private final boolean overwrites;
   private final List<EntryKey> keys = new ArrayList<>();
   private final Set<EntryKey> absent = new LinkedHashSet<>();
-
-  /** Sorted by space number, so that items are written before their derived entries. */
-  private final Map<Integer, List<Entry>> puts = new TreeMap<>();
-
+  private final List<LoadedItem> puts = new ArrayList<>();
   private final Set<ReadKey> derived = new HashSet<>();
   private long bytes;
 
@@ -65,34 +62,41 @@ public final class EntryLoader {
     if (entry == null) {
       absent.add(key);
     } else {
-      put(entry, space);
-      if (derives) {
-        WriteContributors.derive(table, entry, this::put);
-      }
+      put(entry);
     }
     if (bytes >= 2 * TableData.PAGE_BYTES) {
       flush();
     }
   }
 
-  private void put(Entry entry, int into) {
-    puts.computeIfAbsent(into, key -> new ArrayList<>()).add(entry);
-    bytes += entry.value().length();
-    if (overwrites && into != space) {
-      derived.add(new ReadKey(table.id(), into, entry.key()));
+  private void put(Entry entry) {
+    Map<Integer, Entry> owned = new HashMap<>();
+    if (derives) {
+      WriteContributors.derive(table, entry, (each, into) -> owned.put(into, each));
     }
+    puts.add(new LoadedItem(entry, owned));
+    bytes += entry.value().length();
+    owned.forEach(
+        (into, each) -> {
+          bytes += each.value().length();
+          if (overwrites) {
+            derived.add(new ReadKey(table.id(), into, each.key()));
+          }
+        });
   }
 
   /**
    * Writes the buffered entries. Obsolete derived entries are deleted before their item changes,
-   * and new ones are written after it. A retry can therefore compute every derived entry on the
-   * target from the target's items.
+   * and new ones are never written before it. A retry can therefore compute every derived entry on
+   * the target from the target's items.
    */
   public void flush() {
     if (overwrites) {
       target.commit(obsoleteEntries());
     }
-    puts.forEach(target::load);
+    if (!puts.isEmpty()) {
+      load();
+    }
     keys.clear();
     absent.clear();
     puts.clear();
@@ -100,23 +104,34 @@ public final class EntryLoader {
     bytes = 0;
   }
 
+  private void load() {
+    if (derives) {
+      target.loadItems(List.copyOf(puts));
+    } else {
+      target.load(space, puts.stream().map(LoadedItem::item).toList());
+    }
+  }
+
   private List<Change> obsoleteEntries() {
-    List<ReadKey> obsolete = new ArrayList<>();
-    ObjIntConsumer<Entry> add = (old, in) -> obsolete.add(new ReadKey(table.id(), in, old.key()));
+    List<Change> obsolete = new ArrayList<>();
     target.lookUp(
         space,
         List.copyOf(derives ? keys : absent),
         (old, i) -> {
           if (old != null && derives) {
-            WriteContributors.derive(table, old, add);
+            WriteContributors.derive(
+                table, old, (each, in) -> obsolete.add(delete(each, in).ownedBy(old.key())));
           }
           if (old != null && absent.contains(old.key())) {
-            add.accept(old, space);
+            obsolete.add(delete(old, space));
           }
         });
-    return obsolete.stream()
-        .filter(key -> !derived.contains(key))
-        .map(key -> Change.delete(key.table(), key.space(), key.key(), Expectation.any()))
-        .toList();
+    obsolete.removeIf(
+        change -> derived.contains(new ReadKey(table.id(), change.space(), change.key())));
+    return obsolete;
+  }
+
+  private Change delete(Entry entry, int in) {
+    return Change.delete(table.id(), in, entry.key(), Expectation.any());
   }
 }

@@ -13,6 +13,7 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.LoadedItem;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
@@ -94,7 +95,8 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
               .toList();
       List<Entry> entries =
           call(
-              storage -> storage.read(List.of(copy.stored().at()), batch, true, defaultDeadline()));
+              storage ->
+                  storage.readEach(List.of(copy.stored().at()), batch, true, defaultDeadline()));
       long bytes = 0;
       for (Entry entry : entries) {
         bytes += entry == null ? 0 : entry.value().length();
@@ -122,6 +124,12 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
   void load(int space, List<Entry> entries) {
     try (Lease<StorageEngine> lease = backends.lease(copy.instance())) {
       lease.service().load(copy.stored().at(), space, entries, defaultDeadline());
+    }
+  }
+
+  void loadItems(List<LoadedItem> items) {
+    try (Lease<StorageEngine> lease = backends.lease(copy.instance())) {
+      lease.service().loadItems(copy.stored().at(), items, defaultDeadline());
     }
   }
 

@@ -63,7 +63,7 @@ final class IdempotencyGuard {
   void requireUnused(StorageEngine storage, Deadline deadline) {
     List<ReadKey> keys =
         tables.stream().map(table -> new ReadKey(table.id(), Spaces.TOKENS, key)).toList();
-    List<Entry> entries = storage.read(revisions(), keys, true, deadline);
+    List<Entry> entries = storage.readEach(revisions(), keys, true, deadline);
     for (int i = 0; i < entries.size(); i++) {
       observe(tables.get(i).id(), entries.get(i));
     }

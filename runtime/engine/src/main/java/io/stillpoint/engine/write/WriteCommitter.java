@@ -203,14 +203,20 @@ public final class WriteCommitter {
     return new TransientException(((CommitOutcome.Transient) outcome).reason());
   }
 
-  /** Reads the items of the given writes atomically. An absent item is null. */
+  /**
+   * Reads the items of the given writes. An absent item is null. The commit validates what was
+   * read, so the read must be atomic only if a failed condition can end the write without a commit.
+   */
   static List<Entry> read(StorageEngine storage, List<ItemWrite> writes, Deadline deadline) {
     if (writes.isEmpty()) {
       return List.of();
     }
     List<TableRevision> tables =
         writes.stream().map(write -> write.table().at()).distinct().toList();
-    return storage.read(tables, writes.stream().map(ItemWrite::address).toList(), true, deadline);
+    List<ReadKey> keys = writes.stream().map(ItemWrite::address).toList();
+    return writes.stream().allMatch(write -> write.action().isBlind())
+        ? storage.readEach(tables, keys, true, deadline)
+        : storage.read(tables, keys, true, deadline);
   }
 
   private static List<Entry> readUnlessBlind(
@@ -259,7 +265,7 @@ public final class WriteCommitter {
     if (!puts.isEmpty() && !oldImageLost) {
       Deadline deadline = Deadline.after(RESOLVE_TIMEOUT);
       try {
-        List<Entry> entries = storage.read(batch.tables(), puts, true, deadline);
+        List<Entry> entries = storage.readEach(batch.tables(), puts, true, deadline);
         for (int i = 0; i < puts.size(); i++) {
           Entry entry = entries.get(i);
           if (entry != null

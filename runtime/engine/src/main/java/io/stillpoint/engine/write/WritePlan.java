@@ -119,7 +119,7 @@ final class WritePlan {
               + " bytes, the limit of the table's instance. Each index entry counts toward the"
               + " limit. Write fewer items at once.");
     }
-    changes.add(new OwnedChange(change, table, owner));
+    changes.add(new OwnedChange(change.ownedBy(owner), table, owner));
   }
 
   WriteId writeId() {

@@ -13,6 +13,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.transfer.EntryLoader;
 import io.stillpoint.engine.transfer.TableData;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -53,6 +54,9 @@ class ReplicationTest {
             StorageEngine.class.getClassLoader(),
             new Class<?>[] {StorageEngine.class},
             (proxy, method, arguments) -> {
+              if (method.getName().equals("loadItems")) {
+                return InvocationHandler.invokeDefault(proxy, method, arguments);
+              }
               if (method.getName().equals("commit") && --commitsUntilFailure == 0) {
                 return CompletableFuture.completedFuture(
                     new CommitOutcome.Transient("refused by the test"));

@@ -50,7 +50,8 @@ class SwapThrottlingTest {
             new Class<?>[] {StorageEngine.class},
             (proxy, method, arguments) -> {
               boolean loadsItems =
-                  method.getName().equals("load") && arguments[1].equals(Spaces.ITEMS);
+                  method.getName().equals("loadItems")
+                      || (method.getName().equals("load") && arguments[1].equals(Spaces.ITEMS));
               if (loadsItems && !isPaused()) {
                 int enough = written.get() + WRITES_PER_LOAD;
                 SwapServer.await(

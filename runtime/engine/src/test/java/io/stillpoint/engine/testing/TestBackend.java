@@ -17,6 +17,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -135,10 +136,15 @@ public final class TestBackend implements AutoCloseable {
         real ->
             proxy(
                 StorageEngine.class,
-                (self, called, arguments) ->
-                    called.getName().equals(method)
-                        ? advice.apply(arguments, () -> invoke(real, called, arguments))
-                        : invoke(real, called, arguments)));
+                (self, called, arguments) -> {
+                  if (called.getName().equals(method)) {
+                    return advice.apply(arguments, () -> invoke(real, called, arguments));
+                  }
+                  // The variants of read and load must also reach an advice on the basic method.
+                  return Set.of("readEach", "loadItems").contains(called.getName())
+                      ? InvocationHandler.invokeDefault(self, called, arguments)
+                      : invoke(real, called, arguments);
+                }));
   }
 
   /** Returns a view whose storage and coordination calls go to whichever instance is current. */

@@ -17,11 +17,13 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.MissingServiceException;
 import io.stillpoint.engine.backend.SnapshotDirectory;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.snapshot.ItemExport;
+import io.stillpoint.engine.snapshot.LogicalCopy;
 import io.stillpoint.engine.snapshot.OpenSnapshot;
 import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableSwap;
@@ -136,35 +138,60 @@ public final class SnapshotAdmin implements Snapshots {
    * @throws ServiceException if the instance or the metadata store is unavailable
    */
   OpenSnapshot open(String account, String table, String purpose, boolean anyOrder) {
-    TableRegistration row =
-        registry
-            .find(account, table, Deadline.after(TIMEOUT))
-            .orElseThrow(() -> AdminException.tableNotFound(account, table));
+    TableRegistration row = registration(account, table);
     while (true) {
-      String instance = servingInstance(row);
+      String instance = servingCopy(row).instance();
       SnapshotEngine engine = directory.snapshots(instance);
       TableSnapshot opened =
           engine.openTableSnapshot(account, table, Deadline.after(SnapshotDirectory.OPEN_TIMEOUT));
       if (isServing(TableSnapshots.definition(opened.table()).swap())) {
-        long id = ids.incrementAndGet();
-        OpenSnapshot snapshot = new OpenSnapshot(engine, opened, anyOrder, () -> open.remove(id));
-        open.put(id, new Listed(id, account, table, instance, purpose, snapshot));
-        return snapshot;
+        return track(engine, opened, instance, purpose, anyOrder);
       }
       // A swap cut over after the table was located; locate it again.
       opened.close();
     }
   }
 
+  private OpenSnapshot open(ExportRequest request) {
+    String purpose =
+        request.file() == null ? "export (output discarded)" : "export to " + request.file();
+    if (!request.logical()) {
+      return open(request.account(), request.table(), purpose, request.anyOrder());
+    }
+    LocatedTable table = servingCopy(registration(request.account(), request.table()));
+    return track(
+        null, new LogicalCopy(backends, table), table.instance(), "logical " + purpose, true);
+  }
+
+  private OpenSnapshot track(
+      SnapshotEngine engine,
+      TableSnapshot opened,
+      String instance,
+      String purpose,
+      boolean anyOrder) {
+    long id = ids.incrementAndGet();
+    OpenSnapshot snapshot = new OpenSnapshot(engine, opened, anyOrder, () -> open.remove(id));
+    open.put(
+        id,
+        new Listed(
+            id, opened.table().account(), opened.table().name(), instance, purpose, snapshot));
+    return snapshot;
+  }
+
+  private TableRegistration registration(String account, String table) {
+    return registry
+        .find(account, table, Deadline.after(TIMEOUT))
+        .orElseThrow(() -> AdminException.tableNotFound(account, table));
+  }
+
   /**
-   * Returns the instance that serves a table. The registry alone is not enough: it lags behind a
+   * Returns the copy that serves a table. The registry alone is not enough: it lags behind a
    * cutover.
    */
-  private String servingInstance(TableRegistration row) {
+  private LocatedTable servingCopy(TableRegistration row) {
     return locator
         .locate(row, Deadline.after(TIMEOUT))
-        .orElseThrow(() -> AdminException.tableNotFound(row.account(), row.name()))
-        .instance();
+        .orElseThrow(() -> AdminException.tableNotFound(row.account(), row.name()));
   }
 
   private static boolean isServing(TableSwap swap) {
@@ -214,22 +241,15 @@ public final class SnapshotAdmin implements Snapshots {
       requireNewFile(file);
     }
     exporting.readLock().lock();
-    try (OpenSnapshot snapshot =
-        open(
-            request.account(),
-            table,
-            file == null ? "export (output discarded)" : "export to " + file,
-            request.anyOrder())) {
+    try (OpenSnapshot snapshot = open(request)) {
       LongPredicate onProgress = bytes -> progress.test(summary(snapshot, bytes));
       return summary(
           snapshot, new ItemExport(snapshot, file, request.itemsPerSecond(), onProgress).run());
     } catch (CancellationException e) {
       throw new AdminException("The export was canceled and its partial file was deleted.");
-    } catch (MissingServiceException e) {
-      throw new AdminException(e.getMessage());
-    } catch (UnsupportedException e) {
+    } catch (MissingServiceException | UnsupportedException e) {
       throw new AdminException(
-          e.getMessage() + " Without snapshots the table can be neither exported nor backed up.");
+          e.getMessage() + " Add --logical to export a copy that is not of one instant.");
     } catch (StorageException | ServiceException e) {
       throw new AdminException("Table " + table + " was not exported: " + e.getMessage());
     } catch (IllegalArgumentException e) {

@@ -14,6 +14,7 @@ import io.stillpoint.api.storage.Diagnostics;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.KeyLock;
+import io.stillpoint.api.storage.LoadedItem;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Orphan;
 import io.stillpoint.api.storage.Page;
@@ -187,6 +188,14 @@ public final class GuardedStorage implements StorageEngine {
   }
 
   @Override
+  public List<Entry> readEach(
+      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    List<Entry> entries =
+        read("read", deadline, () -> storage.readEach(tables, keys, consistent, deadline));
+    return requireValid(entries, validator.violation(keys, entries));
+  }
+
+  @Override
   public Optional<CompletionStage<List<Entry>>> beginRead(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     return guarded(
@@ -290,6 +299,17 @@ public final class GuardedStorage implements StorageEngine {
         deadline,
         () -> {
           storage.load(table, space, entries, deadline);
+          return null;
+        });
+  }
+
+  @Override
+  public void loadItems(TableRevision table, List<LoadedItem> items, Deadline deadline) {
+    mutate(
+        "load",
+        deadline,
+        () -> {
+          storage.loadItems(table, items, deadline);
           return null;
         });
   }
