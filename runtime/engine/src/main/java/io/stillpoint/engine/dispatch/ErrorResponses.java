@@ -92,10 +92,9 @@ final class ErrorResponses {
   private static Response of(ServiceException failure) {
     ErrorType type = failure.type();
     JsonWriter out = new JsonWriter().object().member("__type", type.wireName());
-    // DynamoDB capitalizes this member for some errors. SDKs accept both spellings.
-    String name = failure instanceof TransactionCanceledException ? "Message" : "message";
+
     if (!failure.getMessage().isEmpty()) {
-      out.member(name, failure.getMessage());
+      out.member(type.messageMember(), failure.getMessage());
     }
     if (failure instanceof ConditionFailedException condition && condition.item() != null) {
       out.name("Item").raw(condition.item());

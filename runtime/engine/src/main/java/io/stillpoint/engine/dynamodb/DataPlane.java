@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dynamodb;
 
+import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.expression.ExpressionCache;
 import io.stillpoint.engine.expression.Projection;
 import io.stillpoint.engine.model.ExpressionAttributes;
@@ -25,10 +26,10 @@ public record DataPlane(
     return new RequestExpressions(expressions, attributes);
   }
 
-  /** Binds a projection that is the only expression of its request. Returns null for null text. */
-  public Projection bindProjection(String text, ExpressionAttributes attributes) {
+  /** Binds a projection that is the only expression of its request. Returns null for null. */
+  public Projection bindProjection(Expression source, ExpressionAttributes attributes) {
     RequestExpressions binder = binder(attributes);
-    Projection projection = binder.projection(text);
+    Projection projection = binder.projection(source);
     binder.requireAllUsed();
     return projection;
   }

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.dynamodb;
 
 import io.stillpoint.engine.expression.Condition;
+import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.expression.ExpressionCache;
 import io.stillpoint.engine.expression.ExpressionKind;
 import io.stillpoint.engine.expression.KeyConditionExpression;
@@ -24,30 +25,31 @@ public final class RequestExpressions {
     this.placeholders = new Placeholders(attributes.names(), attributes.values());
   }
 
-  /** Binds the expression, or returns null if the text is null. */
-  public Condition condition(ExpressionKind kind, String text) {
-    return text == null ? null : cache.condition(kind, text, placeholders);
+  /** Binds the expression, or returns null if the source is null. */
+  public Condition condition(ExpressionKind kind, Expression source) {
+    return source == null ? null : cache.condition(kind, source, placeholders);
   }
 
-  /** Binds a {@code ConditionExpression}. Null text yields a precondition that is always met. */
-  public Precondition precondition(String text, ReturnValuesOnConditionCheckFailure onFailure) {
+  /** Binds a {@code ConditionExpression}. Null yields a precondition that is always met. */
+  public Precondition precondition(
+      Expression source, ReturnValuesOnConditionCheckFailure onFailure) {
     return new Precondition(
-        condition(ExpressionKind.CONDITION, text),
+        condition(ExpressionKind.CONDITION, source),
         onFailure == ReturnValuesOnConditionCheckFailure.ALL_OLD);
   }
 
-  /** Binds the expression, or returns null if the text is null. */
-  public Projection projection(String text) {
-    return text == null ? null : cache.projection(text, placeholders);
+  /** Binds the expression, or returns null if the source is null. */
+  public Projection projection(Expression source) {
+    return source == null ? null : cache.projection(source, placeholders);
   }
 
-  /** Binds the expression, or returns null if the text is null. */
-  public UpdateProgram update(String text) {
-    return text == null ? null : cache.update(text, placeholders);
+  /** Binds the expression, or returns null if the source is null. */
+  public UpdateProgram update(Expression source) {
+    return source == null ? null : cache.update(source, placeholders);
   }
 
-  public KeyConditionExpression keyCondition(String text) {
-    return cache.keyCondition(text, placeholders);
+  public KeyConditionExpression keyCondition(Expression source) {
+    return cache.keyCondition(source, placeholders);
   }
 
   /**

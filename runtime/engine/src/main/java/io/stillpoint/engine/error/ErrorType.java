@@ -46,4 +46,19 @@ public enum ErrorType {
   public String wireName() {
     return wireName;
   }
+
+  /**
+   * Returns the name of the response member for the text. DynamoDB capitalizes it for some errors.
+   */
+  public String messageMember() {
+    return switch (this) {
+      case SERIALIZATION,
+          ACCESS_DENIED,
+          TRANSACTION_CANCELED,
+          TRANSACTION_IN_PROGRESS,
+          IDEMPOTENT_PARAMETER_MISMATCH ->
+          "Message";
+      default -> "message";
+    };
+  }
 }

@@ -54,7 +54,9 @@ final class Binding {
   }
 
   AttributeValue value(Syntax.Value value) {
-    return placeholders.value(kind, value.placeholder());
+    return value instanceof Syntax.Literal literal
+        ? literal.value()
+        : placeholders.value(kind, ((Syntax.ValuePlaceholder) value).placeholder());
   }
 
   /** Returns the attributes referenced by the paths resolved so far. */

@@ -9,10 +9,15 @@ import java.util.function.Predicate;
  * Immutable and thread-safe.
  */
 public final class Condition {
+  private final ExpressionKind kind;
   private final Predicate<Map<String, AttributeValue>> test;
   private final ReferencedAttributes attributes;
 
-  Condition(Predicate<Map<String, AttributeValue>> test, ReferencedAttributes attributes) {
+  Condition(
+      ExpressionKind kind,
+      Predicate<Map<String, AttributeValue>> test,
+      ReferencedAttributes attributes) {
+    this.kind = kind;
     this.test = test;
     this.attributes = attributes;
   }
@@ -29,5 +34,10 @@ public final class Condition {
   /** Returns the attributes that the condition references. */
   public ReferencedAttributes attributes() {
     return attributes;
+  }
+
+  /** Returns the parameter that the condition came from. */
+  public ExpressionKind kind() {
+    return kind;
   }
 }

@@ -22,17 +22,19 @@ public final class ExpressionCache {
   /**
    * Binds a ConditionExpression or FilterExpression.
    *
-   * @param kind {@link ExpressionKind#CONDITION} or {@link ExpressionKind#FILTER}
+   * @param kind {@link ExpressionKind#CONDITION} or a kind of filter
    * @throws io.stillpoint.engine.error.ServiceException if the expression is invalid
    */
-  public Condition condition(ExpressionKind kind, String text, Placeholders placeholders) {
-    if (kind != ExpressionKind.CONDITION && kind != ExpressionKind.FILTER) {
+  public Condition condition(ExpressionKind kind, Expression source, Placeholders placeholders) {
+    if (kind != ExpressionKind.CONDITION
+        && kind != ExpressionKind.FILTER
+        && kind != ExpressionKind.QUERY_FILTER) {
       throw new IllegalArgumentException(kind + " is not a condition or filter expression");
     }
-    Syntax expression = parse(kind, text);
+    Syntax expression = parse(kind, source);
     Binding binding = new Binding(kind, placeholders);
     var test = new ConditionBinder(binding).condition(expression);
-    return new Condition(test, binding.attributes());
+    return new Condition(kind, test, binding.attributes());
   }
 
   /**
@@ -40,8 +42,8 @@ public final class ExpressionCache {
    *
    * @throws io.stillpoint.engine.error.ServiceException if the expression is invalid
    */
-  public UpdateProgram update(String text, Placeholders placeholders) {
-    Syntax expression = parse(ExpressionKind.UPDATE, text);
+  public UpdateProgram update(Expression source, Placeholders placeholders) {
+    Syntax expression = parse(ExpressionKind.UPDATE, source);
     Binding binding = new Binding(ExpressionKind.UPDATE, placeholders);
     return new UpdateBinder(binding).bind((Syntax.Update) expression);
   }
@@ -51,8 +53,8 @@ public final class ExpressionCache {
    *
    * @throws io.stillpoint.engine.error.ServiceException if the expression is invalid
    */
-  public Projection projection(String text, Placeholders placeholders) {
-    Syntax.Projected expression = (Syntax.Projected) parse(ExpressionKind.PROJECTION, text);
+  public Projection projection(Expression source, Placeholders placeholders) {
+    Syntax.Projected expression = (Syntax.Projected) parse(ExpressionKind.PROJECTION, source);
     Binding binding = new Binding(ExpressionKind.PROJECTION, placeholders);
     List<DocumentPath> paths = expression.paths().stream().map(binding::path).toList();
     return new Projection(PathTree.of(paths, binding), binding.attributes());
@@ -63,14 +65,18 @@ public final class ExpressionCache {
    *
    * @throws io.stillpoint.engine.error.ServiceException if the expression is invalid
    */
-  public KeyConditionExpression keyCondition(String text, Placeholders placeholders) {
-    Syntax expression = parse(ExpressionKind.KEY_CONDITION, text);
+  public KeyConditionExpression keyCondition(Expression source, Placeholders placeholders) {
+    Syntax expression = parse(ExpressionKind.KEY_CONDITION, source);
     Binding binding = new Binding(ExpressionKind.KEY_CONDITION, placeholders);
     new ConditionBinder(binding).condition(expression);
     return new KeyConditionExpression(expression, binding);
   }
 
-  private Syntax parse(ExpressionKind kind, String text) {
+  private Syntax parse(ExpressionKind kind, Expression source) {
+    if (source instanceof Expression.Tree tree) {
+      return tree.root();
+    }
+    String text = ((Expression.Text) source).text();
     return parsed.get(new Key(kind, text), key -> Parser.parse(key.kind(), key.text()));
   }
 

@@ -6,6 +6,7 @@ import io.stillpoint.engine.error.ServiceException;
 public enum ExpressionKind {
   CONDITION("ConditionExpression"),
   FILTER("FilterExpression"),
+  QUERY_FILTER("QueryFilter"),
   KEY_CONDITION("KeyConditionExpression"),
   UPDATE("UpdateExpression"),
   PROJECTION("ProjectionExpression");

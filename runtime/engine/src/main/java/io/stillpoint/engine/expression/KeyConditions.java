@@ -3,8 +3,12 @@ package io.stillpoint.engine.expression;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -22,18 +26,67 @@ public final class KeyConditions {
   /**
    * Matches the conditions against the key schema of a table or index.
    *
-   * @param range the range key attribute, or null if the schema has none
    * @throws ServiceException if the conditions do not match the schema
    */
-  public KeyCondition forKey(KeyAttribute hash, KeyAttribute range) {
-    if (byAttribute.size() > 2) {
+  public KeyCondition forKey(KeySchema key) {
+    if (byAttribute.size() > Math.max(2, key.attributes().size())) {
       throw ServiceException.validation(
           "The number of query conditions ("
               + byAttribute.size()
               + ") exceeds the number of key attributes defined in the schema ("
-              + (range == null ? 1 : 2)
+              + key.attributes().size()
               + ")");
     }
+    return key.isMultiAttribute()
+        ? forMultiAttributeKey(key)
+        : forSimpleKey(key.hash(), key.range());
+  }
+
+  /**
+   * Requires equality on the whole partition key and on every sort key attribute before the last
+   * one with a condition (Developer Guide, "Multi-attribute keys").
+   */
+  private KeyCondition forMultiAttributeKey(KeySchema key) {
+    List<AttributeValue> partition = equalities("HASH", key.partition(), "");
+    if (!byAttribute.keySet().stream().allMatch(key::contains)) {
+      throw ServiceException.validation("Query key condition not supported");
+    }
+    for (int i = key.sort().size() - 1; i >= 0; i--) {
+      KeyAttribute last = key.sort().get(i);
+      RangeCondition range = condition(last);
+      if (range != null) {
+        String reason = " because a condition is present on key attribute " + last.name();
+        return new KeyCondition(
+            partition, equalities("RANGE", key.sort().subList(0, i), reason), range);
+      }
+    }
+    return new KeyCondition(partition, List.of(), null);
+  }
+
+  private List<AttributeValue> equalities(
+      String role, List<KeyAttribute> attributes, String reason) {
+    List<AttributeValue> values = new ArrayList<>();
+    List<String> missing = new ArrayList<>();
+    for (KeyAttribute attribute : attributes) {
+      RangeCondition condition = condition(attribute);
+      if (condition != null && condition.operator() == RangeCondition.Operator.EQUAL) {
+        values.add(condition.operands().get(0));
+      } else {
+        missing.add(attribute.name());
+      }
+    }
+    if (!missing.isEmpty()) {
+      throw ServiceException.validation(
+          role
+              + " key attributes "
+              + String.join(", ", missing)
+              + " must have equality conditions specified in the query"
+              + reason);
+    }
+    return values;
+  }
+
+  private KeyCondition forSimpleKey(KeyAttribute hash, KeyAttribute range) {
     if (range == null && byAttribute.size() > 1) {
       throw ServiceException.validation("Query key condition not supported");
     }
@@ -48,7 +101,7 @@ public final class KeyConditions {
     if (rangeCondition == null && byAttribute.size() > 1) {
       throw missing(range);
     }
-    return new KeyCondition(hashCondition.operands().get(0), rangeCondition);
+    return new KeyCondition(hashCondition.operands(), List.of(), rangeCondition);
   }
 
   private RangeCondition condition(KeyAttribute key) {

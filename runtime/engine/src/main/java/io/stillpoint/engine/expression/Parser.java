@@ -45,7 +45,8 @@ final class Parser {
         switch (kind) {
           case UPDATE -> parser.update();
           case PROJECTION -> new Syntax.Projected(parser.list(parser::path));
-          case CONDITION, FILTER, KEY_CONDITION -> parser.requireCondition(parser.or());
+          case CONDITION, FILTER, QUERY_FILTER, KEY_CONDITION ->
+              parser.requireCondition(parser.or());
         };
     if (parser.tokens.peek().type() != Token.Type.END) {
       throw parser.tokens.syntaxError();
@@ -148,7 +149,7 @@ final class Parser {
       return inner instanceof Path path && kind != ExpressionKind.UPDATE ? steps(path) : inner;
     }
     if (token.type() == Token.Type.VALUE_PLACEHOLDER) {
-      return new Syntax.Value(tokens.next().text());
+      return new Syntax.ValuePlaceholder(tokens.next().text());
     }
     if (token.type() == Token.Type.NAME && tokens.peekSecond().is("(")) {
       tokens.next();
@@ -227,7 +228,9 @@ final class Parser {
     return switch (clause) {
       case REMOVE -> new Action(target, null);
       case ADD, DELETE ->
-          new Action(target, new Syntax.Value(tokens.expect(Token.Type.VALUE_PLACEHOLDER).text()));
+          new Action(
+              target,
+              new Syntax.ValuePlaceholder(tokens.expect(Token.Type.VALUE_PLACEHOLDER).text()));
       case SET -> {
         tokens.expect("=");
         yield new Action(target, setValue());

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.expression;
 
+import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
 
 /**
@@ -9,11 +10,16 @@ import java.util.List;
  * <p>Operands and conditions share this type because the parser cannot tell them apart with bounded
  * lookahead: {@code (a) = :v} and {@code (a = :v)} both begin with {@code (a}.
  */
-sealed interface Syntax {
+public sealed interface Syntax {
   /** A document path such as {@code a.#b[3]}. */
   record Path(List<Step> steps) implements Syntax {
     public Path {
       steps = List.copyOf(steps);
+    }
+
+    /** Returns the path of a top-level attribute, whatever characters its name contains. */
+    public static Path of(String attribute) {
+      return new Path(List.of(new Step.Name(attribute)));
     }
   }
 
@@ -29,8 +35,14 @@ sealed interface Syntax {
     record Index(String digits) implements Step {}
   }
 
+  /** A constant operand. */
+  sealed interface Value extends Syntax {}
+
   /** A reference to ExpressionAttributeValues, such as {@code :v}. */
-  record Value(String placeholder) implements Syntax {}
+  record ValuePlaceholder(String placeholder) implements Value {}
+
+  /** A value that is part of the tree. Expression text cannot contain one. */
+  record Literal(AttributeValue value) implements Value {}
 
   /** A function call, used as a condition or as an operand. */
   record Call(String function, List<Syntax> arguments) implements Syntax {
@@ -55,14 +67,14 @@ sealed interface Syntax {
     }
   }
 
-  /** The conjunction of two or more conditions. */
+  /** The conjunction of one or more conditions. */
   record And(List<Syntax> parts) implements Syntax {
     public And {
       parts = List.copyOf(parts);
     }
   }
 
-  /** The disjunction of two or more conditions. */
+  /** The disjunction of one or more conditions. */
   record Or(List<Syntax> parts) implements Syntax {
     public Or {
       parts = List.copyOf(parts);
@@ -98,8 +110,13 @@ sealed interface Syntax {
    * One action of a clause.
    *
    * @param value what to set, add or delete; null for REMOVE
+   * @param targetType the type that the target must have if it exists, or null for no such check
    */
-  record Action(Path target, Syntax value) {}
+  record Action(Path target, Syntax value, AttributeValue.Type targetType) {
+    public Action(Path target, Syntax value) {
+      this(target, value, null);
+    }
+  }
 
   /** The root of a ProjectionExpression. */
   record Projected(List<Path> paths) implements Syntax {

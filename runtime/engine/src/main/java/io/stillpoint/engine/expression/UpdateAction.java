@@ -1,5 +1,6 @@
 package io.stillpoint.engine.expression;
 
+import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.format.item.AttributeValue;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -140,6 +141,22 @@ sealed interface UpdateAction {
       Set<T> difference = new LinkedHashSet<>(a);
       b.forEach(difference::remove);
       return new ArrayList<>(difference);
+    }
+  }
+
+  /** Checks the target's type before an action, with DynamoDB's error for AttributeUpdates. */
+  record Typed(AttributeValue.Type type, UpdateAction action) implements UpdateAction {
+    @Override
+    public Effect effect(Map<String, AttributeValue> item, AttributeValue current) {
+      if (current != null && current.type() != type) {
+        throw ServiceException.validation("Type mismatch for attribute to update");
+      }
+      return action.effect(item, current);
+    }
+
+    @Override
+    public boolean createsItem() {
+      return action.createsItem();
     }
   }
 }

@@ -132,12 +132,14 @@ final class UpdateBinder {
   }
 
   private UpdateAction action(ClauseKind kind, Action action) {
-    return switch (kind) {
-      case SET -> new UpdateAction.Assign(operand(action.value()));
-      case REMOVE -> new UpdateAction.Remove();
-      case ADD -> new UpdateAction.Add(constant(action));
-      case DELETE -> new UpdateAction.Delete(constant(action));
-    };
+    UpdateAction bound =
+        switch (kind) {
+          case SET -> new UpdateAction.Assign(operand(action.value()));
+          case REMOVE -> new UpdateAction.Remove();
+          case ADD -> new UpdateAction.Add(constant(action));
+          case DELETE -> new UpdateAction.Delete(constant(action));
+        };
+    return action.targetType() == null ? bound : new UpdateAction.Typed(action.targetType(), bound);
   }
 
   private Operand operand(Syntax operand) {

@@ -12,6 +12,7 @@ import io.stillpoint.format.table.TableDefinition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Validates index key attributes. DynamoDB rejects a write with an invalid index key, but omits
@@ -46,19 +47,22 @@ public final class IndexKeys {
 
   /** Returns whether an item has valid values for all key attributes of an index. */
   static boolean isIndexed(IndexDefinition index, Map<String, AttributeValue> item) {
-    KeyAttribute range = index.key().range();
-    return hasValidKey(index.key().hash(), MAX_HASH_BYTES, item)
-        && (range == null || hasValidKey(range, MAX_RANGE_BYTES, item));
+    return hasValidKey(index.key().partition(), MAX_HASH_BYTES, item)
+        && hasValidKey(index.key().sort(), MAX_RANGE_BYTES, item);
   }
 
   private static boolean hasValidKey(
-      KeyAttribute attribute, int maxBytes, Map<String, AttributeValue> item) {
-    AttributeValue value = item.get(attribute.name());
-    if (value == null || value.type() != attribute.type()) {
-      return false;
+      List<KeyAttribute> attributes, int maxBytes, Map<String, AttributeValue> item) {
+    int total = 0;
+    for (KeyAttribute attribute : attributes) {
+      AttributeValue value = item.get(attribute.name());
+      int bytes = value == null || value.type() != attribute.type() ? 0 : keyLength(value);
+      if (bytes == 0) {
+        return false;
+      }
+      total += bytes;
     }
-    int bytes = keyLength(value);
-    return bytes > 0 && bytes <= maxBytes;
+    return total <= maxBytes;
   }
 
   /**
@@ -78,18 +82,20 @@ public final class IndexKeys {
    * @throws ServiceException VALIDATION, with DynamoDB's message
    */
   public static void check(TableDefinition table, Map<String, AttributeValue> item) {
-    check(table, item, false);
+    check(table, item, null);
   }
 
   /**
    * Validates the index key attributes that an update sets, using DynamoDB's messages for updates.
    */
-  public static void checkUpdated(TableDefinition table, Map<String, AttributeValue> touched) {
-    check(table, touched, true);
+  public static void checkUpdated(
+      TableDefinition table, Map<String, AttributeValue> item, Set<String> updated) {
+    check(table, item, updated);
   }
 
+  /** Validates the attributes named in {@code updated}, or all of them if it is null. */
   private static void check(
-      TableDefinition table, Map<String, AttributeValue> item, boolean updated) {
+      TableDefinition table, Map<String, AttributeValue> item, Set<String> updated) {
     try {
       table.maintainedIndexes().forEach(index -> check(index, item, updated));
     } catch (ServiceException e) {
@@ -102,23 +108,43 @@ public final class IndexKeys {
   }
 
   private static void check(
-      IndexDefinition index, Map<String, AttributeValue> item, boolean updated) {
-    check(index, index.key().hash(), true, item, updated);
-    if (index.key().hasRange()) {
-      check(index, index.key().range(), false, item, updated);
+      IndexDefinition index, Map<String, AttributeValue> item, Set<String> updated) {
+    if (checkedLength(index, index.key().partition(), item, updated) > MAX_HASH_BYTES) {
+      throw ServiceException.invalidParameter(
+          "Size of hashkey has exceeded the maximum size limit of2048 bytes");
+    }
+    if (checkedLength(index, index.key().sort(), item, updated) > MAX_RANGE_BYTES) {
+      throw ServiceException.invalidParameter(
+          "Aggregated size of all range keys has exceeded the size limit of 1024 bytes");
     }
   }
 
-  private static void check(
+  /**
+   * Validates a partition or sort key and returns its total length, or 0 if the write sets none of
+   * its attributes.
+   */
+  private static int checkedLength(
       IndexDefinition index,
-      KeyAttribute attribute,
-      boolean hash,
+      List<KeyAttribute> attributes,
       Map<String, AttributeValue> item,
-      boolean updated) {
-    AttributeValue value = item.get(attribute.name());
-    if (value == null) {
-      return;
+      Set<String> updated) {
+    int total = 0;
+    boolean written = false;
+    for (KeyAttribute attribute : attributes) {
+      AttributeValue value = item.get(attribute.name());
+      if (value != null) {
+        total += keyLength(value);
+        if (updated == null || updated.contains(attribute.name())) {
+          checkValue(index, attribute, value, updated != null);
+          written = true;
+        }
+      }
     }
+    return written ? total : 0;
+  }
+
+  private static void checkValue(
+      IndexDefinition index, KeyAttribute attribute, AttributeValue value, boolean updated) {
     if (value.type() != attribute.type()) {
       throw ServiceException.invalidParameter(
           "Type mismatch for Index Key "
@@ -130,16 +156,9 @@ public final class IndexKeys {
               + " IndexName: "
               + index.name());
     }
-    int bytes = keyLength(value);
-    if (bytes == 0) {
+    if (keyLength(value) == 0) {
       throw emptyKeyError(
           index, attribute, value instanceof AttributeValue.S ? "string" : "binary", updated);
-    }
-    if (bytes > (hash ? MAX_HASH_BYTES : MAX_RANGE_BYTES)) {
-      throw ServiceException.invalidParameter(
-          hash
-              ? "Size of hashkey has exceeded the" + " maximum size limit of2048 bytes"
-              : "Aggregated size of all range keys has" + " exceeded the size limit of 1024 bytes");
     }
   }
 

@@ -5,6 +5,7 @@ import static io.stillpoint.engine.validation.Constraint.minLength;
 import static io.stillpoint.engine.validation.Constraint.present;
 import static io.stillpoint.engine.validation.Shape.member;
 
+import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
 import io.stillpoint.format.item.AttributeValue;
@@ -27,13 +28,15 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
    *
    * @param keys distinct keys, not yet checked against the key schema
    * @param projectionExpression null if absent
+   * @param attributesToGet the legacy form in which the projection was sent, or null
    * @param attributes the name placeholders of the projection
    */
   public record Keys(
       TableRef table,
       List<Map<String, AttributeValue>> keys,
       boolean consistentRead,
-      String projectionExpression,
+      Expression projectionExpression,
+      List<String> attributesToGet,
       ExpressionAttributes attributes) {
     public Keys {
       keys = List.copyOf(keys);
@@ -48,24 +51,24 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
       Shape.struct(
           "BatchGetItemInput",
           member(
-              "RequestItems",
-              Shape.map(
-                  Shape.element(
-                      "KeysAndAttributes",
-                      member(
-                          "Keys",
-                          Shape.list(Shape.innerAttributes()),
-                          present(),
-                          minLength(1),
-                          maxLength(MAX_KEYS)),
-                      Shapes.ATTRIBUTES_TO_GET,
-                      Shapes.CONSISTENT_READ,
-                      Shapes.PROJECTION,
-                      Shapes.NAMES),
-                  Shape.PACKAGE + "KeysAndAttributes"),
-              present(),
-              minLength(1),
-              Shapes.TABLE_NAMES),
+                  "RequestItems",
+                  Shape.map(
+                      Shape.element(
+                          "KeysAndAttributes",
+                          member(
+                                  "Keys",
+                                  Shape.list(Shape.innerAttributes()),
+                                  present(),
+                                  minLength(1),
+                                  maxLength(MAX_KEYS))
+                              .withoutValue(),
+                          Shapes.ATTRIBUTES_TO_GET,
+                          Shapes.CONSISTENT_READ,
+                          Shapes.PROJECTION,
+                          Shapes.NAMES),
+                      Shape.PACKAGE + "KeysAndAttributes"),
+                  Shapes.TABLE_NAMES)
+              .withoutValue(),
           Shapes.CONSUMED_CAPACITY);
 
   /**
@@ -75,19 +78,23 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
    *     invalid
    */
   public static BatchGetItem from(Json.Obj request) {
-    Input input = Input.validate(request, SHAPE);
+    Input input = Parameters.validateBatch(request, SHAPE, "BatchGetItem");
     List<Keys> tables = new ArrayList<>();
     int[] count = {0};
     input
         .structMap("RequestItems")
         .forEach((name, table) -> tables.add(keys(TableRef.of(name), table, count)));
+    if (tables.stream().anyMatch(table -> table.attributesToGet() != null)
+        && tables.stream()
+            .anyMatch(table -> table.projectionExpression() instanceof Expression.Text)) {
+      throw Parameters.mixedStyles(List.of("AttributesToGet"), List.of("ProjectionExpression"));
+    }
     Parameters.checkDistinct(tables.stream().map(Keys::table).toList());
     return new BatchGetItem(tables, Parameters.consumedCapacity(input));
   }
 
   private static Keys keys(TableRef table, Input input, int[] count) {
     Parameters.checkExpressions(input, List.of("ProjectionExpression"), List.of("AttributesToGet"));
-    Parameters.rejectIfPresent(input, "AttributesToGet");
     ExpressionAttributes attributes = ExpressionAttributes.from(input);
     List<Map<String, AttributeValue>> keys = new ArrayList<>();
     Set<Map<String, AttributeValue>> seen = new HashSet<>();
@@ -105,7 +112,8 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
         table,
         keys,
         input.bool("ConsistentRead", false),
-        input.text("ProjectionExpression"),
+        Parameters.projection(input),
+        input.textList("AttributesToGet"),
         attributes);
   }
 }

@@ -2,7 +2,6 @@ package io.stillpoint.engine.model;
 
 import static io.stillpoint.engine.validation.Constraint.maxLength;
 import static io.stillpoint.engine.validation.Constraint.minLength;
-import static io.stillpoint.engine.validation.Constraint.present;
 import static io.stillpoint.engine.validation.Shape.member;
 
 import io.stillpoint.engine.json.Json;
@@ -67,8 +66,6 @@ public record BatchWriteItem(
                           member("DeleteRequest", Shape.struct("DeleteRequest", Shapes.KEY)),
                           member("PutRequest", Shape.struct("PutRequest", Shapes.ITEM)))),
                   "java.util.List<" + Shape.PACKAGE + "WriteRequest>"),
-              present(),
-              minLength(1),
               Shapes.TABLE_NAMES,
               new Constraint.MapValues(List.of(maxLength(MAX_WRITES), minLength(1)))));
 
@@ -79,7 +76,7 @@ public record BatchWriteItem(
    *     invalid
    */
   public static BatchWriteItem from(Json.Obj request) {
-    Input input = Input.validate(request, SHAPE);
+    Input input = Parameters.validateBatch(request, SHAPE, "BatchWriteItem");
     Input tables = input.struct("RequestItems");
     List<Writes> all = new ArrayList<>();
     int count = 0;

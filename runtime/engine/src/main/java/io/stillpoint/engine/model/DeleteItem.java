@@ -1,5 +1,6 @@
 package io.stillpoint.engine.model;
 
+import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
 import io.stillpoint.format.item.AttributeValue;
@@ -16,7 +17,7 @@ import java.util.Map;
 public record DeleteItem(
     TableRef table,
     Map<String, AttributeValue> key,
-    String conditionExpression,
+    Expression conditionExpression,
     ExpressionAttributes attributes,
     ReturnValues returnValues,
     ReturnConsumedCapacity returnConsumedCapacity,
@@ -32,7 +33,7 @@ public record DeleteItem(
           Shapes.COLLECTION_METRICS,
           Shapes.KEY,
           Shapes.CONDITIONAL_OPERATOR,
-          Shapes.any("Expected"),
+          LegacyConditions.EXPECTED,
           Shapes.CONDITION,
           Shapes.VALUES,
           Shapes.NAMES,
@@ -48,7 +49,6 @@ public record DeleteItem(
     Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(
         input, List.of("ConditionExpression"), List.of("Expected", "ConditionalOperator"));
-    Parameters.rejectIfPresent(input, "Expected", "ConditionalOperator");
     Map<String, AttributeValue> key = input.attributes("Key");
     ReturnValues returnValues =
         input.enumValue("ReturnValues", ReturnValues.class, ReturnValues.NONE);
@@ -58,7 +58,7 @@ public record DeleteItem(
     return new DeleteItem(
         input.table("TableName"),
         key,
-        input.text("ConditionExpression"),
+        LegacyConditions.condition(input),
         ExpressionAttributes.from(input),
         returnValues,
         Parameters.consumedCapacity(input),

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.model;
 
+import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
 import io.stillpoint.format.item.AttributeValue;
@@ -17,7 +18,7 @@ public record GetItem(
     TableRef table,
     Map<String, AttributeValue> key,
     boolean consistentRead,
-    String projectionExpression,
+    Expression projectionExpression,
     ExpressionAttributes attributes,
     ReturnConsumedCapacity returnConsumedCapacity) {
 
@@ -41,13 +42,12 @@ public record GetItem(
   public static GetItem from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(input, List.of("ProjectionExpression"), List.of("AttributesToGet"));
-    Parameters.rejectIfPresent(input, "AttributesToGet");
     Map<String, AttributeValue> key = input.attributes("Key");
     return new GetItem(
         input.table("TableName"),
         key,
         input.bool("ConsistentRead", false),
-        input.text("ProjectionExpression"),
+        Parameters.projection(input),
         ExpressionAttributes.from(input),
         Parameters.consumedCapacity(input));
   }

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.model;
 
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.validation.KeyValidation;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeyAttribute;
@@ -19,6 +20,9 @@ final class IndexParameters {
    * Maximum number of NonKeyAttributes across all indexes of a table (Developer Guide, "Quotas").
    */
   private static final int MAX_NON_KEY_ATTRIBUTES = 100;
+
+  /** Maximum number of attributes in a global index's partition key, and in its sort key. */
+  private static final int MAX_KEY_ATTRIBUTES = 4;
 
   private IndexParameters() {}
 
@@ -73,13 +77,33 @@ final class IndexParameters {
   }
 
   /**
-   * Decodes a global index's KeySchema, rejecting the multi-attribute keys that DynamoDB allows.
+   * Decodes a global index's KeySchema: up to four HASH attributes, then up to four RANGE
+   * attributes.
    */
   static KeySchema globalKeySchema(Input input, Map<String, AttributeValue.Type> definitions) {
-    if (input.structList("KeySchema").size() > 2) {
-      throw Parameters.unsupported("A global index with several HASH or RANGE attributes");
+    List<String> types =
+        input.structList("KeySchema").stream().map(element -> element.text("KeyType")).toList();
+    int hashes = (int) types.stream().takeWhile("HASH"::equals).count();
+    if (hashes == 0 || (hashes == 1 && types.size() <= 2)) {
+      return keySchema(input, definitions);
     }
-    return keySchema(input, definitions);
+    if (!types.stream().skip(hashes).allMatch("RANGE"::equals)) {
+      throw Input.invalid(
+          "Invalid KeySchema: All HASH key attributes must precede RANGE key attributes in the"
+              + " KeySchema");
+    }
+    if (Math.max(hashes, types.size() - hashes) > MAX_KEY_ATTRIBUTES) {
+      throw Input.invalid(
+          "Invalid KeySchema: The KeySchema exceeds the maximum allowed number of "
+              + (hashes > MAX_KEY_ATTRIBUTES ? "HASH" : "RANGE")
+              + " key attributes");
+    }
+    List<KeyAttribute> attributes =
+        keyNames(input).stream().map(name -> attribute(name, definitions)).toList();
+    KeyValidation.checkDistinct(
+        attributes, "Invalid KeySchema: Two elements in the KeySchema have the same name");
+    return new KeySchema(
+        attributes.subList(0, hashes), attributes.subList(hashes, attributes.size()));
   }
 
   private static KeyAttribute attribute(String name, Map<String, AttributeValue.Type> definitions) {

@@ -1,10 +1,18 @@
 package io.stillpoint.engine.model;
 
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.expression.Expression;
+import io.stillpoint.engine.expression.Syntax;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.validation.ConstraintCheck;
+import io.stillpoint.engine.validation.Shape;
+import io.stillpoint.engine.validation.TypeCheck;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.ItemSize;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Validates and decodes parameters that several item operations share. */
 final class Parameters {
@@ -28,13 +36,7 @@ final class Parameters {
     if (!given.isEmpty()) {
       List<String> legacyGiven = legacy.stream().filter(input::has).toList();
       if (!legacyGiven.isEmpty()) {
-        throw Input.invalid(
-            "Can not use both expression and non-expression parameters in the same request:"
-                + " Non-expression parameters: {"
-                + String.join(", ", legacyGiven)
-                + "} Expression parameters: {"
-                + String.join(", ", given)
-                + "}");
+        throw mixedStyles(legacyGiven, given);
       }
     } else if (input.has("ExpressionAttributeNames")) {
       throw Input.invalid("ExpressionAttributeNames can only be specified when using expressions");
@@ -50,6 +52,48 @@ final class Parameters {
               + (withValues.size() > 1 ? " are" : " is")
               + " null");
     }
+  }
+
+  static ServiceException mixedStyles(List<String> legacy, List<String> expressions) {
+    return Input.invalid(
+        "Can not use both expression and non-expression parameters in the same request:"
+            + " Non-expression parameters: {"
+            + String.join(", ", legacy)
+            + "} Expression parameters: {"
+            + String.join(", ", expressions)
+            + "}");
+  }
+
+  /** Validates like {@link Input#validate}, but first requires a table in RequestItems. */
+  static Input validateBatch(Json.Obj request, Shape.Struct shape, String operation) {
+    TypeCheck.check(request, shape);
+    if (!(request.get("RequestItems") instanceof Json.Obj tables) || tables.members().isEmpty()) {
+      throw Input.invalid("The requestItems parameter is required for " + operation);
+    }
+    ConstraintCheck.check(request, shape);
+    return new Input(request);
+  }
+
+  /** Returns ProjectionExpression or the translation of AttributesToGet, or null for neither. */
+  static Expression projection(Input input) {
+    List<String> names = input.textList("AttributesToGet");
+    if (names == null) {
+      return Expression.of(input.text("ProjectionExpression"));
+    }
+    Set<String> seen = new HashSet<>();
+    for (String name : names) {
+      if (!seen.add(name)) {
+        throw ServiceException.invalidParameter("Duplicate value in attribute name: " + name);
+      }
+    }
+    return new Expression.Tree(
+        new Syntax.Projected(names.stream().map(Parameters::legacyPath).toList()));
+  }
+
+  /** Validates an attribute name of a legacy parameter, in which dots and brackets are literal. */
+  static Syntax.Path legacyPath(String name) {
+    AttributeValues.checkName(name, true);
+    return Syntax.Path.of(name);
   }
 
   private static boolean hasNone(Input input, List<String> parameters) {
@@ -99,9 +143,14 @@ final class Parameters {
    */
   static Select select(Input input) {
     Select select = input.enumValue("Select", Select.class, null);
-    boolean projection = input.has("ProjectionExpression");
+    String parameter = input.has("AttributesToGet") ? "AttributesToGet" : "ProjectionExpression";
+    boolean projection = input.has(parameter);
     if (projection && select != null && select != Select.SPECIFIC_ATTRIBUTES) {
-      throw Input.invalid("Cannot specify the ProjectionExpression when choosing to get " + select);
+      throw Input.invalid(
+          "Cannot specify the "
+              + parameter
+              + " when choosing to get "
+              + (select == Select.COUNT ? "only the Count" : select.name()));
     }
     if (!projection && select == Select.SPECIFIC_ATTRIBUTES) {
       throw Input.invalid(

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.model;
 
+import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
 import io.stillpoint.format.item.AttributeValue;
@@ -16,7 +17,7 @@ import java.util.Map;
 public record PutItem(
     TableRef table,
     Map<String, AttributeValue> item,
-    String conditionExpression,
+    Expression conditionExpression,
     ExpressionAttributes attributes,
     ReturnValues returnValues,
     ReturnConsumedCapacity returnConsumedCapacity,
@@ -30,7 +31,7 @@ public record PutItem(
           Shapes.TABLE_NAME,
           Shapes.ITEM,
           Shapes.CONDITIONAL_OPERATOR,
-          Shapes.any("Expected"),
+          LegacyConditions.EXPECTED,
           Shapes.RETURN_VALUES,
           Shapes.COLLECTION_METRICS,
           Shapes.CONDITION,
@@ -48,7 +49,6 @@ public record PutItem(
     Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(
         input, List.of("ConditionExpression"), List.of("Expected", "ConditionalOperator"));
-    Parameters.rejectIfPresent(input, "Expected", "ConditionalOperator");
     Map<String, AttributeValue> item = input.attributes("Item");
     ReturnValues returnValues =
         input.enumValue("ReturnValues", ReturnValues.class, ReturnValues.NONE);
@@ -59,7 +59,7 @@ public record PutItem(
     return new PutItem(
         input.table("TableName"),
         item,
-        input.text("ConditionExpression"),
+        LegacyConditions.condition(input),
         ExpressionAttributes.from(input),
         returnValues,
         Parameters.consumedCapacity(input),

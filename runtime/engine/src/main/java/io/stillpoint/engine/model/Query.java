@@ -1,5 +1,6 @@
 package io.stillpoint.engine.model;
 
+import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
 import io.stillpoint.format.item.AttributeValue;
@@ -19,9 +20,9 @@ import java.util.Map;
 public record Query(
     TableRef table,
     String indexName,
-    String keyConditionExpression,
-    String filterExpression,
-    String projectionExpression,
+    Expression keyConditionExpression,
+    Expression filterExpression,
+    Expression projectionExpression,
     ExpressionAttributes attributes,
     Select select,
     int limit,
@@ -36,12 +37,12 @@ public record Query(
           Shapes.SELECT,
           Shapes.INDEX_NAME,
           Shapes.CONSUMED_CAPACITY,
-          Shapes.any("QueryFilter"),
+          LegacyConditions.conditions("QueryFilter"),
           Shapes.TABLE_NAME,
           Shapes.CONDITIONAL_OPERATOR,
           Shapes.ATTRIBUTES_TO_GET,
-          Shapes.LIMIT,
-          Shapes.any("KeyConditions"),
+          Shapes.LIMIT.withoutValue(),
+          LegacyConditions.conditions("KeyConditions"),
           Shapes.START_KEY,
           Shapes.CONSISTENT_READ,
           Shape.member("ScanIndexForward", Shape.Scalar.BOOLEAN),
@@ -62,11 +63,14 @@ public record Query(
     Parameters.checkExpressions(
         input,
         List.of("ProjectionExpression", "FilterExpression", "KeyConditionExpression"),
-        List.of("AttributesToGet", "QueryFilter", "ConditionalOperator", "KeyConditions"));
-    Parameters.rejectIfPresent(
-        input, "AttributesToGet", "QueryFilter", "ConditionalOperator", "KeyConditions");
+        // KeyConditions predates KeyConditionExpression and may accompany the other expressions.
+        input.has("KeyConditionExpression")
+            ? List.of("AttributesToGet", "QueryFilter", "ConditionalOperator", "KeyConditions")
+            : List.of("AttributesToGet", "QueryFilter", "ConditionalOperator"));
     Map<String, AttributeValue> startKey = Parameters.startKey(input);
-    if (!input.has("KeyConditionExpression")) {
+    Expression filter = LegacyConditions.filter(input, "QueryFilter");
+    Expression projection = Parameters.projection(input);
+    if (!input.has("KeyConditionExpression") && !input.has("KeyConditions")) {
       throw Input.invalid(
           "Either the KeyConditions or KeyConditionExpression parameter must be specified in the"
               + " request.");
@@ -74,9 +78,9 @@ public record Query(
     return new Query(
         input.table("TableName"),
         input.text("IndexName"),
-        input.text("KeyConditionExpression"),
-        input.text("FilterExpression"),
-        input.text("ProjectionExpression"),
+        LegacyConditions.keyCondition(input),
+        filter,
+        projection,
         ExpressionAttributes.from(input),
         Parameters.select(input),
         input.clampedInt("Limit", Integer.MAX_VALUE),

@@ -4,6 +4,7 @@ import static io.stillpoint.engine.validation.Constraint.atLeast;
 import static io.stillpoint.engine.validation.Constraint.atMost;
 import static io.stillpoint.engine.validation.Shape.member;
 
+import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
 import io.stillpoint.format.item.AttributeValue;
@@ -25,8 +26,8 @@ import java.util.Map;
 public record Scan(
     TableRef table,
     String indexName,
-    String filterExpression,
-    String projectionExpression,
+    Expression filterExpression,
+    Expression projectionExpression,
     ExpressionAttributes attributes,
     Select select,
     int limit,
@@ -48,7 +49,7 @@ public record Scan(
           Shapes.CONSUMED_CAPACITY,
           Shapes.TABLE_NAME,
           Shapes.CONDITIONAL_OPERATOR,
-          Shapes.any("ScanFilter"),
+          LegacyConditions.conditions("ScanFilter"),
           member("Segment", Shape.Scalar.INTEGER, atLeast(0), atMost(MAX_SEGMENTS - 1)),
           Shapes.LIMIT,
           Shapes.ATTRIBUTES_TO_GET,
@@ -71,14 +72,13 @@ public record Scan(
         input,
         List.of("ProjectionExpression", "FilterExpression"),
         List.of("AttributesToGet", "ScanFilter", "ConditionalOperator"));
-    Parameters.rejectIfPresent(input, "AttributesToGet", "ScanFilter", "ConditionalOperator");
     Map<String, AttributeValue> startKey = Parameters.startKey(input);
     checkSegments(input);
     return new Scan(
         input.table("TableName"),
         input.text("IndexName"),
-        input.text("FilterExpression"),
-        input.text("ProjectionExpression"),
+        LegacyConditions.filter(input, "ScanFilter"),
+        Parameters.projection(input),
         ExpressionAttributes.from(input),
         Parameters.select(input),
         input.clampedInt("Limit", Integer.MAX_VALUE),

@@ -1,9 +1,9 @@
 package io.stillpoint.engine.model;
 
 import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.validation.Constraint;
 import io.stillpoint.engine.validation.ConstraintCheck;
 import io.stillpoint.engine.validation.Shape;
-import io.stillpoint.engine.validation.TableNames;
 import io.stillpoint.engine.validation.TypeCheck;
 import io.stillpoint.format.table.Throughput;
 import io.stillpoint.format.table.Throughput.Units;
@@ -12,6 +12,15 @@ import io.stillpoint.format.table.Throughput.Units;
 final class TableParameters {
 
   private static final long MAX_UNITS = 1_000_000_000_000L;
+
+  private static final Shape.Struct NAME_LENGTH =
+      Shape.struct(
+          "TableName",
+          Shape.member(
+              "TableName",
+              Shape.Scalar.STRING,
+              Constraint.minLength(3),
+              Shapes.nameOrArn(Constraint.maxLength(255))));
 
   private TableParameters() {}
 
@@ -24,10 +33,7 @@ final class TableParameters {
       throw Input.invalid(
           "The parameter 'TableName' is required but was not present in the request");
     }
-    if ((name.length() < 3 || name.length() > 255) && !TableNames.isArn(name)) {
-      throw Input.invalid(
-          "TableName must be at least 3 characters long and at most 255 characters long");
-    }
+    ConstraintCheck.check(request, NAME_LENGTH);
     ConstraintCheck.check(request, shape);
     return input;
   }

@@ -83,10 +83,7 @@ final class TableShapes {
 
   private static final Shape.Member LOCAL_KEY_SCHEMA = keySchema(INDEX_KEY_TYPE, 2);
 
-  /**
-   * DynamoDB allows four HASH and four RANGE attributes; {@link IndexParameters} accepts one of
-   * each.
-   */
+  /** DynamoDB allows four HASH and four RANGE attributes. */
   private static final Shape.Member GLOBAL_KEY_SCHEMA = keySchema(INDEX_KEY_TYPE, 8);
 
   static final Shape.Member INDEX_NAME =

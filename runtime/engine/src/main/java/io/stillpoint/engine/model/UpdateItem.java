@@ -1,5 +1,6 @@
 package io.stillpoint.engine.model;
 
+import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
 import io.stillpoint.format.item.AttributeValue;
@@ -16,8 +17,8 @@ import java.util.Map;
 public record UpdateItem(
     TableRef table,
     Map<String, AttributeValue> key,
-    String updateExpression,
-    String conditionExpression,
+    Expression updateExpression,
+    Expression conditionExpression,
     ExpressionAttributes attributes,
     ReturnValues returnValues,
     ReturnConsumedCapacity returnConsumedCapacity,
@@ -33,8 +34,8 @@ public record UpdateItem(
           Shapes.RETURN_VALUES,
           Shapes.KEY,
           Shapes.CONDITIONAL_OPERATOR,
-          Shapes.any("Expected"),
-          Shapes.any("AttributeUpdates"),
+          LegacyConditions.EXPECTED,
+          LegacyUpdates.ATTRIBUTE_UPDATES,
           Shapes.CONDITION,
           Shapes.text("UpdateExpression"),
           Shapes.VALUES,
@@ -53,13 +54,12 @@ public record UpdateItem(
         input,
         List.of("UpdateExpression", "ConditionExpression"),
         List.of("AttributeUpdates", "Expected", "ConditionalOperator"));
-    Parameters.rejectIfPresent(input, "AttributeUpdates", "Expected", "ConditionalOperator");
     Map<String, AttributeValue> key = input.attributes("Key");
     return new UpdateItem(
         input.table("TableName"),
         key,
-        input.text("UpdateExpression"),
-        input.text("ConditionExpression"),
+        LegacyUpdates.update(input),
+        LegacyConditions.condition(input),
         ExpressionAttributes.from(input),
         input.enumValue("ReturnValues", ReturnValues.class, ReturnValues.NONE),
         Parameters.consumedCapacity(input),

@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.Condition;
+import io.stillpoint.engine.expression.ExpressionKind;
 import io.stillpoint.engine.expression.KeyCondition;
 import io.stillpoint.engine.expression.KeyConditions;
 import io.stillpoint.engine.expression.RangeCondition;
@@ -48,8 +49,7 @@ public final class RangeReader {
         deadline,
         (table, storage) -> {
           ReadSource source = ReadSource.of(table, spec.indexName(), spec.consistent());
-          KeyCondition condition =
-              keys.forKey(attribute(source.key().hash()), attribute(source.key().range()));
+          KeyCondition condition = keys.forKey(source.key());
           EntryKey start = PaginationKeys.toEntryKey(source, spec.startKey(), true);
           KeyRange range = queryRange(source, condition, start, descending);
           requireNonKeyFilter(source, spec.filter());
@@ -99,12 +99,6 @@ public final class RangeReader {
     return new KeyRange.OfSpace(start == null ? null : start.next(), segment);
   }
 
-  private static io.stillpoint.engine.expression.KeyAttribute attribute(KeyAttribute attribute) {
-    return attribute == null
-        ? null
-        : new io.stillpoint.engine.expression.KeyAttribute(attribute.name(), attribute.type());
-  }
-
   /**
    * Converts a key condition to the range of entries after the start key.
    *
@@ -113,8 +107,10 @@ public final class RangeReader {
    */
   private static KeyRange queryRange(
       ReadSource source, KeyCondition condition, EntryKey start, boolean descending) {
-    Bytes partition = KeyCodec.encode(condition.hash());
-    SortRange sorts = sortRange(source, condition.range());
+    Bytes partition = KeyCodec.partition(source.key(), condition.partition());
+    SortRange sorts =
+        SortKeyLayout.within(
+            KeyCodec.terminated(condition.sortPrefix()), sortRange(source, condition.range()));
     if (start != null) {
       if (condition.range() != null && !sorts.contains(start.sort())) {
         throw ServiceException.validation(
@@ -171,7 +167,8 @@ public final class RangeReader {
     for (KeyAttribute attribute : source.keyAttributes()) {
       if (filter.attributes().mentioned().contains(attribute.name())) {
         throw ServiceException.validation(
-            "Filter Expression can only contain non-primary key attributes: Primary key attribute: "
+            (filter.kind() == ExpressionKind.QUERY_FILTER ? "QueryFilter" : "Filter Expression")
+                + " can only contain non-primary key attributes: Primary key attribute: "
                 + attribute.name());
       }
     }

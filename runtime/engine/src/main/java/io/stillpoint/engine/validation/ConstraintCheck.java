@@ -26,7 +26,13 @@ public final class ConstraintCheck {
    */
   public static void check(Json.Obj request, Shape.Struct shape) {
     ConstraintCheck check = new ConstraintCheck();
-    check.checkMembers("", request, shape);
+    if (hasEmptyTableName(request, shape)) {
+      // DynamoDB reports nothing else in this case.
+      check.addViolation(
+          "tableName", request.get("TableName"), Shape.Scalar.STRING, Constraint.minLength(1));
+    } else {
+      check.checkMembers("", request, shape);
+    }
     if (!check.errors.isEmpty()) {
       throw ServiceException.validation(
           check.errors.size()
@@ -34,6 +40,12 @@ public final class ConstraintCheck {
               + " detected: "
               + String.join("; ", check.errors));
     }
+  }
+
+  private static boolean hasEmptyTableName(Json.Obj request, Shape.Struct shape) {
+    return request.get("TableName") instanceof Json.Str name
+        && name.value().isEmpty()
+        && shape.members().stream().anyMatch(member -> member.name().equals("TableName"));
   }
 
   private void checkMembers(String prefix, Json.Obj object, Shape.Struct shape) {
@@ -79,8 +91,8 @@ public final class ConstraintCheck {
       String formatted =
           value == null ? "null" : "'" + ErrorValueFormatter.format(value, shape) + "'";
       errors.add(
-          "Value "
-              + formatted
+          // A capital letter marks a member declared with Member.withoutValue.
+          (Character.isUpperCase(path.charAt(0)) ? "Value" : "Value " + formatted)
               + " at '"
               + path
               + "' failed to satisfy constraint: "

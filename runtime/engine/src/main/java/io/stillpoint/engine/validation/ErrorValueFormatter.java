@@ -1,7 +1,7 @@
 package io.stillpoint.engine.validation;
 
 import io.stillpoint.engine.json.Json;
-import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Formats a request value for a validation error as DynamoDB does: strings verbatim, lists in
@@ -18,62 +18,72 @@ final class ErrorValueFormatter {
   static String format(Json value, Shape shape) {
     ErrorValueFormatter formatter = new ErrorValueFormatter();
     formatter.append(value, shape);
-    return formatter.text.length() <= MAX_LENGTH
-        ? formatter.text.toString()
-        : formatter.text.substring(0, MAX_LENGTH) + "…";
+    return formatter.text.toString();
   }
 
   private void append(Json value, Shape shape) {
-    if (text.length() > MAX_LENGTH) {
-      return;
-    }
     if (value instanceof Json.Str string) {
-      text.append(string.value());
+      appendText(string.value());
     } else if (value instanceof Json.Num number) {
       Long whole = WholeNumber.of(number);
-      text.append(whole == null ? number.text() : whole.toString());
+      appendText(whole == null ? number.text() : whole.toString());
     } else if (value instanceof Json.Arr array) {
       Shape element = shape instanceof Shape.ListOf list ? list.element() : Shape.Any.ANY;
-      String separator = "[";
-      for (Json each : array.elements()) {
-        text.append(separator);
-        append(each, element);
-        separator = ", ";
-      }
-      text.append(array.elements().isEmpty() ? "[]" : "]");
+      appendAll("[", array.elements(), each -> append(each, element), "]");
     } else if (value instanceof Json.Obj object) {
-      if (shape instanceof Shape.Struct struct) {
-        appendStructure(object, struct);
-      } else {
-        appendMap(object, shape instanceof Shape.MapOf map ? map.value() : Shape.Any.ANY);
-      }
+      appendObject(object, shape);
     } else {
       text.append(value == Json.Null.INSTANCE ? "null" : value == Json.Bool.TRUE);
     }
   }
 
-  private void appendStructure(Json.Obj object, Shape.Struct shape) {
-    text.append(shape.name()).append('(');
-    String separator = "";
-    for (Shape.Member member : shape.members()) {
-      Json value = object.get(member.name());
-      if (value != null) {
-        text.append(separator).append(member.path()).append('=');
-        append(value, member.shape());
-        separator = ", ";
-      }
+  private void appendObject(Json.Obj object, Shape shape) {
+    if (shape instanceof Shape.Struct struct) {
+      appendAll(
+          struct.name() + "(",
+          struct.members().stream().filter(member -> object.get(member.name()) != null).toList(),
+          member -> appendMember(member.path(), object.get(member.name()), member.shape()),
+          ")");
+    } else {
+      Shape value = shape instanceof Shape.MapOf map ? map.value() : Shape.Any.ANY;
+      appendAll(
+          "{",
+          object.members().entrySet(),
+          entry -> appendMember(entry.getKey(), entry.getValue(), value),
+          "}");
     }
-    text.append(')');
   }
 
-  private void appendMap(Json.Obj object, Shape value) {
-    text.append('{');
+  private void appendMember(String name, Json value, Shape shape) {
+    appendText(name);
+    text.append('=');
+    append(value, shape);
+  }
+
+  /** Appends as many elements as fit, and always the closing bracket. */
+  private <T> void appendAll(
+      String open, Iterable<T> elements, Consumer<T> appender, String close) {
+    text.append(open);
     String separator = "";
-    for (Map.Entry<String, Json> entry : object.members().entrySet()) {
-      text.append(separator).append(entry.getKey()).append('=');
-      append(entry.getValue(), value);
+    for (T element : elements) {
+      text.append(separator);
+      if (text.length() >= MAX_LENGTH) {
+        text.append('…');
+        break;
+      }
+      appender.accept(element);
       separator = ", ";
     }
-    text.append('}');
+    text.append(close);
+  }
+
+  private void appendText(String value) {
+    int room = Math.max(1, MAX_LENGTH - text.length());
+    if (value.length() <= room) {
+      text.append(value);
+    } else {
+      int end = Character.isLowSurrogate(value.charAt(room)) ? room - 1 : room;
+      text.append(value, 0, end).append('…');
+    }
   }
 }

@@ -133,7 +133,7 @@ public final class KeyValidation {
     if (length(value) == 0) {
       throw new EmptyKeyException(NOT_VALID + emptyText(value) + " Key: " + attribute.name());
     }
-    checkLength(attribute.equals(schema.hash()), value);
+    checkLength(schema.partition().contains(attribute), value);
   }
 
   private static String emptyText(AttributeValue value) {

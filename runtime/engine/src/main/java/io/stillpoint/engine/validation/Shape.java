@@ -71,7 +71,15 @@ public sealed interface Shape {
    * @param path the member's name in constraint errors
    * @param constraints the constraints, in reporting order
    */
-  record Member(String name, String path, Shape shape, List<Constraint> constraints) {}
+  record Member(String name, String path, Shape shape, List<Constraint> constraints) {
+    /**
+     * Returns a member whose violations have DynamoDB's newer form, {@code Value at 'Limit'}: the
+     * name keeps its capital letter and the value is not echoed.
+     */
+    public Member withoutValue() {
+      return new Member(name, name, shape, constraints);
+    }
+  }
 
   /** The package prefix of class names in DynamoDB's error messages. */
   String PACKAGE = "com.amazonaws.dynamodb.v20120810.";

@@ -13,7 +13,6 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.TableDefinition;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -81,9 +80,7 @@ public record UpdateAction(
    * key, and then stays out of that index.
    */
   private void checkIndexKeys(TableDefinition table, Map<String, AttributeValue> item) {
-    Map<String, AttributeValue> updated = new HashMap<>();
-    program.touchedTopLevel().forEach(name -> updated.computeIfAbsent(name, item::get));
-    IndexKeys.checkUpdated(table, updated);
+    IndexKeys.checkUpdated(table, item, program.touchedTopLevel());
   }
 
   private static void checkDepth(Collection<AttributeValue> values, int depth) {

@@ -206,7 +206,8 @@ class ConditionTest {
         new Placeholders(names("#d", "a.b", "#and", "and"), item(":v", n(1)));
     Condition condition =
         new ExpressionCache()
-            .condition(ExpressionKind.FILTER, "#d = :v and x.#and[3] <> :v", placeholders);
+            .condition(
+                ExpressionKind.FILTER, Expression.of("#d = :v and x.#and[3] <> :v"), placeholders);
     placeholders.requireAllUsed();
     assertTrue(condition.test(item("a.b", n(1))));
     assertEquals(Set.of("a.b", "x"), condition.attributes().all());

@@ -19,7 +19,7 @@ class ExpressionCacheTest {
   private final ExpressionCache cache = new ExpressionCache();
 
   private Condition bind(String text, Placeholders placeholders) {
-    return cache.condition(ExpressionKind.FILTER, text, placeholders);
+    return cache.condition(ExpressionKind.FILTER, Expression.of(text), placeholders);
   }
 
   @Test
@@ -39,10 +39,10 @@ class ExpressionCacheTest {
     assertRejected(
         "Invalid UpdateExpression: Syntax error; token: \"attribute_exists\", near:"
             + " \"attribute_exists(\"",
-        () -> cache.update("attribute_exists(a)", none));
+        () -> cache.update(Expression.of("attribute_exists(a)"), none));
     assertThrows(
         IllegalArgumentException.class,
-        () -> cache.condition(ExpressionKind.UPDATE, "attribute_exists(a)", none));
+        () -> cache.condition(ExpressionKind.UPDATE, Expression.of("attribute_exists(a)"), none));
   }
 
   @Test

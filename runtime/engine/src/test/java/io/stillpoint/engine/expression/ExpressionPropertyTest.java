@@ -113,7 +113,7 @@ class ExpressionPropertyTest {
       old.put("untouched", expressions.value(2));
       String text = printer.print(expressions.update());
       try {
-        UpdateProgram program = new ExpressionCache().update(text, placeholders());
+        UpdateProgram program = new ExpressionCache().update(Expression.of(text), placeholders());
         UpdateResult result = program.apply(Map.of(), old);
         applied++;
         assertEquals(old.get("untouched"), result.item().get("untouched"), context(text));
@@ -134,7 +134,7 @@ class ExpressionPropertyTest {
     for (int i = 0; i < ROUNDS; i++) {
       Map<String, AttributeValue> item = expressions.item();
       String text = printer.print(expressions.projection());
-      Projection projection = new ExpressionCache().projection(text, placeholders());
+      Projection projection = new ExpressionCache().projection(Expression.of(text), placeholders());
       Map<String, AttributeValue> projected = projection.apply(item);
       assertTrue(item.keySet().containsAll(projected.keySet()), context(text));
       if (!text.contains("[")) {
@@ -176,7 +176,7 @@ class ExpressionPropertyTest {
     return switch (kind) {
       case UPDATE -> expressions.update();
       case PROJECTION -> expressions.projection();
-      case CONDITION, FILTER, KEY_CONDITION -> expressions.condition(2);
+      case CONDITION, FILTER, QUERY_FILTER, KEY_CONDITION -> expressions.condition(2);
     };
   }
 
@@ -185,10 +185,11 @@ class ExpressionPropertyTest {
     Map<String, AttributeValue> item = expressions.item();
     try {
       switch (kind) {
-        case UPDATE -> cache.update(text, placeholders()).apply(Map.of(), item);
-        case PROJECTION -> cache.projection(text, placeholders()).apply(item);
-        case KEY_CONDITION -> cache.keyCondition(text, placeholders()).conditions();
-        case CONDITION, FILTER -> cache.condition(kind, text, placeholders()).test(item);
+        case UPDATE -> cache.update(Expression.of(text), placeholders()).apply(Map.of(), item);
+        case PROJECTION -> cache.projection(Expression.of(text), placeholders()).apply(item);
+        case KEY_CONDITION -> cache.keyCondition(Expression.of(text), placeholders()).conditions();
+        case CONDITION, FILTER, QUERY_FILTER ->
+            cache.condition(kind, Expression.of(text), placeholders()).test(item);
       }
     } catch (ServiceException e) {
       assertEquals(400, e.type().status(), context(text));

@@ -92,13 +92,15 @@ final class Fixtures {
   static boolean test(Map<String, AttributeValue> item, String expression, Object... values) {
     Placeholders placeholders = placeholders(Map.of(), item(values));
     Condition condition =
-        new ExpressionCache().condition(ExpressionKind.CONDITION, expression, placeholders);
+        new ExpressionCache()
+            .condition(ExpressionKind.CONDITION, Expression.of(expression), placeholders);
     placeholders.requireAllUsed();
     return condition.test(item);
   }
 
   static UpdateProgram update(String expression, Object... values) {
-    return new ExpressionCache().update(expression, placeholders(Map.of(), item(values)));
+    return new ExpressionCache()
+        .update(Expression.of(expression), placeholders(Map.of(), item(values)));
   }
 
   /** Asserts that the call throws a ValidationException with exactly this message. */

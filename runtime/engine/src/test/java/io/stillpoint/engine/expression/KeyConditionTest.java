@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.stillpoint.engine.expression.RangeCondition.Operator;
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +30,7 @@ class KeyConditionTest {
         new Placeholders(
             names("#p", "p"),
             item(":p", s("k"), ":c", n(3), ":d", n(7), ":b", b(1), ":empty", s("")));
-    return new ExpressionCache().keyCondition(expression, placeholders);
+    return new ExpressionCache().keyCondition(Expression.of(expression), placeholders);
   }
 
   @ParameterizedTest
@@ -49,23 +51,28 @@ class KeyConditionTest {
         "(p = :p AND (c > :c)) | GREATER",
       })
   void readsOneCondition(String expression, Operator operator) {
-    KeyCondition condition = bind(expression).conditions().forKey(HASH, RANGE);
-    assertEquals(new KeyCondition(s("k"), new RangeCondition(operator, List.of(n(3)))), condition);
+    KeyCondition condition = bind(expression).conditions().forKey(new KeySchema(HASH, RANGE));
+    assertEquals(
+        new KeyCondition(List.of(s("k")), List.of(), new RangeCondition(operator, List.of(n(3)))),
+        condition);
   }
 
   @Test
   void readsBetweenAndBeginsWithAndHashAlone() {
     assertEquals(
         new RangeCondition(Operator.BETWEEN, List.of(n(3), n(7))),
-        bind("p=:p AnD c BeTwEeN :c aNd :d").conditions().forKey(HASH, RANGE).range());
+        bind("p=:p AnD c BeTwEeN :c aNd :d")
+            .conditions()
+            .forKey(new KeySchema(HASH, RANGE))
+            .range());
     assertEquals(
         new RangeCondition(Operator.BEGINS_WITH, List.of(b(1))),
         bind("p=:p and begins_with(c, :b)")
             .conditions()
-            .forKey(HASH, new KeyAttribute("c", AttributeValue.Type.B))
+            .forKey(new KeySchema(HASH, new KeyAttribute("c", AttributeValue.Type.B)))
             .range());
-    assertNull(bind("p = :p").conditions().forKey(HASH, RANGE).range());
-    assertNull(bind("p = :p").conditions().forKey(HASH, null).range());
+    assertNull(bind("p = :p").conditions().forKey(new KeySchema(HASH, RANGE)).range());
+    assertNull(bind("p = :p").conditions().forKey(new KeySchema(HASH, null)).range());
   }
 
   @ParameterizedTest
@@ -119,13 +126,14 @@ class KeyConditionTest {
       })
   void rejectsConditionThatDoesNotMatchKeySchema(String expression, String message) {
     KeyConditions conditions = bind(expression).conditions();
-    assertRejected(message, () -> conditions.forKey(HASH, RANGE));
+    assertRejected(message, () -> conditions.forKey(new KeySchema(HASH, RANGE)));
   }
 
   @Test
   @Tag("DDB-9")
   void rejectsSecondConditionOnHashOnlyKey() {
     KeyConditions conditions = bind("p=:p AND c=:c").conditions();
-    assertRejected("Query key condition not supported", () -> conditions.forKey(HASH, null));
+    assertRejected(
+        "Query key condition not supported", () -> conditions.forKey(new KeySchema(HASH, null)));
   }
 }

@@ -51,7 +51,7 @@ final class Printer {
     if (syntax instanceof Syntax.Call call) {
       return call.function() + space() + "(" + joined(",", call.arguments()) + ")";
     }
-    if (syntax instanceof Syntax.Value value) {
+    if (syntax instanceof Syntax.ValuePlaceholder value) {
       return value.placeholder();
     }
     return path((Syntax.Path) syntax);

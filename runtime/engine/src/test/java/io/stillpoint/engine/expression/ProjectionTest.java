@@ -51,7 +51,7 @@ class ProjectionTest {
   @MethodSource("projections")
   void selectsPaths(String expression, Map<String, AttributeValue> expected) {
     Projection projection =
-        new ExpressionCache().projection(expression, placeholders(Map.of(), item()));
+        new ExpressionCache().projection(Expression.of(expression), placeholders(Map.of(), item()));
     assertEquals(expected, projection.apply(ITEM));
   }
 
@@ -59,7 +59,8 @@ class ProjectionTest {
   void treatsPlaceholderWithDotAsOneName() {
     Projection projection =
         new ExpressionCache()
-            .projection("#n, a.#b", placeholders(names("#n", "a.b", "#b", "c"), item()));
+            .projection(
+                Expression.of("#n, a.#b"), placeholders(names("#n", "a.b", "#b", "c"), item()));
     Map<String, AttributeValue> item = item("a.b", s("hi"), "a", map("b", n(1), "c", n(2)));
     assertEquals(item("a.b", s("hi"), "a", map("c", n(2))), projection.apply(item));
     assertEquals(Set.of("a.b", "a"), projection.attributes().all());

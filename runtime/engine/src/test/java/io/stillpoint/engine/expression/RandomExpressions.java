@@ -131,7 +131,7 @@ final class RandomExpressions {
   }
 
   private Syntax value() {
-    return new Syntax.Value(":" + random.nextInt(values.size()));
+    return new Syntax.ValuePlaceholder(":" + random.nextInt(values.size()));
   }
 
   private Syntax.Path path() {

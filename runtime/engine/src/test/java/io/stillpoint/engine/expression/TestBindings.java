@@ -29,10 +29,10 @@ final class TestBindings {
   static void bind(ExpressionKind kind, String expression, Placeholders placeholders) {
     ExpressionCache cache = new ExpressionCache();
     switch (kind) {
-      case UPDATE -> cache.update(expression, placeholders);
-      case PROJECTION -> cache.projection(expression, placeholders);
-      case KEY_CONDITION -> cache.keyCondition(expression, placeholders);
-      case CONDITION, FILTER -> cache.condition(kind, expression, placeholders);
+      case UPDATE -> cache.update(Expression.of(expression), placeholders);
+      case PROJECTION -> cache.projection(Expression.of(expression), placeholders);
+      case KEY_CONDITION -> cache.keyCondition(Expression.of(expression), placeholders);
+      case CONDITION, FILTER -> cache.condition(kind, Expression.of(expression), placeholders);
     }
   }
 

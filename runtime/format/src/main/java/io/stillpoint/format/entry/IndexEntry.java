@@ -7,9 +7,12 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.KeySchema;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -41,12 +44,18 @@ public record IndexEntry(EntryKey baseKey, WriteId baseWriteId, Bytes json) {
   public static EntryKey key(
       IndexDefinition index, EntryKey baseKey, Map<String, AttributeValue> item) {
     KeySchema schema = index.key();
-    Bytes digest = KeyCodec.digest(baseKey);
-    Bytes sort =
-        schema.hasRange()
-            ? EntryKey.terminated(KeyCodec.encode(item.get(schema.range().name()))).concat(digest)
-            : digest;
-    return new EntryKey(KeyCodec.encode(item.get(schema.hash().name())), sort);
+    return new EntryKey(
+        KeyCodec.partition(schema, values(schema.partition(), item)),
+        KeyCodec.terminated(values(schema.sort(), item)).concat(KeyCodec.digest(baseKey)));
+  }
+
+  private static List<AttributeValue> values(
+      List<KeyAttribute> attributes, Map<String, AttributeValue> item) {
+    List<AttributeValue> values = new ArrayList<>(attributes.size());
+    for (KeyAttribute attribute : attributes) {
+      values.add(item.get(attribute.name()));
+    }
+    return values;
   }
 
   /**

@@ -4,8 +4,10 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.Numbers;
+import io.stillpoint.format.table.KeySchema;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.List;
 
 /**
  * Encodes key attributes so that unsigned byte order matches DynamoDB's key order: strings by UTF-8
@@ -54,6 +56,23 @@ public final class KeyCodec {
       case B -> new AttributeValue.B(bytes);
       default -> throw new IllegalArgumentException("not a key type: " + type);
     };
+  }
+
+  /**
+   * Encodes the values of a schema's partition key attributes. A multi-attribute schema uses their
+   * hash, which keeps its entry keys within the length of other index keys.
+   */
+  public static Bytes partition(KeySchema schema, List<AttributeValue> values) {
+    return schema.isMultiAttribute() ? terminated(values).sha256() : encode(values.get(0));
+  }
+
+  /** Encodes and terminates each value, so that the results sort like the lists of values. */
+  public static Bytes terminated(List<AttributeValue> values) {
+    Bytes joined = Bytes.EMPTY;
+    for (AttributeValue value : values) {
+      joined = joined.concat(EntryKey.terminated(encode(value)));
+    }
+    return joined;
   }
 
   /** Returns the truncated SHA-256 digest that represents a primary key within index keys. */

@@ -87,4 +87,18 @@ public enum SortKeyLayout {
     Bytes prefix = prefix(value);
     return new SortRange(prefix, prefix.prefixEnd());
   }
+
+  /**
+   * Converts a range over one attribute of a sort key to a range over the whole key.
+   *
+   * @param prefix the {@link KeyCodec#terminated} values of the preceding attributes; may be empty
+   */
+  public static SortRange within(Bytes prefix, SortRange range) {
+    if (prefix.length() == 0) {
+      return range;
+    }
+    return new SortRange(
+        prefix.concat(range.from()),
+        range.to() == null ? prefix.prefixEnd() : prefix.concat(range.to()));
+  }
 }

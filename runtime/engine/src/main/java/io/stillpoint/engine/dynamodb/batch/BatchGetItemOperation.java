@@ -6,6 +6,7 @@ import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
+import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.expression.Projection;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.json.JsonWriter;
@@ -74,7 +75,13 @@ public record BatchGetItemOperation(DataPlane engine) implements Operation {
     if (keys.consistentRead()) {
       out.member("ConsistentRead", true);
     }
-    out.member("ProjectionExpression", keys.projectionExpression());
+    if (keys.projectionExpression() instanceof Expression.Text projection) {
+      out.member("ProjectionExpression", projection.text());
+    } else if (keys.attributesToGet() != null) {
+      out.name("AttributesToGet").array();
+      keys.attributesToGet().forEach(out::value);
+      out.endArray();
+    }
     if (!keys.attributes().names().isEmpty()) {
       out.name("ExpressionAttributeNames").object();
       keys.attributes().names().forEach(out::member);

@@ -5,6 +5,7 @@ import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
 import io.stillpoint.engine.expression.Condition;
+import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.expression.ExpressionKind;
 import io.stillpoint.engine.expression.KeyConditionExpression;
 import io.stillpoint.engine.expression.KeyConditions;
@@ -24,7 +25,11 @@ public record QueryOperation(DataPlane engine) implements Operation {
     Query request = Query.from(body);
     RequestExpressions binder = engine.binder(request.attributes());
     Projection projection = binder.projection(request.projectionExpression());
-    Condition filter = binder.condition(ExpressionKind.FILTER, request.filterExpression());
+    ExpressionKind filterKind =
+        request.filterExpression() instanceof Expression.Tree
+            ? ExpressionKind.QUERY_FILTER
+            : ExpressionKind.FILTER;
+    Condition filter = binder.condition(filterKind, request.filterExpression());
     KeyConditionExpression keyCondition = binder.keyCondition(request.keyConditionExpression());
     binder.requireAllUsed();
     KeyConditions keys = keyCondition.conditions();

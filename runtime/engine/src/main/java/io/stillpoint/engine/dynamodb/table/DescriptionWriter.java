@@ -94,10 +94,8 @@ final class DescriptionWriter {
 
   private void keySchema(KeySchema key) {
     out.name("KeySchema").array();
-    key(key.hash(), "HASH");
-    if (key.hasRange()) {
-      key(key.range(), "RANGE");
-    }
+    key.partition().forEach(attribute -> key(attribute, "HASH"));
+    key.sort().forEach(attribute -> key(attribute, "RANGE"));
     out.endArray();
   }
 

@@ -6,6 +6,7 @@ import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
+import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.expression.Projection;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.json.JsonWriter;
@@ -30,7 +31,8 @@ public record TransactGetItemsOperation(DataPlane engine) implements Operation {
   }
 
   private KeyLookup bind(TransactGetItems.Get get) {
-    Projection projection = engine.bindProjection(get.projectionExpression(), get.attributes());
+    Projection projection =
+        engine.bindProjection(Expression.of(get.projectionExpression()), get.attributes());
     return new KeyLookup(get.table(), List.of(get.key()), projection, true);
   }
 

@@ -10,6 +10,7 @@ import io.stillpoint.engine.dynamodb.RequestExpressions;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.expression.UpdateProgram;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.json.JsonWriter;
@@ -65,10 +66,11 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
     RequestExpressions binder = engine.binder(action.attributes());
     UpdateProgram program =
         action instanceof TransactWriteItems.Update update
-            ? binder.update(update.updateExpression())
+            ? binder.update(Expression.of(update.updateExpression()))
             : null;
     Precondition precondition =
-        binder.precondition(action.conditionExpression(), action.onConditionCheckFailure());
+        binder.precondition(
+            Expression.of(action.conditionExpression()), action.onConditionCheckFailure());
     binder.requireAllUsed();
     if (action instanceof TransactWriteItems.Put put) {
       return new PutAction(StoredItem.of(put.item()), precondition);
