@@ -32,7 +32,7 @@ class ArchitectureTest {
       List.of(
           "dispatch admin",
           "dynamodb",
-          "swap recovery lifecycle backfill snapshot",
+          "swap recovery lifecycle backfill ttl snapshot",
           "read write transfer job",
           "catalog index",
           "backend",

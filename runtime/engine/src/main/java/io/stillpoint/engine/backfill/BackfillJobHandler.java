@@ -20,6 +20,7 @@ import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TimeToLive;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -180,6 +181,10 @@ final class BackfillJobHandler implements JobHandler {
   }
 
   private TableDefinition activated(TableDefinition definition) {
+    Optional<TimeToLive> ttl = definition.setting(TimeToLive.SETTING);
+    if (ttl.isPresent() && ttl.get().space() == payload.space()) {
+      return definition.with(TimeToLive.SETTING, ttl.get().backfilled());
+    }
     return definition.withIndexes(
         definition.indexes().stream().map(this::activated).toList(), definition.nextSpace());
   }

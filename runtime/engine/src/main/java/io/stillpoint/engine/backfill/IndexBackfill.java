@@ -22,6 +22,7 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.index.ExpiryIndex;
 import io.stillpoint.engine.index.IndexEntries;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.transfer.Watermark;
@@ -30,14 +31,17 @@ import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TimeToLive;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 
 /**
- * Writes the entries of a new index for the items that existed before the index did.
+ * Writes the entries of a new secondary or expiry index for the items that existed before the index
+ * did.
  *
  * <p>Writers maintain an index from the revision that added it, so only items not written since
  * then lack an entry. The backfill scans the table and puts each entry in a batch that is
@@ -151,11 +155,17 @@ final class IndexBackfill {
           definition.indexes().stream()
               .filter(i -> i.space() == space && i.status() == IndexStatus.CREATING)
               .findFirst();
-      if (index.isEmpty()) {
+      Optional<TimeToLive> ttl =
+          definition.setting(TimeToLive.SETTING).filter(t -> t.space() == space && t.backfilling());
+      if (index.isEmpty() && ttl.isEmpty()) {
         return Step.OBSOLETE;
       }
-      names = new Names(definition.name(), index.get().name());
-      return backfillPage(new Target(storage, stored.get(), definition, index.get()));
+      names = new Names(definition.name(), index.map(IndexDefinition::name).orElse("(TTL)"));
+      UnaryOperator<Entry> derive =
+          index.isPresent()
+              ? item -> indexEntry(definition, index.get(), item)
+              : item -> ExpiryIndex.entry(ttl.get(), item);
+      return backfillPage(new Target(storage, stored.get(), space, derive));
     } catch (StaleRevisionException e) {
       // The table definition changed during this step. The next step re-reads it.
       return Step.MORE;
@@ -263,24 +273,25 @@ final class IndexBackfill {
     return Deadline.after(TIMEOUT);
   }
 
+  private static Entry indexEntry(TableDefinition table, IndexDefinition index, Entry item) {
+    StoredItem image = StoredItem.of(item);
+    EntryKey key = IndexEntries.key(index, item.key(), image.attributes());
+    return key == null
+        ? null
+        : new Entry(
+            key,
+            item.writeId(),
+            IndexEntries.value(table, index, item.key(), key, image, item.writeId()));
+  }
+
   private record Target(
-      StorageEngine storage,
-      StoredTable stored,
-      TableDefinition definition,
-      IndexDefinition index) {
+      StorageEngine storage, StoredTable stored, int space, UnaryOperator<Entry> derive) {
     /** Returns the change that writes an item's index entry, or null if the item is not indexed. */
     Change entryOf(Entry item) {
-      StoredItem image = StoredItem.of(item);
-      EntryKey key = IndexEntries.key(index, item.key(), image.attributes());
-      if (key == null) {
-        return null;
-      }
-      return Change.put(
-          stored.id(),
-          index.space(),
-          key,
-          Expectation.any(),
-          IndexEntries.value(definition, index, item.key(), key, image, item.writeId()));
+      Entry entry = derive.apply(item);
+      return entry == null
+          ? null
+          : Change.put(stored.id(), space, entry.key(), Expectation.any(), entry.value());
     }
   }
 }

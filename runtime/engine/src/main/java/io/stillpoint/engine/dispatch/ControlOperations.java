@@ -6,6 +6,7 @@ import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.table.TimeToLiveOperations;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.CreateTable;
 import io.stillpoint.engine.model.DeleteTable;
@@ -16,6 +17,7 @@ import io.stillpoint.engine.model.ListTables;
 import io.stillpoint.engine.model.ListTagsOfResource;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.model.UpdateTable;
+import io.stillpoint.engine.model.UpdateTimeToLive;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,10 +63,13 @@ final class ControlOperations {
         (caller, json) ->
             Call.control(
                 List.of(), (deadline, memory) -> account.describeEndpoints(caller.host())));
+    TimeToLiveOperations ttl = new TimeToLiveOperations(tables);
+    operations.put(
+        "UpdateTimeToLive",
+        operation(UpdateTimeToLive::from, UpdateTimeToLive::table, ttl::update));
     operations.put(
         "DescribeTimeToLive",
-        operation(
-            DescribeTimeToLive::from, DescribeTimeToLive::table, account::describeTimeToLive));
+        operation(DescribeTimeToLive::from, DescribeTimeToLive::table, ttl::describe));
     operations.put(
         "ListTagsOfResource",
         operation(

@@ -13,6 +13,7 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.recovery.RestoreMonitor;
+import io.stillpoint.engine.ttl.ExpiryJobs;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Clock;
 import java.time.Duration;
@@ -71,6 +72,7 @@ public final class ControlPlane implements AutoCloseable {
 
   private final TableLifecycle lifecycle;
   private final BackfillJobs backfills;
+  private final ExpiryJobs expiry;
   private final TransitionScheduler transitions;
   private final TableSizes sizes;
   private final RestoreMonitor restores;
@@ -115,7 +117,8 @@ public final class ControlPlane implements AutoCloseable {
     this.backfills =
         new BackfillJobs(
             backends, tables, registry, Threads.scheduler("stillpoint-index-build", 2), lease);
-    this.transitions = new TransitionScheduler(backends, tables, backfills, clock, workers);
+    this.expiry = new ExpiryJobs(backends, tables, registry, clock, lease);
+    this.transitions = new TransitionScheduler(backends, tables, backfills, expiry, clock, workers);
     this.sizes = new TableSizes(backends, sizeExecutor);
     this.restores = new RestoreMonitor(backends, registry, tables);
     lifecycle.onDeferred(() -> wake("table"));
@@ -156,12 +159,14 @@ public final class ControlPlane implements AutoCloseable {
     sizeExecutor.shutdownNow();
     restores.close();
     backfills.close();
+    expiry.close();
   }
 
   private void onInstanceChanged(String instance) {
     LOG.debug("Instance '{}' was added, changed or removed", instance);
     wake("instance");
     backfills.wake();
+    expiry.wake();
     restores.wake();
   }
 

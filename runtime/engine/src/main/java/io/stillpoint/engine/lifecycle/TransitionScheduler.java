@@ -12,10 +12,12 @@ import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backfill.BackfillJobs;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.ttl.ExpiryJobs;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TimeToLive;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +44,7 @@ public final class TransitionScheduler {
   private final BackendDirectory backends;
   private final TableDirectory tables;
   private final BackfillJobs backfills;
+  private final ExpiryJobs expiry;
   private final Clock clock;
   private final ScheduledExecutorService executor;
 
@@ -54,16 +57,18 @@ public final class TransitionScheduler {
       BackendDirectory backends,
       TableDirectory tables,
       BackfillJobs backfills,
+      ExpiryJobs expiry,
       Clock clock,
       ScheduledExecutorService executor) {
     this.backends = backends;
     this.tables = tables;
     this.backfills = backfills;
+    this.expiry = expiry;
     this.clock = clock;
     this.executor = executor;
   }
 
-  /** Schedules the transition or backfills that a table's definition calls for. Does not block. */
+  /** Schedules the transition and the jobs that a table's definition calls for. Does not block. */
   public void watch(String instance, StoredTable table) {
     if (table.state() != TableState.LIVE) {
       return;
@@ -73,6 +78,13 @@ public final class TransitionScheduler {
       if (index.status() == IndexStatus.DELETING) {
         backfills.cancel(definition.id(), index.space());
       }
+    }
+    TimeToLive ttl = definition.setting(TimeToLive.SETTING).orElse(null);
+    if (ttl != null) {
+      if (ttl.backfilling()) {
+        backfills.start(instance, definition.id(), ttl.space());
+      }
+      expiry.start(definition, ttl);
     }
     if (definition.dueAt() != null) {
       schedule(instance, definition.id(), Duration.between(clock.instant(), definition.dueAt()));

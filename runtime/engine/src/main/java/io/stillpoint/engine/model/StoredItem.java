@@ -60,6 +60,11 @@ public final class StoredItem {
     return attributes;
   }
 
+  /** Returns one top-level attribute, or null if it is absent, without parsing the others. */
+  public AttributeValue attribute(String name) {
+    return attributes == null ? CanonicalJson.attribute(json(), name) : attributes.get(name);
+  }
+
   /** Returns the item as canonical JSON. */
   public Bytes json() {
     if (json == null) {

@@ -1,6 +1,5 @@
 package io.stillpoint.engine.read;
 
-import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.validation.KeyValidation;
@@ -8,7 +7,6 @@ import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
-import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.KeySchema;
 import java.util.LinkedHashMap;
@@ -45,25 +43,14 @@ final class PaginationKeys {
     KeySchema base = source.table().definition().key();
     Map<String, AttributeValue> result = new LinkedHashMap<>();
     if (!source.isIndex()) {
-      put(result, base, entry.key());
+      result.putAll(ItemEntry.keyAttributes(base, entry.key()));
       return result;
     }
     IndexEntry index = IndexEntry.read(entry.value());
-    put(result, base, index.baseKey());
+    result.putAll(ItemEntry.keyAttributes(base, index.baseKey()));
     for (KeyAttribute attribute : source.keyAttributes()) {
       result.computeIfAbsent(attribute.name(), name -> CanonicalJson.attribute(index.json(), name));
     }
     return result;
-  }
-
-  private static void put(Map<String, AttributeValue> result, KeySchema schema, EntryKey key) {
-    result.put(schema.hash().name(), decode(schema.hash(), key.partition()));
-    if (schema.hasRange()) {
-      result.put(schema.range().name(), decode(schema.range(), key.sort()));
-    }
-  }
-
-  private static AttributeValue decode(KeyAttribute attribute, Bytes bytes) {
-    return KeyCodec.decode(attribute.type(), bytes);
   }
 }

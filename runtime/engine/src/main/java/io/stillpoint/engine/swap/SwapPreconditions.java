@@ -17,6 +17,7 @@ import io.stillpoint.engine.write.WriteContributors;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.TimeToLive;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,8 @@ public final class SwapPreconditions {
     } else if (table.indexes().stream().anyMatch(index -> index.status() != IndexStatus.ACTIVE)) {
       return List.of(
           subject + "has an index that is being built or dropped; wait until all are ACTIVE.");
+    } else if (table.setting(TimeToLive.SETTING).filter(TimeToLive::backfilling).isPresent()) {
+      return List.of(subject + "is enabling TTL; wait until DescribeTimeToLive reports ENABLED.");
     }
     return source.stored().spaces().stream()
         .filter(space -> !WriteContributors.isClaimed(table, space))

@@ -11,7 +11,8 @@ import java.util.Map;
  * A write to one item, with its expressions already bound. Actions do not depend on the API call
  * that produced them, and may be evaluated again after a conflict.
  */
-public sealed interface ItemAction permits PutAction, UpdateAction, DeleteAction, CheckAction {
+public sealed interface ItemAction
+    permits PutAction, UpdateAction, DeleteAction, ExpireAction, CheckAction {
   /**
    * The kind of request that contains an action. DynamoDB words and orders its validation errors
    * differently for each.

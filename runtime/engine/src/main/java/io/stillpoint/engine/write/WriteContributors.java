@@ -20,7 +20,11 @@ public final class WriteContributors {
    * In execution order. Dirty keys come last because they cover the other contributors' changes.
    */
   static final List<WriteContributor> ALL =
-      List.of(new IndexContributor(), new TokenContributor(), new DirtyKeyContributor());
+      List.of(
+          new IndexContributor(),
+          new ExpiryContributor(),
+          new TokenContributor(),
+          new DirtyKeyContributor());
 
   private WriteContributors() {}
 

@@ -241,6 +241,7 @@ class TableLifecycleTest {
               engine.backends,
               engine.tables,
               engine.control.backfills(),
+              /* expiry= */ null,
               Clock.systemUTC(),
               executor);
       transitions.recover("local");

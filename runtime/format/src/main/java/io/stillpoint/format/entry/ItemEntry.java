@@ -33,6 +33,18 @@ public final class ItemEntry {
     return Bytes.wrap(value.put(json.array()).array());
   }
 
+  /** Decodes a primary key to its attributes. */
+  public static Map<String, AttributeValue> keyAttributes(KeySchema schema, EntryKey key) {
+    AttributeValue hash = KeyCodec.decode(schema.hash().type(), key.partition());
+    return schema.hasRange()
+        ? Map.of(
+            schema.hash().name(),
+            hash,
+            schema.range().name(),
+            KeyCodec.decode(schema.range().type(), key.sort()))
+        : Map.of(schema.hash().name(), hash);
+  }
+
   /** Returns a view of a stored value's JSON, which the caller must not modify. */
   public static ByteBuffer json(Bytes value) {
     return ByteBuffer.wrap(value.array(), EntryHeader.LENGTH, value.length() - EntryHeader.LENGTH);

@@ -104,10 +104,11 @@ public record TableDefinition(
         : indexes.stream().filter(IndexDefinition::isMaintained).toList();
   }
 
-  /** Returns the fixed spaces and the space of each index. */
+  /** Returns the fixed spaces and the space of each index, including the expiry index. */
   public Set<Integer> spaces() {
     Set<Integer> spaces = new TreeSet<>(Spaces.FIXED);
     indexes.forEach(index -> spaces.add(index.space()));
+    setting(TimeToLive.SETTING).ifPresent(ttl -> spaces.add(ttl.space()));
     return spaces;
   }
 

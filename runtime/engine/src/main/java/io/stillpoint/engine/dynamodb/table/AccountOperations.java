@@ -6,7 +6,6 @@ import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.model.DescribeContinuousBackups;
-import io.stillpoint.engine.model.DescribeTimeToLive;
 import io.stillpoint.engine.model.ListTagsOfResource;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.settings.SettingsSource;
@@ -16,7 +15,7 @@ import org.osgi.service.component.annotations.Reference;
 
 /**
  * Implements the informational operations that tools call routinely: limits, endpoints, and the
- * status of unsupported features (TTL, tags, backups). Follows the conventions of {@link
+ * status of unsupported features (tags, backups). Follows the conventions of {@link
  * TableOperations}.
  */
 @Component(service = AccountOperations.class)
@@ -55,13 +54,6 @@ public final class AccountOperations {
     out.member("Address", configured.isEmpty() ? host : configured);
     out.member("CachePeriodInMinutes", CACHE_MINUTES);
     return out.endObject().endArray().endObject().toBytes();
-  }
-
-  /** Reports that TTL is disabled. */
-  public Bytes describeTimeToLive(String account, DescribeTimeToLive request, Deadline deadline) {
-    tables.find(account, request.table(), deadline);
-    JsonWriter out = new JsonWriter().object().name("TimeToLiveDescription").object();
-    return out.member("TimeToLiveStatus", "DISABLED").endObject().endObject().toBytes();
   }
 
   /** Returns an empty tag list. */

@@ -1,0 +1,91 @@
+package io.stillpoint.engine.dynamodb.table;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.TableErrors;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.model.DescribeTimeToLive;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.model.UpdateTimeToLive;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.TimeToLive;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Implements UpdateTimeToLive and DescribeTimeToLive, with the conventions of {@link
+ * TableOperations}.
+ */
+public record TimeToLiveOperations(TableOperations tables) {
+  private static final Duration BACKFILL_WAIT = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+  /** Reports ENABLING until the backfill is complete. Disabling takes effect at once. */
+  public Bytes describe(String account, DescribeTimeToLive request, Deadline deadline) {
+    Optional<TimeToLive> ttl = find(account, request.table(), deadline);
+    JsonWriter out = new JsonWriter().object().name("TimeToLiveDescription").object();
+    out.member("AttributeName", ttl.map(TimeToLive::attribute).orElse(null));
+    out.member(
+        "TimeToLiveStatus",
+        ttl.map(setting -> setting.backfilling() ? "ENABLING" : "ENABLED").orElse("DISABLED"));
+    return out.endObject().endObject().toBytes();
+  }
+
+  /** Enables or disables TTL. After disabling, no further item expires. */
+  public Bytes update(String account, UpdateTimeToLive request, Deadline deadline) {
+    tables.alter(account, request.table(), deadline, table -> apply(table, request));
+    if (request.enabled()) {
+      awaitBackfill(account, request.table(), deadline);
+    }
+    JsonWriter out = new JsonWriter().object().name("TimeToLiveSpecification").object();
+    out.member("AttributeName", request.attributeName()).member("Enabled", request.enabled());
+    return out.endObject().endObject().toBytes();
+  }
+
+  private static TableDefinition apply(TableInfo table, UpdateTimeToLive request) {
+    if (table.status() == TableStatus.CREATING || table.status() == TableStatus.DELETING) {
+      throw TableErrors.inUse(
+          table.name(), table.status() == TableStatus.CREATING ? "created" : "deleted");
+    }
+    TableDefinition definition = table.definition();
+    Optional<TimeToLive> current = definition.setting(TimeToLive.SETTING);
+    if (current.isPresent() && !current.get().attribute().equals(request.attributeName())) {
+      throw ServiceException.validation(
+          "TimeToLive is active on a different AttributeName: current AttributeName is "
+              + current.get().attribute());
+    }
+    if (current.isPresent() == request.enabled()) {
+      throw ServiceException.validation(
+          "TimeToLive is already " + (request.enabled() ? "enabled" : "disabled"));
+    }
+    if (!request.enabled()) {
+      return definition.with(TimeToLive.SETTING, null);
+    }
+    int space = definition.nextSpace();
+    return definition
+        .withIndexes(definition.indexes(), space + 1)
+        .with(TimeToLive.SETTING, new TimeToLive(request.attributeName(), space, true));
+  }
+
+  /** Waits briefly, because applications expect a new table to report ENABLED straight away. */
+  private void awaitBackfill(String account, TableRef ref, Deadline deadline) {
+    Deadline end = Deadline.after(BACKFILL_WAIT);
+    try {
+      do {
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      } while (!end.hasPassed()
+          && find(account, ref, deadline).filter(TimeToLive::backfilling).isPresent());
+    } catch (StorageException | ServiceException e) {
+      // The setting is already stored, so the request must succeed.
+    }
+  }
+
+  private Optional<TimeToLive> find(String account, TableRef ref, Deadline deadline) {
+    return tables.find(account, ref, deadline).definition().setting(TimeToLive.SETTING);
+  }
+}

@@ -1,0 +1,168 @@
+package io.stillpoint.engine.ttl;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.SortRange;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.index.ExpiryIndex;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.write.ExpireAction;
+import io.stillpoint.engine.write.ItemAction;
+import io.stillpoint.engine.write.ItemWriter;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.support.concurrent.Backoff;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes a table's expired items in repeated passes over the due part of its {@link ExpiryIndex}.
+ *
+ * <p>Each pass continues from shortly before the previous one. A client can also write an item that
+ * expired long ago, so passes go back the full five years as often as that is cheap. It is not on a
+ * backend that must skip the tombstones of earlier entries. Not thread-safe.
+ */
+final class ExpirySweep {
+  private static final Logger LOG = LoggerFactory.getLogger(ExpirySweep.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** The pause between passes, which grows while they find nothing to delete. */
+  private static final Backoff PAUSE = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(10));
+
+  private static final long OVERLAP_SECONDS = 60;
+
+  /**
+   * After reading the older times, the sweep leaves them out for this many times as long as it
+   * took.
+   */
+  private static final int HISTORY_PAUSE_FACTOR = 20;
+
+  /** Batches start small after each failure and double, because a slow backend may time out. */
+  private static final int MIN_BATCH_ITEMS = 8;
+
+  private static final int MAX_BATCH_ITEMS = 100;
+  private static final long MAX_BATCH_BYTES = 2L << 20;
+
+  private final TableAccess access;
+  private final ItemWriter writer;
+  private final ExpiryTarget target;
+  private final TableRef ref;
+  private final InstantSource clock;
+  private final Deque<KeyRange.OfPartition> remaining = new ArrayDeque<>();
+  private int batchItems = MIN_BATCH_ITEMS;
+  private int idlePasses;
+  private long recentFrom;
+  private Deadline historyDue = Deadline.after(Duration.ZERO);
+  private SortRange history;
+
+  ExpirySweep(TableAccess access, ItemWriter writer, ExpiryTarget target, InstantSource clock) {
+    this.access = access;
+    this.writer = writer;
+    this.target = target;
+    this.ref = TableRef.of(target.name());
+    this.clock = clock;
+    this.recentFrom = clock.instant().minus(Duration.ofHours(1)).getEpochSecond();
+  }
+
+  /** Deletes at most one batch of items, and returns the time to wait before the next step. */
+  Duration step(KeySchema schema) {
+    long now = clock.instant().getEpochSecond();
+    if (remaining.isEmpty()) {
+      startPass(now);
+    }
+    KeyRange.OfPartition range = remaining.remove();
+    long start = System.nanoTime();
+    List<Entry> batch = limitBySize(read(range));
+    if (range.sorts().equals(history)) {
+      historyDue =
+          Deadline.after(
+              Duration.ofNanos(
+                  Math.max(0, historyDue.remainingNanos())
+                      + HISTORY_PAUSE_FACTOR * (System.nanoTime() - start)));
+    }
+    if (!batch.isEmpty()) {
+      expire(schema, batch, now);
+      Bytes last = batch.get(batch.size() - 1).key().sort();
+      remaining.add(new KeyRange.OfPartition(range.partition(), range.sorts().after(last), false));
+    }
+    return remaining.isEmpty() ? PAUSE.delay(idlePasses++) : Duration.ZERO;
+  }
+
+  private void startPass(long now) {
+    // The clock may have been set back.
+    long from = Math.min(recentFrom, now - OVERLAP_SECONDS);
+    addRanges(from, now + 1);
+    if (historyDue.hasPassed()) {
+      addRanges(now - ExpiryIndex.MAX_AGE_SECONDS, from);
+      history = remaining.getLast().sorts();
+    }
+    recentFrom = now - OVERLAP_SECONDS;
+  }
+
+  private void addRanges(long from, long to) {
+    for (int shard = 0; shard < ExpiryIndex.SHARDS; shard++) {
+      remaining.add(ExpiryIndex.range(shard, from, to));
+    }
+  }
+
+  private List<Entry> read(KeyRange range) {
+    Deadline deadline = Deadline.after(TIMEOUT);
+    try {
+      return access.withTable(
+          target.account(),
+          ref,
+          deadline,
+          (table, storage) ->
+              target.isIn(table)
+                  ? storage.range(request(table, range), deadline).entries()
+                  : List.of());
+    } catch (TransientException e) {
+      LOG.info(
+          "Cannot read part of the expiry index of '{}'; a later pass will retry: {}",
+          target.name(),
+          e.getMessage());
+      return List.of();
+    }
+  }
+
+  private RangeRequest request(TableHandle table, KeyRange range) {
+    return new RangeRequest(
+        table.at(), target.space(), range, batchItems, MAX_BATCH_BYTES, Fetch.VALUES, false);
+  }
+
+  private static List<Entry> limitBySize(List<Entry> entries) {
+    int count = 0;
+    for (long bytes = 0; count < entries.size() && bytes < MAX_BATCH_BYTES; count++) {
+      bytes += ExpiryIndex.sizeBound(entries.get(count));
+    }
+    return entries.subList(0, count);
+  }
+
+  private void expire(KeySchema schema, List<Entry> entries, long now) {
+    // A page that is not a snapshot can hold both the old and the new entry of an item.
+    List<ItemAction> actions =
+        entries.stream()
+            .map(ExpiryIndex::itemKey)
+            .distinct()
+            .<ItemAction>map(key -> new ExpireAction(ItemEntry.keyAttributes(schema, key), now))
+            .toList();
+    writer.writeBatch(
+        target.account(),
+        List.of(new ItemWriter.TableBatch(ref, actions)),
+        false,
+        Deadline.after(TIMEOUT));
+    batchItems = Math.min(MAX_BATCH_ITEMS, 2 * batchItems);
+    idlePasses = 0;
+  }
+}
