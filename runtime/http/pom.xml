@@ -26,14 +26,10 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
       <exclusions>
-        <!-- The endpoint uses neither compression nor TLS. -->
+        <!-- The endpoint does not use compression. -->
         <exclusion>
           <groupId>io.netty</groupId>
           <artifactId>netty-codec-compression</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-handler</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -83,7 +79,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <Bundle-ClassPath>.,lib/backend-support.jar,lib/netty-common.jar,lib/netty-buffer.jar,lib/netty-transport.jar,lib/netty-resolver.jar,lib/netty-codec-base.jar,lib/netty-codec-http.jar</Bundle-ClassPath>
+              <Bundle-ClassPath>.,lib/backend-support.jar,lib/netty-common.jar,lib/netty-buffer.jar,lib/netty-transport.jar,lib/netty-resolver.jar,lib/netty-codec-base.jar,lib/netty-codec-http.jar,lib/netty-handler.jar,lib/netty-unix-common.jar</Bundle-ClassPath>
             </manifestEntries>
           </archive>
         </configuration>

@@ -16,6 +16,9 @@ import io.stillpoint.console.command.Help;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.contract.ContractRun;
+import io.stillpoint.console.key.KeyCreate;
+import io.stillpoint.console.key.KeyList;
+import io.stillpoint.console.key.KeyRevoke;
 import io.stillpoint.console.server.HealthCheck;
 import io.stillpoint.console.server.PollerStatusCommand;
 import io.stillpoint.console.server.PollerWake;
@@ -67,6 +70,9 @@ public final class GogoCommands {
           ContractRun.class,
           HealthCheck.class,
           Help.class,
+          KeyCreate.class,
+          KeyList.class,
+          KeyRevoke.class,
           PollerStatusCommand.class,
           PollerWake.class,
           ServerStop.class,

@@ -5,6 +5,7 @@ import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.auth.Authenticator;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -71,6 +72,7 @@ public final class Check {
     TableOperations operations = new TableOperations(backends, registry, tables, control, settings);
     EngineService engine =
         new EngineService(
+            Authenticator.NONE,
             backends,
             tables,
             registry,

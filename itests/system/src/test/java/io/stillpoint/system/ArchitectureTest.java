@@ -31,7 +31,7 @@ class ArchitectureTest {
   private static final List<String> ENGINE_LAYERS =
       List.of(
           "dispatch admin",
-          "dynamodb",
+          "dynamodb auth",
           "swap recovery lifecycle backfill ttl snapshot",
           "read write transfer job",
           "catalog index",

@@ -11,7 +11,7 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface Endpoint {
-  /** Service property: {@link #LISTENING} or {@link #FAILED}. */
+  /** Service property: {@link #LISTENING}, {@link #WAITING} or {@link #FAILED}. */
   String STATUS = "stillpoint.http.status";
 
   /**
@@ -36,6 +36,9 @@ public interface Endpoint {
 
   /** Value of {@link #STATUS} if the listener could not start; see {@link #REASON}. */
   String FAILED = "FAILED";
+
+  /** Value of {@link #STATUS} until the engine knows whether access keys protect the address. */
+  String WAITING = "WAITING";
 
   /** Returns the listener's URL, or empty if it is not listening. Thread-safe and non-blocking. */
   Optional<URI> address();

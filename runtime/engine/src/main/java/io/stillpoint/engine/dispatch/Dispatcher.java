@@ -3,6 +3,7 @@ package io.stillpoint.engine.dispatch;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.auth.Authenticator;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.backend.OverloadException;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Parses, admits and runs requests. Thread-safe.
+ * Authenticates, parses, authorizes, admits and runs requests. Thread-safe.
  *
  * <p>Each call needs a permit from the bulkhead of every instance it accesses. A call that can run
  * without blocking starts on the current thread; any other call gets a worker thread. If no permit
@@ -48,6 +49,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
   /** How long shutdown waits for in-flight calls. */
   private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
 
+  private final Authenticator authenticator;
   private final OperationRegistry operations;
   private final AdmissionController admission;
   private final Duration timeout;
@@ -64,6 +66,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
    * @param timeout the time allowed for a call, from its admission
    */
   Dispatcher(
+      Authenticator authenticator,
       OperationRegistry operations,
       BackendDirectory backends,
       TableAccess access,
@@ -71,6 +74,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
       Duration timeout,
       MemoryBudget requestBudget,
       MemoryBudget responseBudget) {
+    this.authenticator = authenticator;
     this.operations = operations;
     admission = new AdmissionController(backends, access, home);
     this.timeout = timeout;
@@ -81,12 +85,13 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
   @Override
   public void handle(Request request, Consumer<Response> reply) {
     InFlightRequest inFlight = new InFlightRequest(request, reply);
-    if (request.body().length() <= MAX_INLINE_PARSE_BYTES) {
+    boolean blocking = authenticator.mayBlock();
+    if (!blocking && request.body().length() <= MAX_INLINE_PARSE_BYTES) {
       inFlight.parse();
       return;
     }
     try {
-      parsers.execute(inFlight::parseUnlessStopping);
+      (blocking ? workers : parsers).execute(inFlight::parseUnlessStopping);
     } catch (ServiceException e) {
       inFlight.reject(e);
     }
@@ -119,6 +124,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
 
     void parse() {
       try {
+        request = request.authenticatedAs(authenticator.authenticate(request));
         call =
             operations
                 .get(request.operation())

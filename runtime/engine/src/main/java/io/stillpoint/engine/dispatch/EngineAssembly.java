@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dispatch;
 
+import io.stillpoint.engine.auth.Authenticator;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableAccess;
@@ -47,6 +48,7 @@ final class EngineAssembly implements AutoCloseable {
    * @param clock timestamps and expires idempotency tokens
    */
   EngineAssembly(
+      Authenticator authenticator,
       BackendDirectory backends,
       TableDirectory tables,
       Supplier<String> home,
@@ -80,6 +82,7 @@ final class EngineAssembly implements AutoCloseable {
     operations.put("TransactWriteItems", new TransactWriteItemsOperation(engine));
     dispatcher =
         new Dispatcher(
+            authenticator,
             new OperationRegistry(operations),
             backends,
             access,

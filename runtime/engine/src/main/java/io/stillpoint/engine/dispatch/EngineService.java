@@ -2,6 +2,7 @@ package io.stillpoint.engine.dispatch;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.auth.Authenticator;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -56,6 +57,7 @@ public final class EngineService implements RequestHandler {
 
   @Activate
   public EngineService(
+      @Reference Authenticator authenticator,
       @Reference BackendDirectory backends,
       @Reference TableDirectory tables,
       @Reference NameRegistry registry,
@@ -66,6 +68,7 @@ public final class EngineService implements RequestHandler {
     this.registry = registry;
     engine =
         new EngineAssembly(
+            authenticator,
             backends,
             tables,
             () -> settings.current().home(),

@@ -6,16 +6,28 @@ import java.util.Objects;
 /**
  * A DynamoDB request, independent of its transport.
  *
+ * @param caller the sender; a transport passes one that is not authenticated
  * @param operation the name that follows the service prefix in the target header; not validated
  * @param body the JSON body; not validated
  * @param id the request ID, which appears in the response and in logs
+ * @param envelope carries the signature; null if there is none to verify
  */
-public record Request(Caller caller, String operation, Bytes body, String id) {
+public record Request(Caller caller, String operation, Bytes body, String id, Envelope envelope) {
   public Request {
     Objects.requireNonNull(caller, "caller");
     Objects.requireNonNull(operation, "operation");
     Objects.requireNonNull(body, "body");
     Objects.requireNonNull(id, "id");
+  }
+
+  /** Creates a request without a signature. */
+  public Request(Caller caller, String operation, Bytes body, String id) {
+    this(caller, operation, body, id, null);
+  }
+
+  /** Returns a copy from the given caller, without the signature. */
+  public Request authenticatedAs(Caller verified) {
+    return new Request(verified, operation, body, id);
   }
 
   /**

@@ -35,6 +35,13 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
   String endpoint() default "";
 
   @AttributeDefinition(
+      name = "Master key",
+      description =
+          "file:PATH or env:NAME of the key that encrypts access keys. Defaults to keys/master.key in the data folder.",
+      required = false)
+  String masterKey() default "";
+
+  @AttributeDefinition(
       name = "Default instance",
       description =
           "The backend instance for tables that match no place.<pattern>. Defaults to the"

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.settings;
 
 import io.stillpoint.support.config.InstanceConfiguration;
+import io.stillpoint.support.config.SecretReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.regex.Pattern;
  * @param region the region used in ARNs
  * @param endpoint the host and port that DescribeEndpoints returns; empty to echo those the client
  *     used
+ * @param masterKey a reference to the key that encrypts access keys; empty for the generated one
  * @param defaultInstance the instance for tables that match no placement
  * @param placements the placement rules, most specific first
  * @param groups the table name patterns of each swap group, by group name
@@ -26,11 +28,12 @@ public record EngineSettings(
     String home,
     String region,
     String endpoint,
+    String masterKey,
     String defaultInstance,
     List<Placement> placements,
     Map<String, List<Placement>> groups) {
   public static final EngineSettings DEFAULT =
-      new EngineSettings("local", "us-east-1", "", "local", List.of(), Map.of());
+      new EngineSettings("local", "us-east-1", "", "", "local", List.of(), Map.of());
 
   private static final String PLACE = "place.";
   private static final String GROUP = "group.";
@@ -38,7 +41,14 @@ public record EngineSettings(
   /** Known keys. The plugins bundle reads the trust keys. */
   private static final Set<String> KEYS =
       Set.of(
-          "home", "region", "endpoint", "default", "trust", "trust.sha256", "trust.certificates");
+          "home",
+          "region",
+          "endpoint",
+          "default",
+          "masterKey",
+          "trust",
+          "trust.sha256",
+          "trust.certificates");
 
   private static final Pattern INSTANCE = Pattern.compile("[A-Za-z0-9_-]{1,64}");
   private static final Pattern REGION = Pattern.compile("[a-z0-9-]{1,32}");
@@ -96,6 +106,12 @@ public record EngineSettings(
     String region = reader.value("region", DEFAULT.region(), REGION, "a region such as us-east-1");
     String endpoint = reader.value("endpoint", DEFAULT.endpoint(), ENDPOINT, "a host and port");
     String fallback = reader.value("default", home, INSTANCE, "an instance name");
+    String masterKey = Objects.toString(configuration.get("masterKey"), "").trim();
+    try {
+      SecretReference.parse("masterKey", masterKey);
+    } catch (IllegalArgumentException e) {
+      problems.add(e.getMessage() + ".");
+    }
     List<Placement> placements = new ArrayList<>();
     Map<String, List<Placement>> groups = new TreeMap<>();
     for (String key : reader.configuration().keySet()) {
@@ -115,7 +131,7 @@ public record EngineSettings(
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(String.join(" ", problems));
     }
-    return new EngineSettings(home, region, endpoint, fallback, placements, groups);
+    return new EngineSettings(home, region, endpoint, masterKey, fallback, placements, groups);
   }
 
   /** Returns the unrecognized keys, sorted. */

@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.auth.Authenticator;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -66,7 +67,15 @@ final class Server implements AutoCloseable {
     addInstance(INSTANCE, storage, concurrency);
     engine =
         new EngineAssembly(
-            backends, tables, () -> INSTANCE, Map.of(), timeout, clock, requests, responses);
+            Authenticator.NONE,
+            backends,
+            tables,
+            () -> INSTANCE,
+            Map.of(),
+            timeout,
+            clock,
+            requests,
+            responses);
     client = new Client(engine.handler());
   }
 

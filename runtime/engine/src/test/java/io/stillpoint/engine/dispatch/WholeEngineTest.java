@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.auth.Authenticator;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -56,6 +57,7 @@ class WholeEngineTest {
     TableOperations operations = new TableOperations(backends, registry, tables, control, settings);
     engine =
         new EngineService(
+            Authenticator.NONE,
             backends,
             tables,
             registry,

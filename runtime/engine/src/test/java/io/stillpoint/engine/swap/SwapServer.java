@@ -20,6 +20,7 @@ import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.engine.admin.impl.RecoveryAdmin;
 import io.stillpoint.engine.admin.impl.SwapAdmin;
 import io.stillpoint.engine.admin.impl.TableAdmin;
+import io.stillpoint.engine.auth.Authenticator;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -90,6 +91,7 @@ final class SwapServer implements AutoCloseable {
     tables = new TableAdmin(registry, directory, operations, control, backends);
     engine =
         new EngineService(
+            Authenticator.NONE,
             backends,
             directory,
             registry,

@@ -1,6 +1,7 @@
 package io.stillpoint.http.component;
 
 import io.stillpoint.engine.request.RequestHandler;
+import io.stillpoint.engine.request.SignaturePolicy;
 import io.stillpoint.http.Endpoint;
 import io.stillpoint.http.config.HttpConfiguration;
 import io.stillpoint.http.config.Settings;
@@ -50,6 +51,12 @@ public final class HttpComponent {
   /** The error from the latest configuration attempt, or null if it succeeded. */
   private String problem;
 
+  /** Null until the engine has read the access keys. It is kept while the engine restarts. */
+  private SignaturePolicy policy;
+
+  /** The latest configuration if its address is waiting for an access key; otherwise null. */
+  private Map<String, Object> awaitingKey;
+
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
       policy = ReferencePolicy.DYNAMIC,
@@ -64,14 +71,27 @@ public final class HttpComponent {
         context.registerService(Endpoint.class, new RunningEndpoint(), serviceProperties());
   }
 
+  @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+  synchronized void bindPolicy(SignaturePolicy current) {
+    policy = current;
+    if (awaitingKey != null) {
+      modified(awaitingKey);
+    }
+  }
+
+  void unbindPolicy(SignaturePolicy previous) {
+    // Declarative Services requires this method for a dynamic reference.
+  }
+
   @Modified
-  void modified(Map<String, Object> configuration) {
+  synchronized void modified(Map<String, Object> configuration) {
     configure(configuration);
     registration.setProperties(serviceProperties());
   }
 
   @Deactivate
-  void deactivate() {
+  synchronized void deactivate() {
+    awaitingKey = null;
     registration.unregister();
     HttpServer running = server;
     server = null;
@@ -82,6 +102,7 @@ public final class HttpComponent {
 
   private void configure(Map<String, Object> configuration) {
     problem = null;
+    awaitingKey = null;
     Settings.unknownKeys(configuration)
         .ifPresent(unknown -> LOG.warn("etc/{}.cfg: {}", Settings.PID, unknown));
     HttpServer running = server;
@@ -94,6 +115,16 @@ public final class HttpComponent {
     }
     try {
       Settings requested = Settings.of(configuration, context::getProperty);
+      if (!requested.isLoopback() && (policy == null || !policy.required())) {
+        awaitKey(configuration, requested.host());
+        return;
+      }
+      if (!requested.isLoopback() && requested.tls() == null) {
+        LOG.warn(
+            "Requests to {} are not encrypted. Set tlsCertificate and tlsKey in etc/{}.cfg, unless a proxy provides TLS.",
+            requested.host(),
+            Settings.PID);
+      }
       if (running != null && sameAddress(running.settings(), requested)) {
         running.apply(requested);
         if (running.settings().threads() != requested.threads()) {
@@ -101,13 +132,8 @@ public final class HttpComponent {
         }
         return;
       }
-      // Bind the new address first, so that a failure leaves the old listener running.
-      HttpServer next = new HttpServer(requested, () -> handler);
-      server = next;
-      LOG.info("The DynamoDB API listens on {}.", next.address());
-      if (running != null) {
-        running.close();
-      }
+      listen(requested);
+      LOG.info("The DynamoDB API listens on {}.", server.address());
     } catch (SettingsException | BindException e) {
       problem = e.getMessage();
       if (server == null) {
@@ -115,6 +141,40 @@ public final class HttpComponent {
       } else {
         LOG.error("Rejected the new HTTP configuration; keeping the previous one. {}", problem);
       }
+    }
+  }
+
+  private void awaitKey(Map<String, Object> configuration, String host) {
+    awaitingKey = configuration;
+    if (policy == null) {
+      problem = "the engine has not read the access keys yet";
+    } else {
+      problem =
+          "host is \""
+              + host
+              + "\": without access keys the server listens on the loopback interface only. Start it on 127.0.0.1 and run key:create first.";
+      LOG.error("{}", problem);
+    }
+  }
+
+  /** Replaces the listener. After a failure, the previous address is still served. */
+  private void listen(Settings requested) throws BindException {
+    HttpServer previous = server;
+    if (previous == null || previous.address().getPort() != requested.port()) {
+      server = new HttpServer(requested, () -> handler);
+      if (previous != null) {
+        previous.close();
+      }
+      return;
+    }
+    // A wildcard address cannot share a port with another address.
+    server = null;
+    previous.close();
+    try {
+      server = new HttpServer(requested, () -> handler);
+    } catch (BindException e) {
+      server = new HttpServer(previous.settings(), () -> handler);
+      throw e;
     }
   }
 
@@ -126,7 +186,9 @@ public final class HttpComponent {
     Map<String, Object> properties = new HashMap<>();
     HttpServer running = server;
     if (running == null) {
-      properties.put(Endpoint.STATUS, Endpoint.FAILED);
+      properties.put(
+          Endpoint.STATUS,
+          awaitingKey != null && policy == null ? Endpoint.WAITING : Endpoint.FAILED);
       properties.put(Endpoint.REASON, problem);
       return FrameworkUtil.asDictionary(properties);
     }

@@ -14,7 +14,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 public @interface HttpConfiguration {
   @AttributeDefinition(
       description =
-          "Loopback address to listen on: 127.x.y.z, ::1 or localhost. The framework "
+          "IP address to listen on. Any but loopback needs an access key. The framework "
               + "property stillpoint.http.host overrides it.")
   String host() default "127.0.0.1";
 
@@ -26,9 +26,21 @@ public @interface HttpConfiguration {
 
   @AttributeDefinition(
       description =
-          "Additional Host header names to accept, comma-separated and without a port. "
+          "Additional Host header names to accept on loopback, comma-separated and without a port. "
               + "localhost, 127.0.0.1, ::1 and the listening address are always accepted.")
   String hosts() default "";
+
+  @AttributeDefinition(
+      description = "PEM file of the certificate chain, relative to the data folder. Enables TLS.")
+  String tlsCertificate() default "";
+
+  @AttributeDefinition(
+      description = "PEM file of the certificate's unencrypted RSA or EC private key.")
+  String tlsKey() default "";
+
+  @AttributeDefinition(
+      description = "Comma-separated origins of the web pages that may send requests.")
+  String corsOrigins() default "";
 
   @AttributeDefinition(description = "Region reported in the health response to GET /.")
   String region() default "us-east-1";

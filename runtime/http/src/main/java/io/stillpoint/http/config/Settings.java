@@ -1,11 +1,14 @@
 package io.stillpoint.http.config;
 
+import io.netty.util.NetUtil;
 import io.stillpoint.support.config.InstanceConfiguration;
 import java.lang.reflect.Method;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -16,15 +19,24 @@ import org.slf4j.LoggerFactory;
 /**
  * The validated configuration of the HTTP endpoint.
  *
- * @param host a loopback address literal: 127.x.y.z or ::1
+ * @param host an IP address literal
  * @param port 1 to 65535, or 0 for any free port
  * @param hosts additional Host header names, in lower case and without a port
  * @param region the region reported in the health response
  * @param threads the number of event loops, at least 1
  * @param limits the resource limits and timeouts
+ * @param tls null for plain HTTP
+ * @param corsOrigins the origins of the web pages that may send requests, in lower case
  */
 public record Settings(
-    String host, int port, Set<String> hosts, String region, int threads, Limits limits) {
+    String host,
+    int port,
+    Set<String> hosts,
+    String region,
+    int threads,
+    Limits limits,
+    TlsFiles tls,
+    Set<String> corsOrigins) {
   /** The PID of the configuration. */
   public static final String PID = "io.stillpoint.http";
 
@@ -36,8 +48,7 @@ public record Settings(
 
   private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
 
-  private static final Pattern LOOPBACK_4 =
-      Pattern.compile("127(\\.(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)){3}");
+  private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[a-z0-9_.:\\[\\]-]+");
   private static final Pattern NAME = Pattern.compile("[a-z0-9_.:-]+");
   private static final Pattern REGION = Pattern.compile("[a-z0-9-]{1,64}");
   private static final int MAX_MILLIS = 24 * 60 * 60 * 1000;
@@ -75,7 +86,14 @@ public record Settings(
         reader.hosts(),
         reader.region(),
         threads == 0 ? Runtime.getRuntime().availableProcessors() : threads,
-        limits);
+        limits,
+        reader.tls(),
+        reader.corsOrigins());
+  }
+
+  /** Returns whether only this machine can connect. */
+  public boolean isLoopback() {
+    return host.startsWith("127.") || host.equals("::1");
   }
 
   /** Returns a warning that lists unrecognized keys, or empty if there are none. */
@@ -126,19 +144,48 @@ public record Settings(
       if (text.equals("localhost")) {
         return "127.0.0.1";
       }
-      if (text.equals("::1") || text.equals("[::1]")) {
-        return "::1";
+      byte[] address = NetUtil.createByteArrayFromIpAddressString(text);
+      if (address == null) {
+        throw new SettingsException(
+            key
+                + " is \""
+                + text
+                + "\". Use localhost, an IP address of this machine, or 0.0.0.0 for all of them.");
       }
-      if (LOOPBACK_4.matcher(text).matches()) {
-        return text;
+      return NetUtil.bytesToIpAddress(address);
+    }
+
+    TlsFiles tls() throws SettingsException {
+      String certificate = text("tlsCertificate", "").trim();
+      String key = text("tlsKey", "").trim();
+      if (certificate.isEmpty() && key.isEmpty()) {
+        return null;
       }
-      // Requests are not authenticated (DDB-10), so any client that can connect has full access.
-      throw new SettingsException(
-          key
-              + " is \""
-              + text
-              + "\": without access keys the server listens on the loopback interface only. Use"
-              + " 127.0.0.1, another 127.x.y.z, ::1 or localhost.");
+      // Later messages show the paths, so a key that was pasted here must not get that far.
+      if (certificate.isEmpty()
+          || key.isEmpty()
+          || (certificate + key).matches("(?s).*(-----|\\p{Cntrl}).*")) {
+        throw new SettingsException(
+            "tlsCertificate and tlsKey must both be paths of PEM files, or both be absent.");
+      }
+      Path data = Path.of(Objects.requireNonNullElse(property.apply("stillpoint.data"), ""));
+      return new TlsFiles(data.resolve(certificate), data.resolve(key));
+    }
+
+    Set<String> corsOrigins() throws SettingsException {
+      Set<String> origins = new LinkedHashSet<>();
+      for (String part : text("corsOrigins", "").split(",", -1)) {
+        String origin = part.trim().toLowerCase(Locale.ROOT);
+        if (ORIGIN.matcher(origin).matches()) {
+          origins.add(origin);
+        } else if (!origin.isEmpty()) {
+          throw new SettingsException(
+              "corsOrigins has \""
+                  + origin
+                  + "\". Use origins such as https://app.example.com, without a path or wildcard, separated by commas.");
+        }
+      }
+      return Set.copyOf(origins);
     }
 
     Set<String> hosts() throws SettingsException {

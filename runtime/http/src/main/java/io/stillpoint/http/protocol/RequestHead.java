@@ -9,13 +9,13 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.AsciiString;
 import io.stillpoint.engine.request.ApiOperation;
+import java.util.function.Predicate;
 
 /**
  * Validates a request's line and headers. HTTP framing and the Host header are checked first; the
  * remaining checks follow DynamoDB's order, as recorded by dynalite.
  *
- * <p>The Authorization header is ignored and may be absent: the server has one account and no
- * access keys (DDB-10).
+ * <p>The engine checks the signature, once the body has arrived.
  */
 public final class RequestHead {
 
@@ -48,13 +48,13 @@ public final class RequestHead {
   }
 
   /** Returns the response to send directly, or null if the request should go to the engine. */
-  public static DirectResponse check(HttpRequest request, HostNames hosts, String region) {
+  public static DirectResponse check(HttpRequest request, Predicate<String> hosts, String region) {
     DirectResponse response = directResponse(request, hosts, region);
     return request.method().equals(HttpMethod.HEAD) ? response.withoutBody() : response;
   }
 
   private static DirectResponse directResponse(
-      HttpRequest request, HostNames hosts, String region) {
+      HttpRequest request, Predicate<String> hosts, String region) {
     HttpHeaders headers = request.headers();
     DirectResponse response = checkHttp(request, headers);
     if (response == null) {
@@ -107,7 +107,7 @@ public final class RequestHead {
   }
 
   private static DirectResponse checkHost(
-      HttpRequest request, HttpHeaders headers, HostNames hosts) {
+      HttpRequest request, HttpHeaders headers, Predicate<String> hosts) {
     String host = headers.get(HttpHeaderNames.HOST);
     if (host == null) {
       // Host is optional in HTTP/1.0. Browsers always send it, so this does not enable DNS
@@ -120,7 +120,7 @@ public final class RequestHead {
       return DirectResponse.badHttp(400, "There is more than one Host header.");
     }
     String name = host(request);
-    if (hosts.allows(name)) {
+    if (hosts.test(name)) {
       return null;
     }
     return DirectResponse.forbidden(

@@ -27,7 +27,7 @@ public final class ResponseEncoder {
   private static final byte[] CLOSE = ascii("\r\nConnection: close\r\nx-amzn-RequestId: ");
   private static final byte[] CRC = ascii("\r\nx-amz-crc32: ");
   private static final byte[] LENGTH = ascii("\r\nContent-Length: ");
-  private static final byte[] END = ascii("\r\n\r\n");
+  private static final byte[] CRLF = ascii("\r\n");
 
   /** The HTTP date format (RFC 9110, 5.6.7), which requires a two-digit day. */
   private static final DateTimeFormatter DATE =
@@ -47,6 +47,7 @@ public final class ResponseEncoder {
    * Encodes a response. The caller must write or release the returned buffer.
    *
    * @param id the request ID, {@value RequestIds#LENGTH} ASCII characters
+   * @param extraHeaders additional ASCII header lines, each ending in CRLF
    * @param close whether to send {@code Connection: close}
    */
   public ByteBuf encode(
@@ -55,6 +56,7 @@ public final class ResponseEncoder {
       MediaType type,
       byte[] body,
       String id,
+      String extraHeaders,
       boolean close) {
     length = 0;
     put(
@@ -78,9 +80,11 @@ public final class ResponseEncoder {
     put(crc.getValue());
     put(LENGTH);
     put(body.length);
-    put(END);
-    ByteBuf encoded = allocator.directBuffer(length + body.length);
-    return encoded.writeBytes(head, 0, length).writeBytes(body);
+    put(CRLF);
+    ByteBuf encoded =
+        allocator.directBuffer(length + extraHeaders.length() + CRLF.length + body.length);
+    encoded.writeBytes(head, 0, length).writeCharSequence(extraHeaders, StandardCharsets.US_ASCII);
+    return encoded.writeBytes(CRLF).writeBytes(body);
   }
 
   private byte[] date() {

@@ -9,10 +9,13 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.ssl.SslHandler;
 import io.stillpoint.http.protocol.DirectResponse;
 import io.stillpoint.http.protocol.MediaType;
+import io.stillpoint.support.tls.ReloadingTls;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,6 +106,12 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
     @Override
     protected void initChannel(SocketChannel channel) {
+      ReloadingTls tls = server.tls();
+      if (tls != null) {
+        SSLEngine engine = tls.context().createSSLEngine();
+        engine.setUseClientMode(false);
+        channel.pipeline().addLast(new SslHandler(engine));
+      }
       channel
           .pipeline()
           .addLast(
@@ -119,7 +128,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
   }
 
   /** Sends a 503 on a connection that exceeds the limit, then closes it. */
-  private static final class RejectingInitializer extends ChannelInitializer<SocketChannel> {
+  private final class RejectingInitializer extends ChannelInitializer<SocketChannel> {
     private final EventLoopContext loop;
     private final int limit;
 
@@ -130,6 +139,11 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
     @Override
     protected void initChannel(SocketChannel channel) {
+      if (server.tls() != null) {
+        // A handshake just to send the 503 would add to the overload.
+        channel.close();
+        return;
+      }
       DirectResponse error =
           DirectResponse.unavailable(
               MediaType.JSON_1_0,
@@ -143,6 +157,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
               error.type(),
               error.response().body().array(),
               loop.ids.next(),
+              "",
               true);
       channel.writeAndFlush(encoded).addListener(ChannelFutureListener.CLOSE);
     }

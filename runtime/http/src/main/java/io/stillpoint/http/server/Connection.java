@@ -13,6 +13,7 @@ import io.stillpoint.http.config.Limits;
 import io.stillpoint.http.protocol.DirectResponse;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -251,7 +252,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   // ---- timeouts and shutdown
 
-  /** Stops accepting requests at shutdown. The connection closes after its last response. */
+  /** Stops accepting requests. The connection closes after its last response. */
   void drain() {
     if (inbound == null) {
       inputDone = true;
@@ -259,6 +260,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
       if (responses.isIdle()) {
         close();
       }
+    } else {
+      inbound.closeAfterResponse();
     }
   }
 
@@ -282,7 +285,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                   "The request timed out in the engine. It is not known whether it was applied.")
               .response());
     }
-    timeouts.sampleProgress(responses.writtenBytes(), now);
+    timeouts.sampleProgress(responses.unsentBytes(), now);
     boolean memoryPressure =
         server.budget().unreadBytes() > limits.maxQueuedBytes() / MEMORY_PRESSURE_DIVISOR;
     if (memoryPressure && timeouts.isStalled(limits, now)) {
@@ -346,7 +349,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (cause instanceof IOException) {
+    if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
       LOG.debug("Lost a client connection: {}", cause.toString());
     } else {
       LOG.error("Closing a connection after an unexpected error.", cause);

@@ -37,8 +37,8 @@ final class ConnectionTimeouts {
   private long sendingSince;
   private long lingerSince;
 
-  /** Bytes of the current response written as of the previous check, or -1 for a new response. */
-  private long lastWritten = -1;
+  /** Unsent bytes as of the previous check, or -1 for a new response. */
+  private long lastUnsent = -1;
 
   /** The time of the first check that found no write progress. */
   private long stalledSince;
@@ -90,7 +90,7 @@ final class ConnectionTimeouts {
   /** Records a completed write, and restarts the write timeout if more responses are in flight. */
   void onSent(boolean more) {
     long now = System.nanoTime();
-    lastWritten = -1;
+    lastUnsent = -1;
     sending = more;
     sendingSince = now;
     idleSince = now;
@@ -99,13 +99,13 @@ final class ConnectionTimeouts {
   }
 
   /** Samples the write progress of the current response. */
-  void sampleProgress(long written, long now) {
-    boolean noProgress = sending && written == lastWritten;
+  void sampleProgress(long unsent, long now) {
+    boolean noProgress = sending && unsent == lastUnsent;
     if (noProgress && !stalled) {
       stalledSince = now;
     }
     stalled = noProgress;
-    lastWritten = written;
+    lastUnsent = unsent;
   }
 
   /** Returns whether writing has stalled for longer than is tolerated under memory pressure. */

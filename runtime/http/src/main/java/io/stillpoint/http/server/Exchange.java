@@ -31,6 +31,9 @@ final class Exchange extends AtomicReference<Response>
 
   boolean keepAlive = true;
 
+  /** Additional header lines of the response, each ending in CRLF. */
+  String extraHeaders = "";
+
   /** Whether to drain input before closing, because the client may still be sending. */
   boolean linger;
 

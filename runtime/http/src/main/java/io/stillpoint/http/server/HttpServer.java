@@ -7,10 +7,14 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.http.config.Settings;
+import io.stillpoint.http.config.TlsFiles;
 import io.stillpoint.http.protocol.HostNames;
+import io.stillpoint.support.tls.ReloadingTls;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,6 +46,7 @@ public final class HttpServer implements AutoCloseable {
   private final Channel listener;
   private volatile Settings settings;
   private volatile HostNames hostNames;
+  private volatile ReloadingTls tls;
   private volatile boolean stopping;
 
   /**
@@ -49,12 +54,14 @@ public final class HttpServer implements AutoCloseable {
    *
    * @param handler returns the current engine, or null if there is none; called on an event loop
    *     for each request, so it must not block
-   * @throws BindException if the address cannot be bound; no thread or socket is left open
+   * @throws BindException if the address or the TLS files are unusable; no thread or socket is left
+   *     open
    */
   public HttpServer(Settings settings, Supplier<RequestHandler> handler) throws BindException {
     this.settings = settings;
     this.handler = handler;
     this.hostNames = new HostNames(settings.host(), settings.hosts());
+    tls = loadTls(settings.tls());
     loops = new EventLoops(this, settings.threads());
     EventLoopContext first = loops.all().get(0);
     listener = new NioServerSocketChannel();
@@ -78,6 +85,14 @@ public final class HttpServer implements AutoCloseable {
     FastThreadLocal.removeAll();
   }
 
+  private static ReloadingTls loadTls(TlsFiles files) throws BindException {
+    try {
+      return files == null ? null : new ReloadingTls(files.certificate(), files.key());
+    } catch (IOException e) {
+      throw new BindException(e.getMessage(), e);
+    }
+  }
+
   private static String describeBindFailure(Settings settings, Throwable cause) {
     String where = "Port " + settings.port() + " on " + settings.host();
     String text = String.valueOf(cause.getMessage());
@@ -97,14 +112,23 @@ public final class HttpServer implements AutoCloseable {
   public URI address() {
     int port = ((InetSocketAddress) listener.localAddress()).getPort();
     String host = settings.host().contains(":") ? "[" + settings.host() + "]" : settings.host();
-    return URI.create("http://" + host + ":" + port);
+    return URI.create((tls == null ? "http://" : "https://") + host + ":" + port);
   }
 
   /**
-   * Applies new limits, host names and region, including to open connections. The address and
-   * thread count do not change.
+   * Applies new settings, including to open connections. The address and thread count do not
+   * change. Turning TLS on or off closes the open connections after their responses.
+   *
+   * @throws BindException if the new TLS files are unusable; nothing has changed then
    */
-  public void apply(Settings changed) {
+  public void apply(Settings changed) throws BindException {
+    boolean schemeChanged = (tls == null) != (changed.tls() == null);
+    if (!Objects.equals(settings.tls(), changed.tls())) {
+      tls = loadTls(changed.tls());
+    }
+    if (schemeChanged) {
+      drainConnections();
+    }
     hostNames = new HostNames(settings.host(), changed.hosts());
     settings =
         new Settings(
@@ -113,7 +137,15 @@ public final class HttpServer implements AutoCloseable {
             changed.hosts(),
             changed.region(),
             settings.threads(),
-            changed.limits());
+            changed.limits(),
+            changed.tls(),
+            changed.corsOrigins());
+  }
+
+  private void drainConnections() {
+    for (EventLoopContext loop : loops.all()) {
+      loop.eventLoop().execute(() -> loop.connections().forEach(Connection::drain));
+    }
   }
 
   /** Returns the settings in effect. */
@@ -140,8 +172,14 @@ public final class HttpServer implements AutoCloseable {
     return loops.all();
   }
 
-  HostNames hostNames() {
-    return hostNames;
+  /** Checks a Host header. Off loopback any name will do, because every request is signed. */
+  boolean allowsHost(String header) {
+    return !settings.isLoopback() || hostNames.allows(header);
+  }
+
+  /** Returns null for plain HTTP. */
+  ReloadingTls tls() {
+    return tls;
   }
 
   QueueBudget budget() {
@@ -189,9 +227,7 @@ public final class HttpServer implements AutoCloseable {
     // Set the flag first, so that no new request starts once the port is closed.
     stopping = true;
     listener.close().awaitUninterruptibly(FORCED_STOP_MILLIS);
-    for (EventLoopContext loop : loops.all()) {
-      loop.eventLoop().execute(() -> loop.connections().forEach(Connection::drain));
-    }
+    drainConnections();
     try {
       int grace = settings.limits().stopTimeoutMillis();
       if (open.get() > 0 && !allClosed.await(grace, TimeUnit.MILLISECONDS)) {

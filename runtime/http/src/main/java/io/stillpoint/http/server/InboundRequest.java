@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.http.config.Limits;
+import io.stillpoint.http.protocol.Cors;
 import io.stillpoint.http.protocol.DirectResponse;
 import io.stillpoint.http.protocol.MediaType;
 import io.stillpoint.http.protocol.RequestHead;
@@ -26,6 +27,7 @@ final class InboundRequest {
   private DirectResponse directResponse;
   private String operation;
   private String host;
+  private HttpEnvelope envelope;
   private BodyBuffer body = new BodyBuffer();
   private long contentLength;
   private long discarded;
@@ -45,7 +47,12 @@ final class InboundRequest {
     }
     exchange.keepAlive = HttpUtil.isKeepAlive(request);
     exchange.type = MediaType.of(request.headers().get("content-type"));
-    directResponse = RequestHead.check(request, server.hostNames(), server.settings().region());
+    Cors cors = new Cors(server.settings().corsOrigins());
+    exchange.extraHeaders = cors.responseHeaders(request);
+    directResponse = cors.preflight(request);
+    if (directResponse == null) {
+      directResponse = RequestHead.check(request, server::allowsHost, server.settings().region());
+    }
     contentLength = HttpUtil.getContentLength(request, -1L);
     if (directResponse == null && contentLength > limits.maxBodyBytes()) {
       directResponse = DirectResponse.tooLarge();
@@ -53,6 +60,7 @@ final class InboundRequest {
     if (directResponse == null) {
       operation = RequestHead.operation(request);
       host = RequestHead.host(request);
+      envelope = new HttpEnvelope(request, server.settings().isLoopback());
       exchange.counted = server.budget().tryAcquireRequest(limits.maxQueuedRequests());
       if (!exchange.counted) {
         directResponse = overloaded(limits.maxQueuedRequests() + " requests are waiting");
@@ -108,6 +116,10 @@ final class InboundRequest {
     complete = true;
   }
 
+  void closeAfterResponse() {
+    exchange.keepAlive = false;
+  }
+
   /** Returns whether the request has been fully read or aborted. */
   boolean isComplete() {
     return complete;
@@ -140,7 +152,7 @@ final class InboundRequest {
   Request request() {
     Caller caller =
         new Caller(Caller.DEFAULT_ACCOUNT, host == null ? server.address().getAuthority() : host);
-    return new Request(caller, operation, body.bytes(), exchange.id());
+    return new Request(caller, operation, body.bytes(), exchange.id(), envelope);
   }
 
   /** Returns the operation name, for logging. */

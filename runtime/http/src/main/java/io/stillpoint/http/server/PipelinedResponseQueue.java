@@ -93,6 +93,7 @@ final class PipelinedResponseQueue {
               exchange.type,
               response.body().array(),
               exchange.id(),
+              exchange.extraHeaders,
               close);
       if (writesInFlight++ == 0) {
         timeouts.startSending();
@@ -173,10 +174,10 @@ final class PipelinedResponseQueue {
     }
   }
 
-  /** Returns how many bytes of the current response have been written to the socket. */
-  long writtenBytes() {
+  /** Returns how many bytes are waiting for the socket. TLS splits a response into many buffers. */
+  long unsentBytes() {
     ChannelOutboundBuffer buffer = ctx.channel().unsafe().outboundBuffer();
-    return buffer == null ? 0 : buffer.currentProgress();
+    return buffer == null ? 0 : buffer.totalPendingWriteBytes() - buffer.currentProgress();
   }
 
   /** Releases all pending exchanges after the connection has closed. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.engine.request.SignaturePolicy;
 import io.stillpoint.http.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -105,10 +106,14 @@ class HttpComponentTest {
 
   @Test
   @Tag("DDB-10")
-  void rejectsNonLoopbackAddress() {
+  void bindsNonLoopbackAddressOnlyWithAccessKeys() {
     component = new HttpComponent(context, Map.of("port", 0, "host", "0.0.0.0"));
+    assertEquals("WAITING", property("stillpoint.http.status"));
+    component.bindPolicy(new SignaturePolicy(false));
     assertEquals("FAILED", property("stillpoint.http.status"));
     assertTrue(((String) property("stillpoint.http.reason")).contains("loopback"));
+    component.bindPolicy(new SignaturePolicy(true));
+    assertEquals("0.0.0.0", address().getHost());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.stillpoint.http.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -88,6 +89,11 @@ class SettingsTest {
     "writeTimeoutMillis,0,whole number",
     "replyTimeoutMillis,0,whole number",
     "stopTimeoutMillis,60001,from 0 to 60000",
+    "host,127.0.0.1.example.com,IP address",
+    "host,127.0.0.256,IP address",
+    "host,'',IP address",
+    "corsOrigins,*,wildcard",
+    "corsOrigins,https://a.example/,without a path",
     "hosts,http://x,separated by commas",
     "hosts,x:8000,without scheme and port",
     "region,'a b',us-east-1",
@@ -101,19 +107,9 @@ class SettingsTest {
 
   @ParameterizedTest
   @Tag("DDB-10")
-  @CsvSource({
-    "0.0.0.0",
-    "192.168.1.1",
-    "::",
-    "example.com",
-    "128.0.0.1",
-    "127.0.0.1.example.com",
-    "127.0.0.256",
-    "''"
-  })
-  void rejectsNonLoopbackHost(String host) {
-    SettingsException error = assertThrows(SettingsException.class, () -> of(Map.of("host", host)));
-    assertTrue(error.getMessage().contains("loopback"), error.getMessage());
+  @CsvSource({"0.0.0.0", "192.168.1.1", "::", "128.0.0.1", "::ffff:10.0.0.1"})
+  void recognizesNonLoopbackHost(String host) throws Exception {
+    assertFalse(of(Map.of("host", host)).isLoopback());
   }
 
   @ParameterizedTest

@@ -25,6 +25,7 @@ class ResponseEncoderTest {
             type,
             body.getBytes(StandardCharsets.UTF_8),
             id,
+            "",
             close);
     assertEquals(encoded.capacity(), encoded.readableBytes(), "the buffer must be sized exactly");
     String text = encoded.toString(StandardCharsets.UTF_8);

@@ -28,7 +28,7 @@ final class RawClient implements Closeable {
     }
   }
 
-  private final Socket socket = new Socket();
+  private final Socket socket;
   private final InputStream in;
 
   RawClient(URI server) throws IOException {
@@ -37,6 +37,12 @@ final class RawClient implements Closeable {
 
   /** Connects with the given receive buffer size in bytes, or 0 for the system default. */
   RawClient(URI server, int receiveBuffer) throws IOException {
+    this(new Socket(), server, receiveBuffer);
+  }
+
+  /** Connects the given socket, which may use TLS. */
+  RawClient(Socket socket, URI server, int receiveBuffer) throws IOException {
+    this.socket = socket;
     if (receiveBuffer > 0) {
       socket.setReceiveBufferSize(receiveBuffer);
     }

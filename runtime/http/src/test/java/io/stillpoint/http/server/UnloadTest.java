@@ -56,7 +56,7 @@ class UnloadTest {
         urls.add(path.toUri().toURL());
       }
     }
-    assertEquals(7, urls.size(), urls.toString());
+    assertEquals(9, urls.size(), urls.toString());
     return urls.toArray(URL[]::new);
   }
 

@@ -1,0 +1,72 @@
+package io.stillpoint.console.key;
+
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.engine.admin.AccessKeys;
+import io.stillpoint.engine.request.Caller;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Creates an access key. This is the only time that its secret is shown. */
+@Command(
+    name = "key:create",
+    header = "Creates an access key and shows its secret once.",
+    description =
+        "From the first key on, every request to every server must be signed. Revoking all keys does not undo this.",
+    footer = {
+      "  key:create admin --json",
+      "  key:create shop --role=read-write --tables=Orders,cart-*"
+    })
+public final class KeyCreate extends ShellCommand {
+  @Parameters(
+      paramLabel = "NAME",
+      description = "A name for the key, such as the application that uses it.")
+  String name;
+
+  @Option(
+      names = "--account",
+      paramLabel = "ACCOUNT",
+      description = "The 12-digit account whose tables the key uses (default: ${DEFAULT-VALUE}).")
+  String account = Caller.DEFAULT_ACCOUNT;
+
+  @Option(
+      names = "--role",
+      paramLabel = "ROLE",
+      description = "read-only, read-write or admin (default: ${DEFAULT-VALUE}).")
+  String role = "admin";
+
+  @Option(
+      names = "--tables",
+      paramLabel = "PATTERNS",
+      description =
+          "Comma-separated table names, in which * matches any characters (default: all tables).")
+  List<String> tables = new ArrayList<>();
+
+  @Mixin OutputFormat output;
+
+  @Override
+  protected String execute(Shell shell) {
+    // picocli's own splitting drops empty patterns, which would turn "," into "all tables".
+    List<String> patterns =
+        tables.stream().flatMap(list -> Stream.of(list.split(",", -1))).toList();
+    return output.render(
+        shell.service(AccessKeys.class).create(name, account, role, patterns), this::format);
+  }
+
+  private String format(AccessKeys.Created key) {
+    return """
+        Created the %s key '%s' in account %s. Every request must be signed.
+        Store the secret now; it cannot be shown again.
+
+        export AWS_ACCESS_KEY_ID=%s
+        export AWS_SECRET_ACCESS_KEY=%s
+        """
+        .formatted(role, name, account, key.accessKeyId(), key.secretAccessKey());
+  }
+}

@@ -1,0 +1,2 @@
+/** Shell commands for access keys. */
+package io.stillpoint.console.key;

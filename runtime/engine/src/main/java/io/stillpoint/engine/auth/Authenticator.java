@@ -1,0 +1,22 @@
+package io.stillpoint.engine.auth;
+
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.request.Request;
+
+/** Determines who sent a request. Implementations are thread-safe. */
+public interface Authenticator {
+  /** Trusts the request's own caller. For an engine that is embedded without a listener. */
+  Authenticator NONE = Request::caller;
+
+  /**
+   * Returns the sender.
+   *
+   * @throws io.stillpoint.engine.error.ServiceException if the request must be rejected
+   */
+  Caller authenticate(Request request);
+
+  /** Returns whether {@link #authenticate} may block. Once false, it stays false. */
+  default boolean mayBlock() {
+    return false;
+  }
+}

@@ -1,0 +1,24 @@
+package io.stillpoint.engine.request;
+
+import java.util.List;
+
+/**
+ * The parts of an HTTP POST to the root path, other than its body, that authentication needs.
+ * Implementations may be read from any thread.
+ */
+public interface Envelope {
+  /** Returns the query string as sent, without the question mark; empty if there is none. */
+  String query();
+
+  /**
+   * Returns a header's values in the order sent, with one character per byte. The name is not
+   * case-sensitive.
+   */
+  List<String> headers(String name);
+
+  /**
+   * Returns whether the listener is on a loopback address. No other listener ever serves an
+   * unsigned request.
+   */
+  boolean isLoopback();
+}

@@ -1,0 +1,62 @@
+package io.stillpoint.http.protocol;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.request.Response;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Lets web pages of the given origins call the API, following the CORS protocol of the Fetch
+ * Standard. Other pages cannot send a request at all, because X-Amz-Target forces a preflight.
+ */
+public record Cors(Set<String> origins) {
+  private static final Pattern HEADER_NAMES = Pattern.compile("[A-Za-z0-9_, -]{1,2048}");
+  private static final int PREFLIGHT_CACHE_SECONDS = 600;
+
+  /** Returns the response to a preflight, or null if the request is not one or CORS is off. */
+  public DirectResponse preflight(HttpRequest request) {
+    if (origins.isEmpty() || !isPreflight(request)) {
+      return null;
+    }
+    return allowedOrigin(request) == null
+        ? DirectResponse.forbidden(
+            "The origin is not in 'corsOrigins' in etc/io.stillpoint.http.cfg.")
+        : new DirectResponse(new Response(200, Bytes.EMPTY), MediaType.NONE, false);
+  }
+
+  /** Returns the header lines to add to the response, each ending in CRLF. */
+  public String responseHeaders(HttpRequest request) {
+    if (origins.isEmpty()) {
+      return "";
+    }
+    StringBuilder lines = new StringBuilder("Vary: Origin\r\n");
+    String origin = allowedOrigin(request);
+    if (origin == null) {
+      return lines.toString();
+    }
+    lines.append("Access-Control-Allow-Origin: ").append(origin).append("\r\n");
+    if (!isPreflight(request)) {
+      // SDKs read Date to correct their clock.
+      return lines + "Access-Control-Expose-Headers: x-amzn-RequestId, x-amz-crc32, Date\r\n";
+    }
+    String names = request.headers().get(HttpHeaderNames.ACCESS_CONTROL_REQUEST_HEADERS, "");
+    if (HEADER_NAMES.matcher(names).matches()) {
+      lines.append("Access-Control-Allow-Headers: ").append(names).append("\r\n");
+    }
+    lines.append("Access-Control-Allow-Methods: POST\r\n");
+    return lines + "Access-Control-Max-Age: " + PREFLIGHT_CACHE_SECONDS + "\r\n";
+  }
+
+  private String allowedOrigin(HttpRequest request) {
+    String origin = request.headers().get(HttpHeaderNames.ORIGIN, "");
+    return origins.contains(origin) ? origin : null;
+  }
+
+  private static boolean isPreflight(HttpRequest request) {
+    return request.method().equals(HttpMethod.OPTIONS)
+        && request.headers().contains(HttpHeaderNames.ACCESS_CONTROL_REQUEST_METHOD);
+  }
+}

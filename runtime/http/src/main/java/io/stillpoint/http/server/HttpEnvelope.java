@@ -1,0 +1,25 @@
+package io.stillpoint.http.server;
+
+import io.netty.handler.codec.http.HttpRequest;
+import io.stillpoint.engine.request.Envelope;
+import java.util.List;
+
+/** Gives the engine access to a request's signature, without copying the headers. */
+record HttpEnvelope(HttpRequest request, boolean isLoopback) implements Envelope {
+  @Override
+  public String query() {
+    int start = request.uri().indexOf('?');
+    return start < 0 ? "" : request.uri().substring(start + 1);
+  }
+
+  @Override
+  public List<String> headers(String name) {
+    return request.headers().getAll(name);
+  }
+
+  /** Omits the headers and the query string, with which the request could be sent again. */
+  @Override
+  public String toString() {
+    return "HttpEnvelope";
+  }
+}

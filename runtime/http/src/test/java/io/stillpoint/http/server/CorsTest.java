@@ -1,0 +1,54 @@
+package io.stillpoint.http.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.stillpoint.http.server.RawClient.RawResponse;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("DDB-10")
+class CorsTest extends ServerTest {
+  private static final String APP = "https://app.example.com";
+  private static final String ALLOW_ORIGIN = "access-control-allow-origin";
+
+  private RawResponse preflight(String origin) throws IOException {
+    return connect()
+        .call(
+            "OPTIONS / HTTP/1.1\r\nHost: localhost\r\nOrigin: "
+                + origin
+                + "\r\nAccess-Control-Request-Method: POST\r\nAccess-Control-Request-Headers: authorization,x-amz-target\r\n\r\n");
+  }
+
+  private RawResponse post(String operation, String origin) throws IOException {
+    return connect().call(RawClient.post(operation, "{}", "Origin: " + origin));
+  }
+
+  @Test
+  void allowsOriginOnceConfigured() throws Exception {
+    start();
+    assertEquals(404, preflight(APP).status());
+    assertNull(post("Echo", APP).header(ALLOW_ORIGIN));
+
+    server().apply(settings("corsOrigins", "http://localhost:3000, " + APP));
+    RawResponse preflight = preflight(APP);
+    assertEquals(200, preflight.status());
+    assertEquals(APP, preflight.header(ALLOW_ORIGIN));
+    assertEquals("authorization,x-amz-target", preflight.header("access-control-allow-headers"));
+    assertEquals(APP, post("Echo", APP).header(ALLOW_ORIGIN));
+    assertEquals(APP, post("", APP).header(ALLOW_ORIGIN), "errors are readable too");
+  }
+
+  @Test
+  void rejectsOtherOrigins() throws Exception {
+    start("corsOrigins", APP);
+    for (String origin :
+        List.of(APP + ".evil.test", APP + ":8443", "http://app.example.com", "null")) {
+      assertEquals(403, preflight(origin).status());
+      assertNull(preflight(origin).header(ALLOW_ORIGIN));
+      assertNull(post("Echo", origin).header(ALLOW_ORIGIN));
+    }
+  }
+}

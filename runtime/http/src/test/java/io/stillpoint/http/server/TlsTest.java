@@ -1,0 +1,150 @@
+package io.stillpoint.http.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.http.config.SettingsException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("OPS-5")
+class TlsTest extends ServerTest {
+  private static final String PASSWORD = "test-only";
+
+  /** The bytes that precede the PKCS #1 form in the PKCS #8 form of a 2048-bit RSA key. */
+  private static final int PKCS8_HEADER_BYTES = 26;
+
+  /** Holds one self-signed certificate per algorithm, under the algorithm's name. */
+  private static KeyStore store;
+
+  @TempDir Path folder;
+
+  @BeforeAll
+  static void generateKeys(@TempDir Path shared) throws Exception {
+    for (String options :
+        List.of(
+            "-alias RSA -keyalg RSA -keysize 2048 -dname CN=RSA",
+            "-alias EC -keyalg EC -dname CN=EC")) {
+      List<String> command =
+          new ArrayList<>(
+              List.of(
+                  System.getProperty("java.home") + "/bin/keytool",
+                  "-genkeypair",
+                  "-keystore",
+                  "store.p12",
+                  "-storepass",
+                  PASSWORD));
+      command.addAll(List.of(options.split(" ", -1)));
+      assertEquals(0, new ProcessBuilder(command).directory(shared.toFile()).start().waitFor());
+    }
+    store = KeyStore.getInstance(shared.resolve("store.p12").toFile(), PASSWORD.toCharArray());
+  }
+
+  private Path pem(String file, String label, byte[] der) throws IOException {
+    return Files.writeString(
+        folder.resolve(file),
+        "-----BEGIN %s-----\n%s\n-----END %s-----\n"
+            .formatted(label, Base64.getMimeEncoder().encodeToString(der), label));
+  }
+
+  private static byte[] pkcs8(String alias) throws Exception {
+    return store.getKey(alias, PASSWORD.toCharArray()).getEncoded();
+  }
+
+  /** Writes the PEM files, and returns the settings that name them. */
+  private Object[] install(String certificate, String key) throws Exception {
+    return new Object[] {
+      "tlsCertificate",
+      pem("cert.pem", "CERTIFICATE", store.getCertificate(certificate).getEncoded()),
+      "tlsKey",
+      pem("key.pem", "PRIVATE KEY", pkcs8(key))
+    };
+  }
+
+  /** Connects with a new context, so that no session is resumed. */
+  private RawClient connectSecurely() throws Exception {
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(store);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trust.getTrustManagers(), null);
+    return new RawClient(context.getSocketFactory().createSocket(), server().address(), 0);
+  }
+
+  private boolean serves(String alias) {
+    try (RawClient client = connectSecurely()) {
+      assertEquals(200, client.call(RawClient.post("Echo", "{}")).status());
+      return ((SSLSocket) client.socket())
+          .getSession()
+          .getPeerCertificates()[0]
+          .equals(store.getCertificate(alias));
+    } catch (Exception e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Test
+  void carriesLargePipelinedRequests() throws Exception {
+    start(install("EC", "EC"));
+    String body = "x".repeat(300_000);
+    try (RawClient client = connectSecurely()) {
+      client.send(RawClient.post("Echo", body) + RawClient.post("Big", "1000000"));
+      assertEquals(body, client.read().text());
+      assertEquals(1_000_000, client.read().text().length());
+    }
+  }
+
+  @Test
+  void reloadsFilesOnlyOnceTheyMatch() throws Exception {
+    start(install("EC", "EC"));
+    try (RawClient open = connectSecurely()) {
+      open.call(RawClient.post("Echo", "{}"));
+      install("RSA", "EC");
+      long afterNextCheck = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1_100);
+      do {
+        assertTrue(serves("EC"));
+      } while (System.nanoTime() - afterNextCheck < 0);
+
+      byte[] key = pkcs8("RSA");
+      pem("key.pem", "RSA PRIVATE KEY", Arrays.copyOfRange(key, PKCS8_HEADER_BYTES, key.length));
+      await("the new certificate is served", () -> serves("RSA"));
+      assertEquals(200, open.call(RawClient.post("Echo", "{}")).status());
+    }
+  }
+
+  @Test
+  void endsPlainHttpWhenEnabled() throws Exception {
+    start();
+    RawClient plain = connect();
+    plain.call(RawClient.post("Echo", "{}"));
+    server().apply(settings(install("EC", "EC")));
+    assertEquals("https", server().address().getScheme());
+    assertTrue(plain.isClosedByServer());
+    assertThrows(IOException.class, () -> connect().call(RawClient.post("Echo", "{}")));
+    assertTrue(serves("EC"));
+  }
+
+  @Test
+  void refusesToStartWithUnusableFiles() {
+    String mismatch =
+        assertThrows(BindException.class, () -> start(install("EC", "RSA"))).getMessage();
+    assertTrue(mismatch.contains("does not belong"), mismatch);
+    assertThrows(
+        BindException.class, () -> start("tlsCertificate", "none.pem", "tlsKey", "none.pem"));
+    assertThrows(SettingsException.class, () -> start("tlsCertificate", "cert.pem"));
+  }
+}
