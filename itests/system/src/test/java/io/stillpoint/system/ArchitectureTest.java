@@ -32,8 +32,8 @@ class ArchitectureTest {
       List.of(
           "dispatch admin",
           "dynamodb auth",
-          "swap recovery lifecycle backfill ttl snapshot",
-          "read write transfer job",
+          "swap stream recovery lifecycle backfill ttl snapshot",
+          "read write transfer job changelog",
           "catalog index",
           "backend",
           "expression model validation json request error memory settings");

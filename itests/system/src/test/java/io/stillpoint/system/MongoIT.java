@@ -74,6 +74,14 @@ class MongoIT {
 
   @Nested
   @OnMongo
+  class Streams extends StreamsIT {
+    Streams(DynamoDbClient client) {
+      super(client);
+    }
+  }
+
+  @Nested
+  @OnMongo
   class Tables extends TablesIT {
     Tables(DynamoDbClient client) {
       super(client);

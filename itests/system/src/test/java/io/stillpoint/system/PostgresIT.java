@@ -71,6 +71,14 @@ class PostgresIT {
 
   @Nested
   @OnPostgres
+  class Streams extends StreamsIT {
+    Streams(DynamoDbClient client) {
+      super(client);
+    }
+  }
+
+  @Nested
+  @OnPostgres
   class Tables extends TablesIT {
     Tables(DynamoDbClient client) {
       super(client);

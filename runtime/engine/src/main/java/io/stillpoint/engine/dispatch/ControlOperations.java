@@ -38,7 +38,7 @@ final class ControlOperations {
   }
 
   static Map<String, Operation> of(TableOperations tables, AccountOperations account) {
-    Map<String, Operation> operations = new LinkedHashMap<>();
+    Map<String, Operation> operations = new LinkedHashMap<>(tables.streams().byName());
     operations.put(
         "CreateTable", operation(CreateTable::from, CreateTable::table, tables::createTable));
     operations.put(

@@ -15,6 +15,8 @@ public enum ErrorType {
   ACCESS_DENIED(400, "com.amazon.coral.service#AccessDeniedException"),
   RESOURCE_NOT_FOUND(400, "com.amazonaws.dynamodb.v20120810#ResourceNotFoundException"),
   TABLE_NOT_FOUND(400, "com.amazonaws.dynamodb.v20120810#TableNotFoundException"),
+  EXPIRED_ITERATOR(400, "com.amazonaws.dynamodb.v20120810#ExpiredIteratorException"),
+  TRIMMED_DATA_ACCESS(400, "com.amazonaws.dynamodb.v20120810#TrimmedDataAccessException"),
   RESOURCE_IN_USE(400, "com.amazonaws.dynamodb.v20120810#ResourceInUseException"),
   LIMIT_EXCEEDED(400, "com.amazonaws.dynamodb.v20120810#LimitExceededException"),
   CONDITIONAL_CHECK_FAILED(400, "com.amazonaws.dynamodb.v20120810#ConditionalCheckFailedException"),

@@ -11,6 +11,7 @@ import io.stillpoint.engine.catalog.ClusterIdentity;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.recovery.RestoreMonitor;
 import io.stillpoint.engine.ttl.ExpiryJobs;
@@ -75,6 +76,7 @@ public final class ControlPlane implements AutoCloseable {
   private final ExpiryJobs expiry;
   private final TransitionScheduler transitions;
   private final TableSizes sizes;
+  private final ChangeLogs changeLogs;
   private final RestoreMonitor restores;
   private final Consumer<String> listener = this::onInstanceChanged;
   private final ReconcilerStats stats = new ReconcilerStats();
@@ -119,6 +121,7 @@ public final class ControlPlane implements AutoCloseable {
             backends, tables, registry, Threads.scheduler("stillpoint-index-build", 2), lease);
     this.expiry = new ExpiryJobs(backends, tables, registry, clock, lease);
     this.transitions = new TransitionScheduler(backends, tables, backfills, expiry, clock, workers);
+    this.changeLogs = new ChangeLogs(backends, tables, clock);
     this.sizes = new TableSizes(backends, sizeExecutor);
     this.restores = new RestoreMonitor(backends, registry, tables);
     lifecycle.onDeferred(() -> wake("table"));
@@ -142,6 +145,10 @@ public final class ControlPlane implements AutoCloseable {
     return transitions;
   }
 
+  public ChangeLogs changeLogs() {
+    return changeLogs;
+  }
+
   public TableSizes sizes() {
     return sizes;
   }
@@ -157,6 +164,7 @@ public final class ControlPlane implements AutoCloseable {
     passExecutor.shutdownNow();
     workers.shutdownNow();
     sizeExecutor.shutdownNow();
+    changeLogs.close();
     restores.close();
     backfills.close();
     expiry.close();

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  *
  * @param throughput the requested capacity settings; an on-demand maximum of -1 means no limit
  * @param indexes the local indexes followed by the global indexes, each in request order
+ * @param stream null if the request has no StreamSpecification
  */
 public record CreateTable(
     TableRef table,
@@ -27,7 +28,8 @@ public record CreateTable(
     Throughput throughput,
     TableClass tableClass,
     boolean deletionProtection,
-    List<NewIndex> indexes) {
+    List<NewIndex> indexes,
+    StreamSpecification stream) {
   private static final int MAX_LOCAL_INDEXES = 5;
   private static final int MAX_GLOBAL_INDEXES = 20;
 
@@ -88,7 +90,8 @@ public record CreateTable(
         throughput,
         input.enumValue("TableClass", TableClass.class, TableClass.STANDARD),
         input.bool("DeletionProtectionEnabled", false),
-        indexes);
+        indexes,
+        StreamSpecification.from(input));
   }
 
   private static void rejectUnsupported(Input input) {

@@ -62,14 +62,9 @@ final class TableParameters {
     return units;
   }
 
-  /**
-   * Rejects a request that enables streams or server-side encryption. Disabling them is accepted.
-   */
+  /** Rejects a request that enables server-side encryption. Disabling it is accepted. */
   static void rejectUnsupported(Input input) {
-    Input stream = input.struct("StreamSpecification");
-    if (stream != null && stream.bool("StreamEnabled", false)) {
-      throw Parameters.unsupported("StreamSpecification");
-    }
+
     Input encryption = input.struct("SSESpecification");
     if (encryption != null && encryption.bool("Enabled", false)) {
       throw Parameters.unsupported("SSESpecification");

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.model;
 
 import io.stillpoint.engine.validation.TableNames;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.Objects;
 import java.util.regex.Matcher;
 
@@ -34,5 +35,11 @@ public record TableRef(String requested, String name, String region, String acco
   public static TableRef owning(String arn) {
     int end = arn.indexOf('/', arn.indexOf('/') + 1);
     return end > 0 && TableNames.isArn(arn.substring(0, end)) ? of(arn.substring(0, end)) : null;
+  }
+
+  /** Returns the reference to a table by its ARN in a region. */
+  public static TableRef of(String region, TableDefinition table) {
+    String arn = "arn:aws:dynamodb:" + region + ":" + table.account() + ":table/" + table.name();
+    return new TableRef(arn, table.name(), region, table.account());
   }
 }

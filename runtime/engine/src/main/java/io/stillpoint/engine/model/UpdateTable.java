@@ -28,7 +28,8 @@ public record UpdateTable(
     Throughput throughput,
     TableClass tableClass,
     Boolean deletionProtection,
-    List<IndexUpdate> indexUpdates) {
+    List<IndexUpdate> indexUpdates,
+    StreamSpecification stream) {
 
   /** An action on one global index. */
   public sealed interface IndexUpdate {
@@ -110,7 +111,8 @@ public record UpdateTable(
         input.has("DeletionProtectionEnabled")
             ? input.bool("DeletionProtectionEnabled", false)
             : null,
-        indexUpdates(updates, definitions));
+        indexUpdates(updates, definitions),
+        StreamSpecification.from(input));
   }
 
   private static void requireAnyChange(Input input, List<Input> indexUpdates) {

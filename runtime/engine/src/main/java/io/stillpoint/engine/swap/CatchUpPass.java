@@ -50,6 +50,9 @@ final class CatchUpPass {
   /** Replicates dirty keys until the trend is clear or the time slice ends. */
   Result run(SwappedTable table, Deadline until) {
     do {
+      if (nextKey == null) {
+        table.sequenceChanges(until);
+      }
       nextKey = replicateFrom(table, nextKey, KEYS_PER_BATCH, until);
       if (keysInPass > Math.max(SMALL_BACKLOG, keysInPreviousPass / 2)) {
         return reset(Result.FALLING_BEHIND);
@@ -76,7 +79,8 @@ final class CatchUpPass {
 
   /** Replicates all remaining keys during a write pause. Returns false if time ran out. */
   boolean drain(SwappedTable table, Deadline until) {
-    return reset(replicateFrom(table, null, SMALL_BACKLOG, until) == null);
+    return reset(
+        table.sequenceChanges(until) && replicateFrom(table, null, SMALL_BACKLOG, until) == null);
   }
 
   /**

@@ -4,12 +4,18 @@ import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
 
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.SwapPhase;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.changelog.ChangeLog;
+import io.stillpoint.engine.changelog.Sequencer;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.swap.SwapTransitions.Action;
 import io.stillpoint.engine.swap.SwapTransitions.Goal;
@@ -18,7 +24,9 @@ import io.stillpoint.engine.swap.SwapTransitions.Target;
 import io.stillpoint.engine.transfer.Cursor;
 import io.stillpoint.engine.transfer.TableData;
 import io.stillpoint.engine.transfer.Watermark;
+import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableSwap.Role;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
 
@@ -211,6 +219,26 @@ final class SwappedTable {
     progress.done = 0;
     progress.total = 0;
     progress.millis = 0;
+  }
+
+  /**
+   * Moves the source's change records from the outbox, which is not copied, to the log. Returns
+   * false if time ran out.
+   */
+  boolean sequenceChanges(Deadline until) {
+    if (source.definition().setting(ChangeLogSettings.SETTING).isEmpty()) {
+      return true;
+    }
+    // Only the swap may write during its pause, because it replicates the dirty keys afterward.
+    TableHandle writable =
+        new TableHandle(
+            source.definition().withSwap(source.swap().with(Role.SERVES)),
+            source.stored().revision(),
+            source.instance());
+    try (Lease<StorageEngine> lease = context.backends().lease(source.instance())) {
+      return new Sequencer(InstantSource.system())
+          .catchUp(new ChangeLog(writable, lease.service(), TableData::defaultDeadline), until);
+    }
   }
 
   TableData sourceData() {

@@ -122,7 +122,8 @@ public final class TokenSweeper {
       TableHandle table, StorageEngine storage, Entry entry, Deadline deadline) {
     Expectation unchanged = Expectation.writtenBy(entry.writeId());
     Change delete = Change.delete(table.id(), Spaces.TOKENS, entry.key(), unchanged);
-    CommitOutcome outcome = Commits.commit(storage, WritePlan.of(table, delete).batch(), deadline);
+    CommitOutcome outcome =
+        Commits.commit(storage, WritePlan.of(table, List.of(delete)).batch(), deadline);
     return outcome instanceof CommitOutcome.Applied;
   }
 }

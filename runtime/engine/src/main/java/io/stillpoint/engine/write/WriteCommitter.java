@@ -11,14 +11,18 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.engine.catalog.TableHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -77,11 +81,15 @@ public final class WriteCommitter {
   private static void requireNotPaused(List<ItemWrite> writes) {
     for (ItemWrite write : writes) {
       if (write.table().definition().isPaused()) {
-        throw new StaleRevisionException(
-            "Writes to table '" + write.table().definition().name() + "' are paused for cutover",
-            write.table().revision());
+        throw paused(write.table());
       }
     }
+  }
+
+  static StaleRevisionException paused(TableHandle table) {
+    return new StaleRevisionException(
+        "Writes to table '" + table.definition().name() + "' are paused for cutover",
+        table.revision());
   }
 
   private List<WriteResult> commitWithRetries(
@@ -89,8 +97,9 @@ public final class WriteCommitter {
     // A single write cannot be split, so its size is left to the backend to check.
     long maxBytes = writes.size() == 1 ? Long.MAX_VALUE : storage.limits().maxBatchBytes();
     List<Entry> stored = readUnlessBlind(storage, writes, deadline);
+    Map<ReadKey, Entry> tombstones = new HashMap<>();
     for (int conflicts = 0; ; conflicts++) {
-      WritePlan plan = WritePlan.of(writes, stored, token, maxBytes);
+      WritePlan plan = WritePlan.of(writes, stored, tombstones, token, maxBytes);
       if (plan.isReadOnly()) {
         return plan.results();
       }
@@ -105,7 +114,7 @@ public final class WriteCommitter {
           for (int i = 0; i < writes.size(); i++) {
             stored.set(i, writes.get(i).isBlind() ? null : held.entries().get(i));
           }
-          plan = WritePlan.of(writes, stored, token, maxBytes);
+          plan = WritePlan.of(writes, stored, tombstones, token, maxBytes);
           if (plan.isReadOnly()) {
             return plan.results();
           }
@@ -163,7 +172,7 @@ public final class WriteCommitter {
     }
     CompletionStage<WriteResult> stage = null;
     try {
-      WritePlan plan = WritePlan.of(List.of(write), NOTHING_READ, null, Long.MAX_VALUE);
+      WritePlan plan = WritePlan.of(List.of(write), NOTHING_READ, Map.of(), null, Long.MAX_VALUE);
       stage =
           Commits.commitAsync(storage, plan.batch(), deadline)
               .thenCompose(outcome -> complete(storage, plan, outcome, blocking))
@@ -196,7 +205,7 @@ public final class WriteCommitter {
     throw notApplied(outcome);
   }
 
-  private static StorageException notApplied(CommitOutcome outcome) {
+  static StorageException notApplied(CommitOutcome outcome) {
     if (outcome instanceof CommitOutcome.Stale stale) {
       return Commits.failure(stale);
     }
@@ -230,8 +239,8 @@ public final class WriteCommitter {
   }
 
   /**
-   * Updates {@code stored} and the token from a mismatch, and returns the positions of the items
-   * that changed.
+   * Updates {@code stored}, the tombstones and the token from a mismatch, and returns the positions
+   * of the items that changed.
    */
   private static Set<Integer> refresh(
       WritePlan plan, CommitOutcome.Mismatch mismatch, List<Entry> stored) {
@@ -241,8 +250,10 @@ public final class WriteCommitter {
       if (position < stored.size()) {
         stored.set(position, current);
         changed.add(position);
+      } else if (plan.changes().get(position).change().space() == Spaces.STREAM) {
+        plan.tombstones().put(address(plan.changes().get(position).change()), current);
       } else {
-        // Tokens are the only derived changes that carry an expectation.
+        // Tokens are the only other derived changes that carry an expectation.
         plan.token().observe(plan.changes().get(position).table().id(), current);
       }
     }

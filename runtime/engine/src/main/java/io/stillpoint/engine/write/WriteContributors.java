@@ -24,6 +24,8 @@ public final class WriteContributors {
           new IndexContributor(),
           new ExpiryContributor(),
           new TokenContributor(),
+          new ChangeRecordContributor(),
+          new TombstoneContributor(),
           new DirtyKeyContributor());
 
   private WriteContributors() {}

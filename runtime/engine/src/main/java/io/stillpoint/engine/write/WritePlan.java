@@ -8,18 +8,26 @@ import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.format.entry.WriteTimes;
+import io.stillpoint.format.table.ChangeLogSettings;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Builds the batch for one write attempt. The batch starts with one change per item, in request
@@ -32,7 +40,10 @@ final class WritePlan {
   /** A change, with the key of the item or token that it belongs to. */
   record OwnedChange(Change change, TableHandle table, EntryKey owner) {}
 
-  private final WriteId writeId = WriteId.fresh();
+  private final WriteId writeId;
+  private final boolean recorded;
+  private final Map<ReadKey, Entry> tombstones;
+  private final List<ItemAction> actions = new ArrayList<>();
   private final List<OwnedChange> changes = new ArrayList<>();
   private final List<WriteResult> results = new ArrayList<>();
   private final IdempotencyGuard token;
@@ -40,23 +51,57 @@ final class WritePlan {
   private long batchBytes;
   private long itemBytes;
 
-  private WritePlan(IdempotencyGuard token, long maxBytes) {
+  private WritePlan(
+      List<ItemWrite> writes,
+      List<Entry> stored,
+      Map<ReadKey, Entry> tombstones,
+      IdempotencyGuard token,
+      long maxBytes) {
+    this.tombstones = tombstones;
+    this.recorded = anyRecording(writes);
+    this.writeId = recorded ? timedId(stored, tombstones.values()) : WriteId.fresh();
     this.token = token;
     this.maxBytes = maxBytes;
+  }
+
+  private static boolean anyRecording(List<ItemWrite> writes) {
+    for (ItemWrite write : writes) {
+      if (ChangeLogSettings.of(write.table().definition()).isRecording()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns an ID that is later than every version that the batch depends on, even if clocks
+   * differ.
+   */
+  private static WriteId timedId(List<Entry> items, Collection<Entry> tombstones) {
+    return WriteTimes.freshId(
+        Stream.concat(items.stream(), tombstones.stream())
+            .filter(Objects::nonNull)
+            .mapToLong(entry -> WriteTimes.timeOf(entry.writeId()) + 1)
+            .reduce(WriteTimes.of(Instant.now()), Math::max));
   }
 
   /**
    * Evaluates item writes and derives their changes.
    *
    * @param stored the stored entry for each write; null where it is absent or the write is blind
+   * @param tombstones those that earlier attempts have found; any other is expected to be absent
    * @param token the transaction's idempotency token, or null
    * @throws ActionsFailedException if any action fails its condition or produces an invalid item
    * @throws LimitExceededException as soon as the batch exceeds {@code maxBytes}, before the rest
    *     is allocated
    */
   static WritePlan of(
-      List<ItemWrite> writes, List<Entry> stored, IdempotencyGuard token, long maxBytes) {
-    WritePlan plan = new WritePlan(token, maxBytes);
+      List<ItemWrite> writes,
+      List<Entry> stored,
+      Map<ReadKey, Entry> tombstones,
+      IdempotencyGuard token,
+      long maxBytes) {
+    WritePlan plan = new WritePlan(writes, stored, tombstones, token, maxBytes);
     SortedMap<Integer, ServiceException> errors = new TreeMap<>();
     for (int i = 0; i < writes.size(); i++) {
       try {
@@ -72,10 +117,10 @@ final class WritePlan {
     return plan;
   }
 
-  /** Plans a change to an entry that is its own owner, such as the removal of an expired token. */
-  static WritePlan of(TableHandle table, Change change) {
-    WritePlan plan = new WritePlan(null, Long.MAX_VALUE);
-    plan.add(change, table, change.key());
+  /** Plans changes that belong to no item, such as the removal of an expired token. */
+  static WritePlan of(TableHandle table, List<Change> changes) {
+    WritePlan plan = new WritePlan(List.of(), List.of(), Map.of(), null, Long.MAX_VALUE);
+    changes.forEach(change -> plan.add(change, table, change.owner()));
     plan.addDerivedChanges();
     return plan;
   }
@@ -107,6 +152,7 @@ final class WritePlan {
         table,
         key);
     results.add(new WriteResult(table, key, old, effect));
+    actions.add(write.action());
   }
 
   /** Adds a change on behalf of the item or token with the key {@code owner}. */
@@ -124,6 +170,28 @@ final class WritePlan {
 
   WriteId writeId() {
     return writeId;
+  }
+
+  /** Returns whether any of the tables records its changes. */
+  boolean isRecorded() {
+    return recorded;
+  }
+
+  /**
+   * Returns the limit on a table's change records, which the sequencer must be able to rewrite in
+   * one batch.
+   */
+  long maxRecordBytes() {
+    return Math.min(MAX_ITEM_BYTES, maxBytes / 2);
+  }
+
+  Map<ReadKey, Entry> tombstones() {
+    return tombstones;
+  }
+
+  /** Returns the action that produced one of the {@link #results()}. */
+  ItemAction action(int index) {
+    return actions.get(index);
   }
 
   /** Returns the transaction's idempotency token, or null. */

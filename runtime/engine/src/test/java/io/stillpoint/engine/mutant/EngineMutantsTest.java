@@ -24,7 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("RT-11")
 class EngineMutantsTest {
   private static final List<List<Mutant>> LISTS =
-      List.of(WriteMutants.all(), JobMutants.all(), SharedHomeMutants.all(), SwapMutants.all());
+      List.of(
+          WriteMutants.all(),
+          ChangeLogMutants.all(),
+          JobMutants.all(),
+          SharedHomeMutants.all(),
+          SwapMutants.all());
 
   @TempDir private static Path folder;
 

@@ -42,7 +42,7 @@ final class WriteMutants {
             .edit(
                 COMMITTER,
                 RESOLVE,
-                "Commits.commit(storage, WritePlan.of(writes, stored, token, maxBytes).batch(),"
+                "Commits.commit(storage, WritePlan.of(writes, stored, tombstones, token, maxBytes).batch(),"
                     + " deadline);\n"
                     + RESOLVE),
         Mutant.ofEngine(
@@ -59,11 +59,7 @@ final class WriteMutants {
                 "reuses one write ID for all attempts",
                 BLOCKING + "entryOfAnotherAttemptIsNotProof",
                 "DDB-12/own-id")
-            .edit(
-                "write/WritePlan.java",
-                "private final WriteId writeId = WriteId.fresh();",
-                "private static final WriteId ONE = WriteId.fresh();\n"
-                    + "  private final WriteId writeId = ONE;"),
+            .edit("write/WritePlan.java", "WriteId.fresh();", "new WriteId(1, 1);"),
         Mutant.ofEngine(
                 "reports an unproved write as not applied",
                 BLOCKING + WITHOUT_PROOF,

@@ -59,6 +59,7 @@ final class DescriptionWriter {
     out.member("TableSizeBytes", sizes.items().bytes());
     out.member("ItemCount", sizes.items().entries());
     out.member("TableArn", arn);
+    StreamRules.describe(out, definition, arn);
     out.member("TableId", definition.id().toString());
     if (definition.billingMode().equals(TableDefinition.PAY_PER_REQUEST)) {
       out.name("BillingModeSummary").object();

@@ -15,6 +15,7 @@ import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.dynamodb.stream.StreamOperations;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.lifecycle.ControlPlane;
@@ -96,7 +97,8 @@ public final class TableOperations {
     String name = request.table().name();
     String instance = settings.current().instanceFor(name);
     checkPlacement(name, instance, deadline);
-    TableDefinition definition = define(account, request, transitionDueAt(instance));
+    TableDefinition definition =
+        StreamRules.create(define(account, request, transitionDueAt(instance)), request.stream());
     StoredTable stored = control.lifecycle().create(definition, instance, deadline);
     return description(
         "TableDescription",
@@ -202,7 +204,11 @@ public final class TableOperations {
             account,
             request.table(),
             deadline,
-            table -> TableUpdate.apply(table, request, transitionDueAt(table.instance())));
+            table ->
+                StreamRules.update(
+                    TableUpdate.apply(table, request, transitionDueAt(table.instance())),
+                    request.stream(),
+                    now()));
     return description(
         "TableDescription", updated, control.sizes().of(updated).orElse(UNKNOWN_SIZES));
   }
@@ -312,6 +318,11 @@ public final class TableOperations {
 
   private Instant transitionDueAt(String instance) {
     return now().plus(backends.controlPlaneDelay(instance));
+  }
+
+  /** Returns the operations on these tables' streams. */
+  public StreamOperations streams() {
+    return new StreamOperations(registry, finder, control.changeLogs(), settings);
   }
 
   private Instant now() {

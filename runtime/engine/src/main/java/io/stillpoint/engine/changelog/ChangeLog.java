@@ -1,0 +1,117 @@
+package io.stillpoint.engine.changelog;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.SortRange;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.write.MaintenanceWrites;
+import io.stillpoint.format.entry.OutboxKey;
+import io.stillpoint.format.table.ChangeLogSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Reads and writes the entries of one table's log while its storage is leased. Reads are
+ * consistent. Methods block, and throw the backend's {@code StorageException}.
+ *
+ * @param deadlines supplies the deadline for each backend call
+ */
+public record ChangeLog(TableHandle table, StorageEngine storage, Supplier<Deadline> deadlines) {
+  private static final int CHUNKS_PER_READ = 100;
+  private static final long BYTES_PER_READ = 512 << 10;
+
+  public ChangeLogSettings settings() {
+    return ChangeLogSettings.of(table.definition());
+  }
+
+  public LogHead head() {
+    return LogHead.decode(read(LogHead.KEY));
+  }
+
+  /**
+   * Reads at least one chunk and about half a megabyte at most.
+   *
+   * @param from the first chunk, which must be less than {@code to}
+   * @param to the exclusive end, at most {@link LogHead#next}
+   * @throws TransientException if a chunk has been trimmed since the caller read the head
+   */
+  public List<Chunk> chunks(long from, long to) {
+    return chunks(from, to, Fetch.VALUES);
+  }
+
+  List<Chunk> chunks(long from, long to, Fetch fetch) {
+    EntryKey first = Chunk.key(from);
+    KeyRange range =
+        new KeyRange.OfPartition(
+            first.partition(), new SortRange(first.sort(), Chunk.key(to).sort()), false);
+    List<Chunk> chunks = new ArrayList<>();
+    for (Entry entry : range(Spaces.STREAM, range, CHUNKS_PER_READ, fetch).entries()) {
+      if (entry.key().equals(Chunk.key(from + chunks.size()))) {
+        chunks.add(new Chunk(from + chunks.size(), entry.value()));
+      }
+    }
+    if (chunks.isEmpty()) {
+      throw new TransientException(
+          "The change log of table '"
+              + table.definition().name()
+              + "' no longer has chunk "
+              + from
+              + ". Send the request again.");
+    }
+    return chunks;
+  }
+
+  /** Reads a page of any space of the table. */
+  public Page range(int space, KeyRange range, int limit, Fetch fetch) {
+    return storage.range(
+        new RangeRequest(table.at(), space, range, limit, BYTES_PER_READ, fetch, true),
+        deadlines.get());
+  }
+
+  Page outbox(SortRange sorts, boolean backwards, int limit, Fetch fetch) {
+    return range(
+        Spaces.PENDING,
+        new KeyRange.OfPartition(OutboxKey.PARTITION, sorts, backwards),
+        limit,
+        fetch);
+  }
+
+  Entry read(EntryKey key) {
+    return storage
+        .read(
+            List.of(table.at()),
+            List.of(new ReadKey(table.id(), Spaces.STREAM, key)),
+            true,
+            deadlines.get())
+        .get(0);
+  }
+
+  Change put(EntryKey key, Expectation expectation, Bytes value) {
+    return Change.put(table.id(), Spaces.STREAM, key, expectation, value);
+  }
+
+  Change delete(EntryKey key, Expectation expectation) {
+    return Change.delete(table.id(), Spaces.STREAM, key, expectation);
+  }
+
+  /**
+   * Commits changes atomically. Returns those whose expectation failed; if there are any, nothing
+   * was applied.
+   */
+  List<Change> commit(List<Change> changes) {
+    return MaintenanceWrites.commit(storage, table, changes, deadlines.get());
+  }
+}

@@ -1,0 +1,117 @@
+package io.stillpoint.engine.changelog;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.transfer.TableData;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Gives access to the tables' change logs, and sequences and trims them in the background.
+ * Thread-safe.
+ */
+public final class ChangeLogs implements AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final Duration TRIM_INTERVAL = Duration.ofMinutes(1);
+
+  private final TableAccess access;
+  private final Sequencer sequencer;
+  private final TablePoller<Maintenance> poller;
+
+  public ChangeLogs(BackendDirectory backends, TableDirectory tables, InstantSource clock) {
+    access = new TableAccess(backends, tables);
+    sequencer = new Sequencer(clock);
+    poller =
+        new TablePoller<>(
+            "sequencer",
+            backends,
+            table -> table.setting(ChangeLogSettings.SETTING).isPresent(),
+            Maintenance::new);
+  }
+
+  public Sequencer sequencer() {
+    return sequencer;
+  }
+
+  /**
+   * Runs a request's callback on a table's log, with the retries and errors of {@link
+   * TableAccess#withTable}.
+   */
+  public <T> T withLog(
+      String account, TableRef ref, Deadline deadline, Function<ChangeLog, T> call) {
+    return access.withTable(
+        account,
+        ref,
+        deadline,
+        (table, storage) -> call.apply(new ChangeLog(table, storage, () -> deadline)));
+  }
+
+  /** Runs background work on a table's log. Each backend call has its own deadline. */
+  public <T> T withLog(TableDefinition expected, Function<ChangeLog, T> call) {
+    return access.withTable(
+        expected.account(),
+        TableRef.of(expected.name()),
+        TableData.defaultDeadline(),
+        (table, storage) -> {
+          ChangeLog log = new ChangeLog(table, storage, TableData::defaultDeadline);
+          if (!table.id().equals(expected.id())) {
+            // Let the backend reject the route if it leads to an earlier table with this name.
+            log.head();
+            throw TableDirectory.notFound();
+          }
+          return call.apply(log);
+        });
+  }
+
+  /**
+   * Returns, for each table with a log, an upper bound for the age of the writes that are not in it
+   * yet. Does not block.
+   */
+  public Map<TableDefinition, Duration> lags() {
+    return poller.status().stream()
+        .collect(
+            Collectors.toMap(
+                TablePoller.Status::table,
+                status ->
+                    Duration.between(status.task().sequencedUntil, sequencer.clock().instant())));
+  }
+
+  @Override
+  public void close() {
+    poller.close();
+  }
+
+  private final class Maintenance implements TablePoller.Task {
+    private final TableDefinition table;
+    private volatile Instant sequencedUntil = sequencer.clock().instant();
+    private Deadline nextTrim = Deadline.after(Duration.ZERO);
+
+    Maintenance(TableDefinition table) {
+      this.table = table;
+    }
+
+    @Override
+    public Duration run() {
+      return withLog(table, this::maintain);
+    }
+
+    private Duration maintain(ChangeLog log) {
+      Instant start = sequencer.clock().instant();
+      boolean caughtUp = sequencer.catchUp(log, Deadline.after(INTERVAL));
+      sequencedUntil = caughtUp ? start : sequencer.oldestPending(log).orElse(start);
+      if (nextTrim.hasPassed() && !sequencer.trim(log)) {
+        nextTrim = Deadline.after(TRIM_INTERVAL);
+      }
+      return caughtUp && !nextTrim.hasPassed() ? INTERVAL : Duration.ZERO;
+    }
+  }
+}

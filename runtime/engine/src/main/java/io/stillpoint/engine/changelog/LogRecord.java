@@ -1,0 +1,12 @@
+package io.stillpoint.engine.changelog;
+
+import io.stillpoint.format.entry.ChangeRecord;
+
+/**
+ * A change record in its place in the log.
+ *
+ * @param position increases with each record, but not contiguously
+ * @param time in epoch microseconds; never decreases along the log, and is the same for all records
+ *     of a batch
+ */
+public record LogRecord(long position, long time, ChangeRecord change) {}

@@ -1,0 +1,147 @@
+package io.stillpoint.engine.changelog;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.SortRange;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.format.entry.OutboxKey;
+import io.stillpoint.format.entry.WriteTimes;
+import io.stillpoint.format.table.StreamDefinition;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+
+/**
+ * Appends to and trims change logs. Any server may do so at any time, because each commit is
+ * conditional on the head. Methods block. Thread-safe.
+ */
+public final class Sequencer {
+  private static final Duration RETRY_DELAY = Duration.ofMillis(2);
+
+  private final InstantSource clock;
+
+  /** Keeps the threads of this server from duplicating each other's passes. */
+  private final LoadingCache<TableId, Lock> locks =
+      Caffeine.newBuilder()
+          .weakValues()
+          .executor(Runnable::run)
+          .build(table -> new ReentrantLock(true));
+
+  public Sequencer(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  public InstantSource clock() {
+    return clock;
+  }
+
+  /**
+   * Sequences every write that was acknowledged before the call.
+   *
+   * @param until no further pass starts after this time
+   * @return false if time ran out first
+   */
+  public boolean catchUp(ChangeLog log, Deadline until) {
+    long remaining = pass(log, false);
+    if (remaining == SequencerPass.DRAINED) {
+      return true;
+    }
+    // Take the bound from the outbox, because another server's clock may be ahead.
+    List<Entry> newest = log.outbox(SortRange.ALL, true, 1, Fetch.KEYS).entries();
+    while (!newest.isEmpty() && remaining <= OutboxKey.of(newest.get(0)).time()) {
+      if (until.hasPassed()) {
+        return false;
+      }
+      long before = remaining;
+      remaining = pass(log, false);
+      if (remaining == before) {
+        LockSupport.parkNanos(RETRY_DELAY.toNanos());
+      }
+    }
+    return true;
+  }
+
+  /** Runs one pass that advances {@link LogHead#time} even if the table is idle. */
+  public void heartbeat(ChangeLog log) {
+    pass(log, true);
+  }
+
+  private long pass(ChangeLog log, boolean heartbeat) {
+    Lock lock = locks.get(log.table().id());
+    try {
+      if (!lock.tryLock(log.deadlines().get().remainingNanos(), TimeUnit.NANOSECONDS)) {
+        throw new TransientException(
+            "The change log of table '"
+                + log.table().definition().name()
+                + "' is busy. Send the request again.");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new TransientException("The server is stopping", e);
+    }
+    try {
+      return new SequencerPass(log, clock.instant()).run(heartbeat);
+    } catch (OutcomeUnknownException e) {
+      // Either outcome leaves a valid log, so the caller can safely retry.
+      throw new TransientException(e.getMessage(), e);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the timestamp of the oldest record that awaits sequencing. */
+  Optional<Instant> oldestPending(ChangeLog log) {
+    return log.outbox(SortRange.ALL, false, 1, Fetch.KEYS).entries().stream()
+        .findFirst()
+        .map(entry -> WriteTimes.toInstant(OutboxKey.of(entry).time()));
+  }
+
+  /**
+   * Deletes some expired chunks, except those that await archiving. Returns whether more may
+   * remain.
+   */
+  public boolean trim(ChangeLog log) {
+    LogHead head = log.head();
+    long end =
+        log.settings().hasRecovery()
+            ? Math.min(head.next(), ArchiveCheckpoint.read(log).nextChunk())
+            : head.next();
+    if (head.first() >= end) {
+      return false;
+    }
+    long horizon = WriteTimes.of(clock.instant().minus(StreamDefinition.RETENTION));
+    List<Change> changes =
+        log.chunks(head.first(), end, Fetch.HEADERS).stream()
+            .takeWhile(chunk -> chunk.time() < horizon)
+            .map(chunk -> log.delete(Chunk.key(chunk.number()), Expectation.any()))
+            .collect(Collectors.toCollection(ArrayList::new));
+    if (changes.isEmpty()) {
+      return false;
+    }
+    LogHead trimmed =
+        new LogHead(
+            head.first() + changes.size(),
+            head.next(),
+            head.time(),
+            head.streams(),
+            head.expectation());
+    changes.add(0, log.put(LogHead.KEY, head.expectation(), trimmed.encode()));
+    log.commit(changes);
+    return true;
+  }
+}

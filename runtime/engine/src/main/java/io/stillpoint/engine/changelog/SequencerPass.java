@@ -1,0 +1,201 @@
+package io.stillpoint.engine.changelog;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.SortRange;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.format.entry.ChangeRecord;
+import io.stillpoint.format.entry.OutboxKey;
+import io.stillpoint.format.entry.WriteTimes;
+import io.stillpoint.format.table.StreamDefinition;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Moves the oldest batches from the outbox to the log in one commit. Single-use. */
+final class SequencerPass {
+  /** The result of a pass that left nothing in the outbox. */
+  static final long DRAINED = Long.MAX_VALUE;
+
+  /** The records of the largest transaction. */
+  private static final int MIN_RECORDS = 100;
+
+  private static final int MAX_RECORDS = 500;
+
+  /** A record may need a deletion, a chunk and a dirty key. The fourth leaves room for the head. */
+  private static final int CHANGES_PER_RECORD = 4;
+
+  private final ChangeLog log;
+  private final LogHead head;
+  private final Instant start;
+  private final List<Change> changes = new ArrayList<>();
+  private final Map<Bytes, Change> tombstones = new HashMap<>();
+  private final List<LogRecord> chunk = new ArrayList<>();
+  private long chunkBytes;
+  private long nextChunk;
+  private long time;
+
+  SequencerPass(ChangeLog log, Instant start) {
+    this.log = log;
+    this.start = start;
+    head = log.head();
+    nextChunk = head.next();
+    time = head.time();
+  }
+
+  /**
+   * Runs the pass.
+   *
+   * @param heartbeat whether to advance the head's time to the start of the pass if the outbox is
+   *     drained
+   * @return a lower bound for the timestamps of the records that were in the outbox and still are,
+   *     or {@link #DRAINED}
+   */
+  long run(boolean heartbeat) {
+    int limit =
+        Math.max(
+            MIN_RECORDS,
+            Math.min(MAX_RECORDS, log.storage().limits().maxBatchEntries() / CHANGES_PER_RECORD));
+    Page scan = log.outbox(SortRange.ALL, false, limit, Fetch.KEYS);
+    List<Entry> keys = scan.entries();
+    int consumed = keys.isEmpty() ? 0 : consume(readStablePrefix(keys));
+    long remaining =
+        consumed == keys.size() && !scan.more()
+            ? DRAINED
+            : OutboxKey.of(keys.get(Math.min(consumed, keys.size() - 1))).time();
+    if (heartbeat && remaining == DRAINED) {
+      time = Math.max(time, WriteTimes.of(start));
+    }
+    LogHead next =
+        new LogHead(head.first(), nextChunk, time, spans(remaining == DRAINED), head.expectation());
+    if (changes.isEmpty() && next.equals(head)) {
+      return remaining;
+    }
+    changes.add(0, log.put(LogHead.KEY, head.expectation(), next.encode()));
+    if (!log.commit(changes).isEmpty()) {
+      // Another server ran a pass first.
+      return keys.isEmpty() ? WriteTimes.of(start) : OutboxKey.of(keys.get(0)).time();
+    }
+    deleteTombstones();
+    return remaining;
+  }
+
+  /**
+   * Reads the outbox again, as far as it matches the first scan. A scan need not be atomic, so it
+   * can see a write and miss an earlier one that the write depends on. The second scan cannot miss
+   * that one too.
+   */
+  private List<Entry> readStablePrefix(List<Entry> keys) {
+    List<Entry> entries = new ArrayList<>();
+    int firstBatchSize = Math.min(keys.size(), OutboxKey.of(keys.get(0)).count());
+    SortRange range = SortRange.ALL;
+    Page page;
+    do {
+      page = log.outbox(range, false, keys.size() - entries.size(), Fetch.VALUES);
+      for (Entry entry : page.entries()) {
+        if (!entry.key().equals(keys.get(entries.size()).key())) {
+          return entries;
+        }
+        entries.add(entry);
+        range = range.after(entry.key().sort());
+      }
+    } while (page.more() && entries.size() < firstBatchSize);
+    return entries;
+  }
+
+  /** Appends batches until one is incomplete, and returns the number of entries consumed. */
+  private int consume(List<Entry> entries) {
+    Map<WriteId, List<Entry>> batches =
+        entries.stream()
+            .collect(
+                Collectors.groupingBy(
+                    entry -> OutboxKey.of(entry).batch(), LinkedHashMap::new, Collectors.toList()));
+    Set<WriteId> duplicates = DuplicateDetector.find(log, head, batches.keySet());
+    int consumed = 0;
+    for (List<Entry> batch : batches.values()) {
+      OutboxKey key = OutboxKey.of(batch.get(0));
+      if (!duplicates.contains(key.batch())) {
+        if (batch.size() < key.count()) {
+          break;
+        }
+        // A batch that is older than the head committed after the head's time, so that time is
+        // valid for it.
+        time = Math.max(time, key.time());
+        batch.forEach(this::append);
+      }
+      batch.forEach(
+          entry ->
+              changes.add(
+                  Change.delete(
+                          log.table().id(),
+                          Spaces.PENDING,
+                          entry.key(),
+                          Expectation.unchanged(entry))
+                      .ownedBy(LogHead.KEY)));
+      consumed += batch.size();
+    }
+    endChunk();
+    return consumed;
+  }
+
+  private void append(Entry entry) {
+    ChangeRecord change = ChangeRecord.read(ByteBuffer.wrap(entry.value().array()));
+    chunk.add(new LogRecord(Chunk.firstPosition(nextChunk) + chunk.size(), time, change));
+    if (change.isRemoval()) {
+      tombstones.put(
+          change.digest(),
+          log.delete(
+              ChangeRecord.tombstoneKey(change.digest()), Expectation.writtenBy(change.batch())));
+    }
+    chunkBytes += change.length();
+    if (chunkBytes >= Chunk.TARGET_BYTES) {
+      endChunk();
+    }
+  }
+
+  private void endChunk() {
+    if (!chunk.isEmpty()) {
+      changes.add(log.put(Chunk.key(nextChunk++), Expectation.any(), Chunk.of(chunk).value()));
+      chunk.clear();
+      chunkBytes = 0;
+    }
+  }
+
+  /**
+   * Opens new streams and closes disabled ones. The revision fence keeps writers from adding to a
+   * disabled stream.
+   */
+  private Map<Long, LogHead.Span> spans(boolean drained) {
+    Map<Long, LogHead.Span> spans = new HashMap<>();
+    for (StreamDefinition stream : log.settings().streams()) {
+      LogHead.Span span = head.span(stream);
+      boolean closes = drained && !stream.isEnabled() && !span.isClosed();
+      spans.put(stream.id(), closes ? new LogHead.Span(span.start(), nextChunk) : span);
+    }
+    return spans;
+  }
+
+  /**
+   * Deletes the tombstones of the sequenced removals. One that a crash leaves behind is harmless.
+   */
+  private void deleteTombstones() {
+    List<Change> remaining = new ArrayList<>(tombstones.values());
+    while (!remaining.isEmpty()) {
+      List<Change> batch = remaining.subList(0, Math.min(remaining.size(), MIN_RECORDS));
+      if (!batch.removeAll(log.commit(batch))) {
+        batch.clear();
+      }
+    }
+  }
+}

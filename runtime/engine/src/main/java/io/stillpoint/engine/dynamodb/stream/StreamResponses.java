@@ -1,0 +1,125 @@
+package io.stillpoint.engine.dynamodb.stream;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.changelog.Chunk;
+import io.stillpoint.engine.changelog.LogHead;
+import io.stillpoint.engine.changelog.LogRecord;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.model.DescribeStream;
+import io.stillpoint.engine.model.StreamRef;
+import io.stillpoint.engine.stream.Shard;
+import io.stillpoint.engine.stream.StreamReader;
+import io.stillpoint.format.entry.ChangeRecord;
+import io.stillpoint.format.entry.WriteTimes;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.StreamDefinition;
+import io.stillpoint.format.table.TableDefinition;
+import java.math.BigDecimal;
+import java.util.List;
+
+/** Writes the responses of the Streams API. */
+final class StreamResponses {
+  private static final int EVENT_ID_BYTES = 16;
+
+  private StreamResponses() {}
+
+  /** Writes a page of ListStreams. Streams beyond the limit only show that another page follows. */
+  static Bytes list(List<StreamRef> streams, int limit) {
+    JsonWriter out = new JsonWriter().object();
+    if (streams.size() > limit) {
+      out.member("LastEvaluatedStreamArn", streams.get(limit - 1).arn());
+    }
+    out.name("Streams").array();
+    streams.stream().limit(limit).forEach(ref -> identity(out.object(), ref).endObject());
+    return out.endArray().endObject().toBytes();
+  }
+
+  private static JsonWriter identity(JsonWriter out, StreamRef ref) {
+    return out.member("StreamArn", ref.arn())
+        .member("StreamLabel", ref.label())
+        .member("TableName", ref.table().name());
+  }
+
+  /** Writes the response of DescribeStream. The span is null while the table is being created. */
+  static Bytes description(
+      DescribeStream request, TableDefinition table, StreamDefinition stream, LogHead.Span span) {
+    JsonWriter out = new JsonWriter().object().name("StreamDescription").object();
+    identity(out, request.stream())
+        .member("StreamStatus", status(stream, span))
+        .member("StreamViewType", stream.viewType().name());
+    out.name("CreationRequestDateTime").value(BigDecimal.valueOf(stream.id(), 3));
+    out.name("KeySchema").array();
+    for (KeyAttribute key : table.key().attributes()) {
+      out.object().member("AttributeName", key.name());
+      out.member("KeyType", key.equals(table.key().hash()) ? "HASH" : "RANGE").endObject();
+    }
+    out.endArray();
+    List<Shard> shards =
+        span == null || request.childrenOnly()
+            ? List.of()
+            : Shard.allOf(stream).stream()
+                .filter(shard -> shard.id().compareTo(request.exclusiveStartShardId()) > 0)
+                .toList();
+    if (shards.size() > request.limit()) {
+      out.member("LastEvaluatedShardId", shards.get(request.limit() - 1).id());
+    }
+    out.name("Shards").array();
+    shards.stream().limit(request.limit()).forEach(shard -> shard(out, shard, span));
+    return out.endArray().endObject().endObject().toBytes();
+  }
+
+  private static String status(StreamDefinition stream, LogHead.Span span) {
+    if (span == null) {
+      return "ENABLING";
+    } else if (span.isClosed()) {
+      return "DISABLED";
+    }
+    return stream.isEnabled() ? "ENABLED" : "DISABLING";
+  }
+
+  private static void shard(JsonWriter out, Shard shard, LogHead.Span span) {
+    out.object().member("ShardId", shard.id()).name("SequenceNumberRange").object();
+    out.member("StartingSequenceNumber", shard.sequenceNumber(Chunk.firstPosition(span.start())));
+    if (span.isClosed()) {
+      out.member("EndingSequenceNumber", shard.sequenceNumber(Chunk.firstPosition(span.end())));
+    }
+    out.endObject().endObject();
+  }
+
+  static Bytes records(StreamReader.Records page, String region) {
+    JsonWriter out = new JsonWriter().object();
+    if (page.next() != null) {
+      out.member("NextShardIterator", page.next().encode());
+    }
+    out.name("Records").array();
+    page.records().forEach(record -> record(out, page.shard(), record, region));
+    return out.endArray().endObject().toBytes();
+  }
+
+  private static void record(JsonWriter out, Shard shard, LogRecord record, String region) {
+    ChangeRecord change = record.change();
+    StreamDefinition.ViewType view = shard.stream().viewType();
+    String sequenceNumber = shard.sequenceNumber(record.position());
+    Bytes id = change.batch().bytes().concat(Bytes.utf8(sequenceNumber)).sha256();
+    out.object().member("eventID", id.slice(0, EVENT_ID_BYTES).hex());
+    out.member("eventName", change.isRemoval() ? "REMOVE" : change.event().name());
+    out.member("eventVersion", "1.1")
+        .member("eventSource", "aws:dynamodb")
+        .member("awsRegion", region);
+    if (change.event() == ChangeRecord.Event.EXPIRE) {
+      out.name("userIdentity").object();
+      out.member("PrincipalId", "dynamodb.amazonaws.com").member("Type", "Service").endObject();
+    }
+    out.name("dynamodb").object();
+    out.member("ApproximateCreationDateTime", WriteTimes.toInstant(record.time()).getEpochSecond());
+    out.name("Keys").raw(change.keys());
+    if (view.hasNewImage() && !change.newImage().isEmpty()) {
+      out.name("NewImage").raw(change.newImage());
+    }
+    if (!change.oldImage().isEmpty()) {
+      out.name("OldImage").raw(change.oldImage());
+    }
+    out.member("SequenceNumber", sequenceNumber).member("SizeBytes", change.size());
+    out.member("StreamViewType", view.name()).endObject().endObject();
+  }
+}

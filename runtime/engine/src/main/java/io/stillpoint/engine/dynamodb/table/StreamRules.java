@@ -1,0 +1,58 @@
+package io.stillpoint.engine.dynamodb.table;
+
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.model.StreamRef;
+import io.stillpoint.engine.model.StreamSpecification;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import java.time.Instant;
+
+/** Applies and describes the stream setting of a table. */
+final class StreamRules {
+  private StreamRules() {}
+
+  /** Applies the specification of CreateTable, which may be null. */
+  static TableDefinition create(TableDefinition table, StreamSpecification requested) {
+    return requested != null && requested.enabled()
+        ? update(table, requested, table.created())
+        : table;
+  }
+
+  /** Applies the specification of UpdateTable, which may be null. */
+  static TableDefinition update(TableDefinition table, StreamSpecification requested, Instant now) {
+    if (requested == null) {
+      return table;
+    }
+    ChangeLogSettings log = ChangeLogSettings.of(table);
+    if (requested.enabled() == log.enabledStream().isPresent()) {
+      String problem =
+          requested.enabled()
+              ? "Table already has an enabled stream"
+              : "Table has no stream to disable";
+      throw ServiceException.validation(problem + ": TableName: " + table.name());
+    }
+    return table.with(
+        ChangeLogSettings.SETTING,
+        requested.enabled()
+            ? log.withNewStream(requested.viewType(), now)
+            : log.withStreamDisabled(now));
+  }
+
+  /** Writes the stream members of a TableDescription. */
+  static void describe(JsonWriter out, TableDefinition table, String tableArn) {
+    ChangeLogSettings.of(table)
+        .latestStream()
+        .ifPresent(
+            stream -> {
+              if (stream.isEnabled()) {
+                out.name("StreamSpecification").object().member("StreamEnabled", true);
+                out.member("StreamViewType", stream.viewType().name()).endObject();
+              }
+              out.member("LatestStreamLabel", stream.label());
+              out.member(
+                  "LatestStreamArn", new StreamRef(TableRef.of(tableArn), stream.label()).arn());
+            });
+  }
+}

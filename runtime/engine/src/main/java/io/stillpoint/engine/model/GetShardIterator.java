@@ -1,0 +1,58 @@
+package io.stillpoint.engine.model;
+
+import static io.stillpoint.engine.validation.Constraint.maxLength;
+import static io.stillpoint.engine.validation.Constraint.minLength;
+import static io.stillpoint.engine.validation.Constraint.oneOf;
+import static io.stillpoint.engine.validation.Constraint.present;
+import static io.stillpoint.engine.validation.Shape.member;
+
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.validation.Shape;
+
+/**
+ * A validated GetShardIterator request.
+ *
+ * @param sequenceNumber null unless the type refers to one
+ */
+public record GetShardIterator(StreamRef stream, String shardId, Type type, String sequenceNumber) {
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "GetShardIteratorInput",
+          StreamRef.MEMBER,
+          member("ShardId", Shape.Scalar.STRING, present(), minLength(28), maxLength(65)),
+          member(
+              "ShardIteratorType",
+              Shape.Scalar.STRING,
+              present(),
+              oneOf("AFTER_SEQUENCE_NUMBER", "LATEST", "AT_SEQUENCE_NUMBER", "TRIM_HORIZON")),
+          member("SequenceNumber", Shape.Scalar.STRING, minLength(21), maxLength(40)));
+
+  /** The values of ShardIteratorType. */
+  public enum Type {
+    TRIM_HORIZON,
+    LATEST,
+    AT_SEQUENCE_NUMBER,
+    AFTER_SEQUENCE_NUMBER
+  }
+
+  /**
+   * Validates and decodes a request body.
+   *
+   * @throws io.stillpoint.engine.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
+   */
+  public static GetShardIterator from(Json.Obj request) {
+    Input input = Input.validate(request, SHAPE);
+    Type type = input.enumValue("ShardIteratorType", Type.class, null);
+    if (input.has("SequenceNumber") == (type == Type.TRIM_HORIZON || type == Type.LATEST)) {
+      throw ServiceException.validation(
+          "Must either specify (1) AT_SEQUENCE_NUMBER or AFTER_SEQUENCE_NUMBER and a SequenceNumber or (2) TRIM_HORIZON or LATEST and no SequenceNumber");
+    }
+    return new GetShardIterator(
+        StreamRef.of(input.text("StreamArn")),
+        input.text("ShardId"),
+        type,
+        input.text("SequenceNumber"));
+  }
+}

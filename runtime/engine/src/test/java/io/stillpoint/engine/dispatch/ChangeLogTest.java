@@ -1,0 +1,290 @@
+package io.stillpoint.engine.dispatch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.changelog.ArchiveCheckpoint;
+import io.stillpoint.engine.changelog.ChangeLog;
+import io.stillpoint.engine.changelog.LogRecord;
+import io.stillpoint.engine.changelog.Sequencer;
+import io.stillpoint.engine.error.ErrorType;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.model.ShardIterator;
+import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.engine.model.StreamRef;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.stream.StreamReader;
+import io.stillpoint.engine.write.Commits;
+import io.stillpoint.engine.write.MaintenanceWrites;
+import io.stillpoint.format.entry.WriteTimes;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.StreamDefinition;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests the change log without background tasks, so that each test decides when the sequencer runs.
+ */
+@Tag("DDB-6")
+class ChangeLogTest {
+  private final Sqlite sqlite = Sqlite.inMemory();
+  private final FaultyStorage storage = new FaultyStorage(sqlite.storage(), true);
+  private final Server server = new Server(storage);
+  private final StoredTable created = server.create("Log", false);
+  private Duration clockOffset = Duration.ZERO;
+  private final Sequencer sequencer = new Sequencer(() -> Instant.now().plus(clockOffset));
+  private ChangeLog log =
+      new ChangeLog(
+          new TableHandle(
+              TableDocument.decode(created.document()), created.revision(), Server.INSTANCE),
+          storage,
+          ChangeLogTest::deadline);
+
+  @BeforeEach
+  void enableStream() {
+    configure(
+        log.settings().withNewStream(StreamDefinition.ViewType.NEW_AND_OLD_IMAGES, Instant.now()));
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+    sqlite.close();
+  }
+
+  @Test
+  void keepsOrderAcrossDeletionWhenAnotherClockIsAhead() {
+    EntryKey key = new EntryKey(Bytes.utf8("a"), Bytes.EMPTY);
+    WriteId ahead = WriteTimes.freshId(WriteTimes.of(Instant.now().plusSeconds(3_600)));
+    load(
+        Spaces.ITEMS,
+        List.of(
+            new Entry(
+                key, ahead, StoredItem.of(Map.of("h", AttributeValue.s("a"))).entryValue(key))));
+    put("a", 1);
+    delete("a");
+    put("a", 2);
+    assertEquals(List.of("MODIFY", "REMOVE", "INSERT"), events(), "[DDB-6/order]");
+    assertEquals(2, entries(Spaces.STREAM).size(), "the head and a chunk remain, but no tombstone");
+  }
+
+  @Test
+  void ordersDelayedInsertAfterAnotherServersInsertAndDelete() {
+    try (Server other = new Server(sqlite.storage())) {
+      other.route(storage.describe(created.id(), deadline()).orElseThrow(), Server.INSTANCE);
+      beforeNextCommit(
+          () -> {
+            other.ok("PutItem", item("a", 1));
+            other.ok("DeleteItem", "{'TableName':'Log','Key':{'h':{'S':'a'}}}");
+          });
+      put("a", 2);
+    }
+    assertEquals(List.of("INSERT", "REMOVE", "INSERT"), events(), "[DDB-6/order]");
+  }
+
+  @Test
+  void movesLateCommitAboveWatermark() {
+    beforeNextCommit(() -> sequencer.heartbeat(log));
+    put("a", 1);
+    long watermark = log.head().time();
+    assertEquals(watermark, records().get(0).time(), "[DDB-6/watermark]");
+  }
+
+  @Test
+  void dropsRedeliveredRecords() {
+    putTwoAtOnce();
+    List<Entry> delivered = entries(Spaces.PENDING);
+    for (int i = 0; i < 300; i++) {
+      put("c", i);
+      sequencer.catchUp(log, deadline());
+    }
+    load(Spaces.PENDING, delivered);
+    assertEquals(302, records().size(), "[DDB-6/once]");
+    load(Spaces.PENDING, delivered.subList(1, 2));
+    assertEquals(302, records().size());
+    assertEquals(List.of(), entries(Spaces.PENDING));
+  }
+
+  @Test
+  void waitsForRestOfPartlyVisibleBatch() {
+    putTwoAtOnce();
+    Entry hidden = hideOldestRecord();
+    assertFalse(sequencer.catchUp(log, Deadline.after(Duration.ZERO)), "[DDB-6/whole-batch]");
+    load(Spaces.PENDING, List.of(hidden));
+    List<LogRecord> records = records();
+    assertEquals(records.get(0).time(), records.get(1).time());
+  }
+
+  @Test
+  void ignoresRecordThatOnlySecondScanSees() {
+    put("a", 1);
+    put("a", 2);
+    put("b", 1);
+    // The second scan sees the update of a, but neither scan sees its insertion.
+    Iterator<List<Entry>> appearing =
+        List.of(
+                List.<Entry>of(),
+                entries(Spaces.PENDING).subList(1, 2),
+                List.of(hideOldestRecord()))
+            .iterator();
+    hideOldestRecord();
+    storage.beforeRange =
+        (real, deadline) -> {
+          if (appearing.hasNext()) {
+            load(Spaces.PENDING, appearing.next());
+          }
+        };
+    assertEquals(List.of("INSERT", "MODIFY", "INSERT"), events(), "[DDB-6/order]");
+  }
+
+  @Test
+  void fencesSequencerThatPaused() {
+    put("a", 1);
+    beforeNextCommit(
+        () -> {
+          List<Entry> delivered = entries(Spaces.PENDING);
+          put("a", 2);
+          new Sequencer(InstantSource.system()).catchUp(log, deadline());
+          load(Spaces.PENDING, delivered);
+        });
+    assertEquals(List.of("INSERT", "MODIFY"), events(), "[DDB-6/once]");
+  }
+
+  @Test
+  void trimsAfterOneDayAndExpiresIterators() {
+    put("a", 1);
+    StreamRef ref = new StreamRef(TableRef.of("Log"), log.settings().streams().get(0).label());
+    ShardIterator old = new ShardIterator(ref, 0, 0, Instant.now());
+    clockOffset = Duration.ofHours(23);
+    assertEquals(ErrorType.EXPIRED_ITERATOR, failure(old));
+    assertFalse(sequencer.trim(log));
+    clockOffset = Duration.ofHours(25);
+    assertTrue(sequencer.trim(log));
+    assertEquals(
+        ErrorType.TRIMMED_DATA_ACCESS,
+        failure(new ShardIterator(ref, 0, 0, sequencer.clock().instant())));
+    assertEquals(1, entries(Spaces.STREAM).size(), "only the head remains");
+    put("a", 2);
+    assertEquals(List.of("MODIFY"), events());
+  }
+
+  @Test
+  void keepsUnarchivedRecords() {
+    configure(log.settings().withRecovery(1, Instant.now()));
+    put("a", 1);
+    sequencer.catchUp(log, deadline());
+    clockOffset = Duration.ofDays(9);
+    assertFalse(sequencer.trim(log), "[DDB-6/unarchived]");
+    ArchiveCheckpoint.read(log).replace(log, log.head().next(), Bytes.EMPTY);
+    assertTrue(sequencer.trim(log));
+  }
+
+  private ErrorType failure(ShardIterator iterator) {
+    StreamReader reader = new StreamReader(log, sequencer, iterator.stream());
+    return assertThrows(ServiceException.class, () -> reader.read(iterator, 1, 1)).type();
+  }
+
+  private void configure(ChangeLogSettings settings) {
+    TableDefinition table = log.table().definition().with(ChangeLogSettings.SETTING, settings);
+    StoredTable stored =
+        storage.alter(
+            table.id(),
+            log.table().revision(),
+            TableDocument.encode(table),
+            table.spaces(),
+            deadline());
+    server.route(stored, Server.INSTANCE);
+    log =
+        new ChangeLog(
+            new TableHandle(table, stored.revision(), Server.INSTANCE),
+            storage,
+            ChangeLogTest::deadline);
+  }
+
+  private void beforeNextCommit(Runnable action) {
+    storage.onCommit =
+        (real, batch, deadline) -> {
+          storage.onCommit = Commits::commit;
+          action.run();
+          return Commits.commit(real, batch, deadline);
+        };
+  }
+
+  private Entry hideOldestRecord() {
+    Entry entry = entries(Spaces.PENDING).get(0);
+    MaintenanceWrites.commit(
+        storage,
+        log.table(),
+        List.of(Change.delete(created.id(), Spaces.PENDING, entry.key(), Expectation.any())),
+        deadline());
+    return entry;
+  }
+
+  private List<LogRecord> records() {
+    assertTrue(sequencer.catchUp(log, deadline()));
+    return LongStream.range(log.head().first(), log.head().next())
+        .boxed()
+        .flatMap(number -> log.chunks(number, number + 1).get(0).records().stream())
+        .toList();
+  }
+
+  private List<String> events() {
+    return records().stream().map(record -> record.change().event().name()).toList();
+  }
+
+  private List<Entry> entries(int space) {
+    return log.range(space, new KeyRange.OfSpace(null, null), 100, Fetch.VALUES).entries();
+  }
+
+  private void load(int space, List<Entry> entries) {
+    storage.load(log.table().at(), space, entries, deadline());
+  }
+
+  private void put(String key, int value) {
+    server.ok("PutItem", item(key, value));
+  }
+
+  private void putTwoAtOnce() {
+    server.ok(
+        "TransactWriteItems",
+        "{'TransactItems':[{'Put':%s},{'Put':%s}]}".formatted(item("a", 1), item("b", 1)));
+  }
+
+  private void delete(String key) {
+    server.ok("DeleteItem", "{'TableName':'Log','Key':{'h':{'S':'" + key + "'}}}");
+  }
+
+  private static String item(String key, int value) {
+    return "{'TableName':'Log','Item':{'h':{'S':'%s'},'v':{'N':'%d'}}}".formatted(key, value);
+  }
+
+  private static Deadline deadline() {
+    return Deadline.after(Duration.ofSeconds(20));
+  }
+}

@@ -1,0 +1,109 @@
+package io.stillpoint.format.entry;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.WriteId;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Describes one change to one item. The keys and images are canonical JSON, and an image is empty
+ * if it does not exist or no user of the log needs it.
+ *
+ * @param batch the write ID of the batch that made the change
+ * @param streamId the stream that was enabled, or 0
+ * @param recoveryId the point-in-time recovery that was enabled, or 0
+ * @param digest {@link KeyCodec#digest} of the item's key
+ * @param hash {@link EntryHeader#segmentHash} of the item's partition key, which selects the shard
+ * @param size the DynamoDB size of the keys and of the images that the stream shows
+ */
+public record ChangeRecord(
+    Event event,
+    WriteId batch,
+    long streamId,
+    long recoveryId,
+    Bytes digest,
+    int hash,
+    int size,
+    Bytes keys,
+    Bytes oldImage,
+    Bytes newImage) {
+  private static final byte FORMAT = 1;
+  private static final int FIXED_LENGTH = 2 + WriteId.LENGTH + 2 * Long.BYTES + 6 * Integer.BYTES;
+  private static final List<Event> EVENTS_BY_CODE =
+      List.of(Event.INSERT, Event.MODIFY, Event.REMOVE, Event.EXPIRE);
+
+  /** The kind of change. EXPIRE is a removal by the TTL service. */
+  public enum Event {
+    INSERT,
+    MODIFY,
+    REMOVE,
+    EXPIRE
+  }
+
+  public boolean isRemoval() {
+    return event == Event.REMOVE || event == Event.EXPIRE;
+  }
+
+  /** Returns the key of the entry that holds the time of an item's deletion. */
+  public static EntryKey tombstoneKey(Bytes digest) {
+    return new EntryKey(Bytes.utf8("deleted/").concat(digest), Bytes.EMPTY);
+  }
+
+  /** Returns the length of the encoded record in bytes. */
+  public int length() {
+    return FIXED_LENGTH + digest.length() + keys.length() + oldImage.length() + newImage.length();
+  }
+
+  public Bytes encode() {
+    ByteBuffer out = ByteBuffer.allocate(length());
+    write(out);
+    return Bytes.wrap(out.array());
+  }
+
+  /** Encodes this record at the position of a buffer. */
+  public void write(ByteBuffer out) {
+    out.put(FORMAT)
+        .put((byte) EVENTS_BY_CODE.indexOf(event))
+        .putLong(batch.high())
+        .putLong(batch.low());
+    out.putLong(streamId).putLong(recoveryId);
+    writeBytes(out, digest);
+    out.putInt(hash).putInt(size);
+    writeBytes(out, keys);
+    writeBytes(out, oldImage);
+    writeBytes(out, newImage);
+  }
+
+  /**
+   * Decodes the record at the position of a buffer.
+   *
+   * @throws IllegalArgumentException if it has an unsupported format
+   */
+  public static ChangeRecord read(ByteBuffer in) {
+    if (in.get() != FORMAT) {
+      throw new IllegalArgumentException("the change record is not in format " + FORMAT);
+    }
+    return new ChangeRecord(
+        EVENTS_BY_CODE.get(in.get()),
+        new WriteId(in.getLong(), in.getLong()),
+        in.getLong(),
+        in.getLong(),
+        readBytes(in),
+        in.getInt(),
+        in.getInt(),
+        readBytes(in),
+        readBytes(in),
+        readBytes(in));
+  }
+
+  private static void writeBytes(ByteBuffer out, Bytes bytes) {
+    out.putInt(bytes.length()).put(bytes.array());
+  }
+
+  private static Bytes readBytes(ByteBuffer in) {
+    byte[] bytes = new byte[in.getInt()];
+    in.get(bytes);
+    return Bytes.wrap(bytes);
+  }
+}

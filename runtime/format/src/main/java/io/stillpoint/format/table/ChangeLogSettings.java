@@ -1,0 +1,98 @@
+package io.stillpoint.format.table;
+
+import io.stillpoint.format.item.AttributeValue;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Lists the users of a table's change log. A table keeps this setting once it has had a user,
+ * because the log's entries remain.
+ *
+ * @param streams oldest first; only the last one can be enabled
+ * @param recoveryId when point-in-time recovery was enabled, in epoch milliseconds, or 0 while it
+ *     is disabled
+ * @param recoveryDays the recovery period, or 0 while recovery is disabled
+ */
+public record ChangeLogSettings(List<StreamDefinition> streams, long recoveryId, int recoveryDays) {
+  public static final TableSetting<ChangeLogSettings> SETTING =
+      new TableSetting<>("changeLog", ChangeLogSettings::encode, ChangeLogSettings::decode);
+
+  private static final ChangeLogSettings NONE = new ChangeLogSettings(List.of(), 0, 0);
+
+  public ChangeLogSettings {
+    streams = List.copyOf(streams);
+  }
+
+  /** Returns a table's settings, which are empty if it never had a change log. */
+  public static ChangeLogSettings of(TableDefinition table) {
+    return table.setting(SETTING).orElse(NONE);
+  }
+
+  public Optional<StreamDefinition> latestStream() {
+    return streams.isEmpty() ? Optional.empty() : Optional.of(streams.get(streams.size() - 1));
+  }
+
+  public Optional<StreamDefinition> enabledStream() {
+    return latestStream().filter(StreamDefinition::isEnabled);
+  }
+
+  public boolean hasRecovery() {
+    return recoveryId != 0;
+  }
+
+  /** Returns whether writes must add change records. */
+  public boolean isRecording() {
+    return hasRecovery() || enabledStream().isPresent();
+  }
+
+  /** Adds an enabled stream and forgets the expired ones. No stream may be enabled. */
+  public ChangeLogSettings withNewStream(StreamDefinition.ViewType viewType, Instant now) {
+    long id = Math.max(now.toEpochMilli(), latestStream().map(StreamDefinition::id).orElse(0L) + 1);
+    List<StreamDefinition> next = new ArrayList<>(streams);
+    next.removeIf(stream -> !stream.isReadable(now));
+    next.add(new StreamDefinition(id, viewType, null));
+    return new ChangeLogSettings(next, recoveryId, recoveryDays);
+  }
+
+  public ChangeLogSettings withStreamDisabled(Instant now) {
+    List<StreamDefinition> next = new ArrayList<>(streams);
+    next.replaceAll(
+        stream ->
+            stream.isEnabled()
+                ? new StreamDefinition(stream.id(), stream.viewType(), now)
+                : stream);
+    return new ChangeLogSettings(next, recoveryId, recoveryDays);
+  }
+
+  /** Enables point-in-time recovery, or changes its period. */
+  public ChangeLogSettings withRecovery(int days, Instant now) {
+    return new ChangeLogSettings(streams, hasRecovery() ? recoveryId : now.toEpochMilli(), days);
+  }
+
+  public ChangeLogSettings withoutRecovery() {
+    return new ChangeLogSettings(streams, 0, 0);
+  }
+
+  private Map<String, AttributeValue> encode() {
+    return Map.of(
+        "streams",
+        new AttributeValue.L(streams.stream().map(StreamDefinition::encode).toList()),
+        "recoveryId",
+        AttributeValue.n(recoveryId),
+        "recoveryDays",
+        AttributeValue.n(recoveryDays));
+  }
+
+  private static ChangeLogSettings decode(DocumentFields fields) {
+    return new ChangeLogSettings(
+        fields.list("streams").stream()
+            .map(DocumentFields::of)
+            .map(StreamDefinition::decode)
+            .toList(),
+        fields.number("recoveryId"),
+        Math.toIntExact(fields.number("recoveryDays")));
+  }
+}

@@ -1,0 +1,71 @@
+package io.stillpoint.format.table;
+
+import io.stillpoint.format.item.AttributeValue;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Describes one stream of a table. Enabling streams again creates a new stream.
+ *
+ * @param id the creation time in epoch milliseconds, unique within the table
+ * @param disabledAt when the stream was disabled, or null while it is enabled
+ */
+public record StreamDefinition(long id, ViewType viewType, Instant disabledAt) {
+  /** How long records and disabled streams stay readable (Developer Guide, "DynamoDB Streams"). */
+  public static final Duration RETENTION = Duration.ofHours(24);
+
+  /** The images that a stream's records contain. The constant names are stored. */
+  public enum ViewType {
+    KEYS_ONLY,
+    NEW_IMAGE,
+    OLD_IMAGE,
+    NEW_AND_OLD_IMAGES;
+
+    public boolean hasOldImage() {
+      return this == OLD_IMAGE || this == NEW_AND_OLD_IMAGES;
+    }
+
+    public boolean hasNewImage() {
+      return this == NEW_IMAGE || this == NEW_AND_OLD_IMAGES;
+    }
+  }
+
+  public boolean isEnabled() {
+    return disabledAt == null;
+  }
+
+  /** Returns whether the stream is enabled or may still have records. */
+  public boolean isReadable(Instant now) {
+    return isEnabled() || now.isBefore(disabledAt.plus(RETENTION));
+  }
+
+  /** Returns the StreamLabel, which is the last part of the stream's ARN. */
+  public String label() {
+    return DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS", Locale.ROOT)
+        .withZone(ZoneOffset.UTC)
+        .format(Instant.ofEpochMilli(id));
+  }
+
+  AttributeValue encode() {
+    return new AttributeValue.M(
+        Map.of(
+            "id",
+            AttributeValue.n(id),
+            "viewType",
+            AttributeValue.s(viewType.name()),
+            "disabledAt",
+            AttributeValue.n(isEnabled() ? 0 : disabledAt.toEpochMilli())));
+  }
+
+  static StreamDefinition decode(DocumentFields fields) {
+    long disabledAt = fields.number("disabledAt");
+    return new StreamDefinition(
+        fields.number("id"),
+        ViewType.valueOf(fields.text("viewType")),
+        disabledAt == 0 ? null : Instant.ofEpochMilli(disabledAt));
+  }
+}
