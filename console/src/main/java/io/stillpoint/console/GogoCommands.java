@@ -16,10 +16,10 @@ import io.stillpoint.console.command.Help;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.contract.ContractRun;
+import io.stillpoint.console.health.HealthCheckCommand;
 import io.stillpoint.console.key.KeyCreate;
 import io.stillpoint.console.key.KeyList;
 import io.stillpoint.console.key.KeyRevoke;
-import io.stillpoint.console.server.HealthCheck;
 import io.stillpoint.console.server.PollerStatusCommand;
 import io.stillpoint.console.server.PollerWake;
 import io.stillpoint.console.server.ServerStop;
@@ -35,6 +35,8 @@ import io.stillpoint.console.table.TableDescribe;
 import io.stillpoint.console.table.TableList;
 import io.stillpoint.console.table.TableOrphans;
 import io.stillpoint.console.table.TableReclaim;
+import io.stillpoint.console.web.ConsoleRevoke;
+import io.stillpoint.console.web.ConsoleToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,8 +69,10 @@ public final class GogoCommands {
           BackendUninstall.class,
           BackendUpdate.class,
           Complete.class,
+          ConsoleRevoke.class,
+          ConsoleToken.class,
           ContractRun.class,
-          HealthCheck.class,
+          HealthCheckCommand.class,
           Help.class,
           KeyCreate.class,
           KeyList.class,
@@ -96,6 +100,7 @@ public final class GogoCommands {
   public GogoCommands(BundleContext context) {
     this.context = context;
     Shell shell = new Shell(COMMANDS, context, this::findService);
+    registrations.add(context.registerService(Shell.class, shell, null));
     for (String name : shell.commandNames()) {
       // Gogo requires a scope, so "help" is registered as help:help.
       String[] parts = name.split(":", 2);

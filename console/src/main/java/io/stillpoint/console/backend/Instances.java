@@ -3,6 +3,8 @@ package io.stillpoint.console.backend;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.output.Formats;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.plugins.BackendBundle;
@@ -11,6 +13,7 @@ import io.stillpoint.plugins.BackendBundles;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Combines the engine's view of backend instances with the installed bundles and configurations.
@@ -44,6 +47,15 @@ public final class Instances {
     rows.addAll(registered);
     rows.sort(Comparator.comparing(BackendSummary::instance));
     return rows;
+  }
+
+  /** Returns the limits and load of a listed instance, or empty if it is not registered. */
+  public static Optional<BackendDetails> describe(Shell shell, BackendSummary row) {
+    try {
+      return Optional.of(shell.service(Backends.class).describe(row.instance()));
+    } catch (AdminException e) {
+      return Optional.empty();
+    }
   }
 
   /** Returns whether the instance is serving and reports no problem. */

@@ -7,8 +7,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.osgi.framework.BundleContext;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -23,8 +21,6 @@ import picocli.CommandLine.TypeConversionException;
  * server startup.
  */
 public final class Shell {
-  /** A dedicated logger, so that operators can route the audit trail separately (OPS-7). */
-  private static final Logger AUDIT = LoggerFactory.getLogger("stillpoint.audit");
 
   /** Inheritable because Gogo may run a command on a thread that it starts itself. */
   private static final InheritableThreadLocal<String> USER = new InheritableThreadLocal<>();
@@ -50,6 +46,11 @@ public final class Shell {
   /** Sets the user that the audit log records for commands run by the current thread. */
   public static void setUser(String user) {
     USER.set(user);
+  }
+
+  /** Returns the user for whom the current thread runs commands. */
+  public static String user() {
+    return Optional.ofNullable(USER.get()).orElse("the server");
   }
 
   /** Returns the names of all commands in alphabetical order. */
@@ -108,21 +109,13 @@ public final class Shell {
   }
 
   private String executeAndAudit(ShellCommand command, String line) {
-    String outcome = "failed";
     try {
-      String output = command.execute(this);
-      outcome = "done";
-      return output;
-    } catch (AdminException | CommandException | ParameterException e) {
-      outcome = "refused: " + e.getMessage();
-      throw e instanceof AdminException ? CommandException.failed(e.getMessage()) : e;
-    } finally {
-      if (!command.isReadOnly()) {
-        // The arguments are safe to log: no command accepts a secret.
-        String user = Optional.ofNullable(USER.get()).orElse("the server");
-        AUDIT.info(
-            "{}", String.join(" | ", line, outcome, "by " + user).replaceAll("\\p{Cntrl}+", " "));
-      }
+      // The arguments are safe to log: no command accepts a secret.
+      return command.isReadOnly()
+          ? command.execute(this)
+          : AuditLog.run(line, user(), () -> command.execute(this));
+    } catch (AdminException e) {
+      throw CommandException.failed(e.getMessage());
     }
   }
 

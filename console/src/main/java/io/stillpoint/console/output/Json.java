@@ -41,7 +41,7 @@ public final class Json {
   private Json() {}
 
   /** Serializes a value as one line of JSON. */
-  static String write(Object value) {
+  public static String write(Object value) {
     try {
       return MAPPER.writeValueAsString(value);
     } catch (JsonProcessingException e) {

@@ -1,2 +1,2 @@
-/** Commands that apply to the whole server: health, the poller and shutdown. */
+/** Commands that apply to the whole server: the poller and shutdown. */
 package io.stillpoint.console.server;

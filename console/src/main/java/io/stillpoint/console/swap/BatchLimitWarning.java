@@ -6,11 +6,12 @@ import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.Backends;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Warns that a swap's target accepts smaller transactions than its source. */
-final class BatchLimitWarning {
+public final class BatchLimitWarning {
   private BatchLimitWarning() {}
 
   /**
@@ -18,25 +19,33 @@ final class BatchLimitWarning {
    * target.
    */
   static void print(Shell shell, Stream<String> sources, String target) {
-    shell
-        .findService(Backends.class)
-        .ifPresent(
-            backends -> sources.distinct().forEach(source -> compare(backends, source, target)));
+    list(shell, sources, target).forEach(ProgressReporter::printToSession);
   }
 
-  private static void compare(Backends backends, String source, String target) {
+  /** Returns a warning for each source with a higher limit than the target. */
+  public static List<String> list(Shell shell, Stream<String> sources, String target) {
+    return shell
+        .findService(Backends.class)
+        .map(
+            backends ->
+                sources.distinct().flatMap(source -> compare(backends, source, target)).toList())
+        .orElse(List.of());
+  }
+
+  private static Stream<String> compare(Backends backends, String source, String target) {
     try {
       BackendDetails from = backends.describe(source);
       BackendDetails to = backends.describe(target);
       if (isLower(to.maxBatchEntries(), from.maxBatchEntries())
           || isLower(to.maxBatchBytes(), from.maxBatchBytes())) {
-        ProgressReporter.printToSession(
+        return Stream.of(
             "Warning: '%s' has lower batch limits (%s) than '%s' (%s). After the swap, a larger write fails with ValidationException."
                 .formatted(target, limits(to), source, limits(from)));
       }
     } catch (AdminException e) {
       // The swap itself reports an instance that is not running.
     }
+    return Stream.empty();
   }
 
   private static boolean isLower(OptionalLong limit, OptionalLong other) {

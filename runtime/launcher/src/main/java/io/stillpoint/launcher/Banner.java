@@ -2,6 +2,7 @@ package io.stillpoint.launcher;
 
 import io.stillpoint.launcher.data.DataFolder;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Builds the startup message: the endpoint, the file locations and example commands. */
 final class Banner {
@@ -13,7 +14,8 @@ final class Banner {
     return "Stillpoint " + (version == null ? "unpackaged" : version);
   }
 
-  static String text(String address, DataFolder folder, Path log, String program) {
+  static String text(
+      String address, Optional<String> adminAddress, DataFolder folder, Path log, String program) {
     // Use absolute paths, so that the commands work from any directory.
     String command = quoted(absoluteProgram(program));
     String data = " --data " + quoted(folder.root().toString());
@@ -24,6 +26,10 @@ final class Banner {
         title() + " serves DynamoDB requests.",
         "",
         "  endpoint  " + address,
+        "  console   "
+            + adminAddress
+                .map(url -> url + " (also /metrics and /health/ready)")
+                .orElse("not running"),
         "  data      " + folder.root() + note,
         "  log       " + log,
         "  shell     " + command + " shell" + data,

@@ -25,6 +25,7 @@ record Invocation(
     boolean inMemory,
     OptionalInt port,
     Optional<String> host,
+    MonitoringOptions monitoring,
     String command) {
   static final String DEFAULT_DATA = "stillpoint-data";
 
@@ -67,7 +68,14 @@ record Invocation(
         words.size() == 1
             ? words.get(0)
             : words.stream().map(GogoSyntax::quote).collect(Collectors.joining(" "));
-    return new Invocation(Verb.EXEC, data, false, OptionalInt.empty(), Optional.empty(), command);
+    return new Invocation(
+        Verb.EXEC,
+        data,
+        false,
+        OptionalInt.empty(),
+        Optional.empty(),
+        new MonitoringOptions(),
+        command);
   }
 
   private static Optional<Path> dataPath(String value) throws LaunchException {

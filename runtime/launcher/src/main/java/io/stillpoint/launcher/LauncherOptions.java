@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Parameters;
     header = "Stillpoint, a DynamoDB-compatible table server.",
     synopsisHeading = "%nUsage:%n",
     customSynopsis = {
-      "  bin/stillpoint [start] [--data DIR | --in-memory] [--port N] [--host ADDRESS]",
+      "  bin/stillpoint [start] [--data DIR | --in-memory] [OPTION...]",
       "  bin/stillpoint stop   [--data DIR]",
       "  bin/stillpoint shell  [--data DIR]",
       "  bin/stillpoint exec COMMAND  [--data DIR]",
@@ -68,6 +69,8 @@ final class LauncherOptions {
       description = "Loopback address to listen on (default: 127.0.0.1).")
   String host;
 
+  @Mixin MonitoringOptions monitoring;
+
   @Option(
       names = {"-h", "--help"},
       usageHelp = true,
@@ -97,6 +100,7 @@ final class LauncherOptions {
         options.inMemory,
         options.port == null ? OptionalInt.empty() : OptionalInt.of(options.port),
         Optional.ofNullable(options.host),
+        options.monitoring,
         "");
   }
 
@@ -131,6 +135,7 @@ final class LauncherOptions {
     if ("".equals(host)) {
       throw usage("--host needs a value.");
     }
+    monitoring.validate(verb == Verb.START);
     return verb;
   }
 

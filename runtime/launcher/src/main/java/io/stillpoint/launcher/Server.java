@@ -46,7 +46,7 @@ final class Server {
     Distribution distribution = Distribution.find();
     DataFolder folder =
         invocation.inMemory() ? DataFolder.temporary() : DataFolder.open(invocation.dataFolder());
-    ServerLog log = ServerLog.start(folder.log(), terminal);
+    ServerLog log = ServerLog.start(folder.log(), terminal, invocation.monitoring().logsJson());
     ShutdownHook onSignal = null;
     try {
       String home = DefaultFiles.home(folder.etc());
@@ -57,7 +57,9 @@ final class Server {
         Deadline deadline = new Deadline(START_TIMEOUT);
         framework.start(deadline);
         String address = Readiness.await(framework.context(), home, deadline);
-        terminal.info(Banner.text(address, folder, log.file(), program));
+        terminal.info(
+            Banner.text(
+                address, Readiness.adminAddress(framework.context()), folder, log.file(), program));
         log.openTerminal();
       } catch (LaunchException | RuntimeException e) {
         // Startup failures are expected if server:stop arrives during startup.
@@ -108,6 +110,7 @@ final class Server {
         .port()
         .ifPresent(port -> settings.put("stillpoint.http.port", Integer.toString(port)));
     invocation.host().ifPresent(host -> settings.put("stillpoint.http.host", host));
+    invocation.monitoring().addTo(settings);
     return settings;
   }
 

@@ -74,10 +74,10 @@ class OperatorIT {
     assertShows(stopped, "Stopped io\\.stillpoint\\.sqlite .* Instances: local\\..*");
     assertShows(stopped, "Bundle: +io\\.stillpoint\\.sqlite .*, STOPPED");
     assertShows(stopped, "Next step: +Run backend:start sqlite\\.");
-    assertShows(stopped, "home instance +FAILED .*");
-    assertShows(stopped, "instance local +FAILED .*");
+    assertShows(stopped, "metadata store +FAILED .*");
+    assertShows(stopped, "instances +FAILED +local: .*");
     assertShows(stopped, "tables +FAILED .*");
-    assertEquals("5 checks failed.", stopped.err().get(0));
+    assertTrue(stopped.err().get(0).endsWith(" problems found."), stopped::transcript);
 
     StillpointProcess started =
         shell(
@@ -89,7 +89,7 @@ class OperatorIT {
     assertShows(started, "Started .* Serving: local\\.");
     assertShows(started, ".*\"backend\":\"sqlite\",\"serving\":\\[\"local\"\\].*");
     assertShows(started, "Calls in flight: +\\d+ of 64");
-    assertShows(started, "home instance local +OK .*");
+    assertShows(started, "instances +OK +local: SERVING");
     List<String> log = Files.readAllLines(folder.resolve("d/log/stillpoint.log"));
     for (String audited :
         List.of(

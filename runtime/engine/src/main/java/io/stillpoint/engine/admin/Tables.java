@@ -17,6 +17,9 @@ public interface Tables {
    */
   List<TableSummary> list();
 
+  /** Returns the same as {@link #list}, but does not measure the tables. */
+  List<TableSummary> listWithoutSizes();
+
   /**
    * Returns the sorted, distinct table names of all accounts. Reads only the name registry.
    *

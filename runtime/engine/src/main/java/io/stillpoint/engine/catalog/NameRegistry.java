@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.settings.SettingsSource;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,7 @@ import org.osgi.service.component.annotations.Reference;
 public final class NameRegistry {
   static final String COLLECTION = "table";
   private static final int PAGE_SIZE = 1_000;
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
 
   private final BackendDirectory directory;
   private final Supplier<String> home;
@@ -182,6 +184,11 @@ public final class NameRegistry {
         throw e;
       }
     }
+  }
+
+  /** Reads from the metadata store, to check that it responds within five seconds. */
+  public void ping() {
+    find("", "", Deadline.after(PING_TIMEOUT));
   }
 
   /** Returns whether the home instance can be shared with other servers. */

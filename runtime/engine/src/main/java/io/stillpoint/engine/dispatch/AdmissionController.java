@@ -9,6 +9,7 @@ import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.model.TableRef;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,17 @@ final class AdmissionController {
     this.backends = backends;
     this.access = access;
     this.home = home;
+  }
+
+  /**
+   * Returns the instance to which metrics attribute a call, or an empty string if its table has no
+   * route.
+   */
+  String firstInstance(String account, Call call) {
+    List<TableRef> tables = call.tables();
+    return tables.isEmpty()
+        ? home.get()
+        : Objects.requireNonNullElse(access.cachedInstance(account, tables.get(0)), "");
   }
 
   private SortedSet<String> instances(String account, Call call) {

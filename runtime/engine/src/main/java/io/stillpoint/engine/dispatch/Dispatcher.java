@@ -9,6 +9,7 @@ import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.backend.OverloadException;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.JsonReader;
 import io.stillpoint.engine.memory.MemoryBudget;
@@ -50,6 +51,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
   private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
 
   private final Authenticator authenticator;
+  private final RequestRecorder recorder;
   private final OperationRegistry operations;
   private final AdmissionController admission;
   private final Duration timeout;
@@ -67,6 +69,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
    */
   Dispatcher(
       Authenticator authenticator,
+      RequestRecorder recorder,
       OperationRegistry operations,
       BackendDirectory backends,
       TableAccess access,
@@ -75,6 +78,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
       MemoryBudget requestBudget,
       MemoryBudget responseBudget) {
     this.authenticator = authenticator;
+    this.recorder = recorder;
     this.operations = operations;
     admission = new AdmissionController(backends, access, home);
     this.timeout = timeout;
@@ -104,10 +108,12 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
   private final class InFlightRequest implements Runnable, BiConsumer<Bytes, Throwable> {
     private final Consumer<Response> reply;
     private final MemoryBudget.Reservation memory = requestBudget.newReservation();
+    private final long startNanos = System.nanoTime();
     private Request request;
     private Call call;
     private Deadline deadline;
     private List<Bulkhead> bulkheads;
+    private ErrorType error;
 
     InFlightRequest(Request request, Consumer<Response> reply) {
       this.request = request;
@@ -198,7 +204,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
       } catch (Throwable e) {
         // Respond even to an Error. Otherwise the client hangs and the permits leak.
         reservation.close();
-        response = ErrorResponses.of(request, e);
+        response = errorResponse(e);
       }
       complete(response);
     }
@@ -229,18 +235,34 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
           cause = e;
         }
       }
-      complete(ErrorResponses.of(request, cause));
+      complete(errorResponse(cause));
     }
 
     /** Sends an error response for a request that holds no permits. */
     void reject(Throwable failure) {
       memory.close();
-      reply.accept(ErrorResponses.of(request, failure));
+      respond(errorResponse(failure));
     }
 
     private void complete(Response response) {
       memory.close();
-      admission.release(bulkheads, () -> reply.accept(response));
+      admission.release(bulkheads, () -> respond(response));
+    }
+
+    private Response errorResponse(Throwable failure) {
+      ServiceException translated = ErrorResponses.translate(request, failure);
+      error = translated.type();
+      return ErrorResponses.of(translated);
+    }
+
+    private void respond(Response response) {
+      try {
+        String instance =
+            call == null ? "" : admission.firstInstance(request.caller().account(), call);
+        recorder.record(request, call, instance, error, System.nanoTime() - startNanos);
+      } finally {
+        reply.accept(response);
+      }
     }
   }
 

@@ -49,6 +49,7 @@ final class EngineAssembly implements AutoCloseable {
    */
   EngineAssembly(
       Authenticator authenticator,
+      RequestRecorder recorder,
       BackendDirectory backends,
       TableDirectory tables,
       Supplier<String> home,
@@ -83,6 +84,7 @@ final class EngineAssembly implements AutoCloseable {
     dispatcher =
         new Dispatcher(
             authenticator,
+            recorder,
             new OperationRegistry(operations),
             backends,
             access,

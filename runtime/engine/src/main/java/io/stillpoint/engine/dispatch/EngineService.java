@@ -2,6 +2,8 @@ package io.stillpoint.engine.dispatch;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.RequestCounts;
+import io.stillpoint.engine.admin.RequestStatistics;
 import io.stillpoint.engine.auth.Authenticator;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -17,6 +19,7 @@ import io.stillpoint.engine.settings.SettingsSource;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -34,8 +37,8 @@ import org.slf4j.LoggerFactory;
  * idempotency tokens. Activation does not wait for backends: a request for an unavailable instance
  * gets 503.
  */
-@Component(service = RequestHandler.class)
-public final class EngineService implements RequestHandler {
+@Component(service = {RequestHandler.class, RequestStatistics.class})
+public final class EngineService implements RequestHandler, RequestStatistics {
   private static final Logger LOG = LoggerFactory.getLogger(EngineService.class);
 
   /** The time allowed for a call. */
@@ -45,6 +48,8 @@ public final class EngineService implements RequestHandler {
 
   private final EngineAssembly engine;
   private final NameRegistry registry;
+  private final RequestRecorder recorder;
+  private final ReadinessMonitor readiness;
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(Threads.factory("stillpoint-token-sweep"));
 
@@ -66,9 +71,12 @@ public final class EngineService implements RequestHandler {
       @Reference SettingsSource settings) {
     ClassPreloader.load();
     this.registry = registry;
+    recorder = new RequestRecorder(() -> settings.current().slowRequest());
+    readiness = new ReadinessMonitor(registry);
     engine =
         new EngineAssembly(
             authenticator,
+            recorder,
             backends,
             tables,
             () -> settings.current().home(),
@@ -85,6 +93,16 @@ public final class EngineService implements RequestHandler {
   @Override
   public void handle(Request request, Consumer<Response> reply) {
     engine.handler().handle(request, reply);
+  }
+
+  @Override
+  public boolean isReady() {
+    return readiness.isReady();
+  }
+
+  @Override
+  public List<RequestCounts> counts() {
+    return recorder.counts();
   }
 
   private void sweep() {
@@ -111,6 +129,7 @@ public final class EngineService implements RequestHandler {
   /** Rejects new requests and waits briefly for those in flight. */
   @Deactivate
   public void close() {
+    readiness.close();
     sweeps.cancel(true);
     scheduler.shutdownNow();
     engine.close();

@@ -30,24 +30,23 @@ final class ErrorResponses {
   private ErrorResponses() {}
 
   /**
-   * Returns the response for a failure. Logs defects, backend faults and unknown outcomes, so that
+   * Returns the API error for a failure. Logs defects, backend faults and unknown outcomes, so that
    * lower layers need not.
    */
-  static Response of(Request request, Throwable failure) {
+  static ServiceException translate(Request request, Throwable failure) {
     if (failure instanceof ServiceException service) {
-      return of(service);
+      return service;
     }
     if (failure instanceof StorageException storage) {
-      return of(translate(request, storage));
+      return translateStorage(request, storage);
     }
     LOG.error("Request {} ({}) failed", request.id(), request.operation(), failure);
-    return of(
-        new ServiceException(
-            ErrorType.INTERNAL_SERVER_ERROR,
-            "Internal server error. See the server log for request " + request.id() + "."));
+    return error(
+        ErrorType.INTERNAL_SERVER_ERROR,
+        "Internal server error. See the server log for request " + request.id() + ".");
   }
 
-  private static ServiceException translate(Request request, StorageException failure) {
+  private static ServiceException translateStorage(Request request, StorageException failure) {
     if (failure instanceof TransientException) {
       return error(ErrorType.SERVICE_UNAVAILABLE, failure.getMessage());
     }
@@ -89,7 +88,7 @@ final class ErrorResponses {
     return new ServiceException(type, message);
   }
 
-  private static Response of(ServiceException failure) {
+  static Response of(ServiceException failure) {
     ErrorType type = failure.type();
     JsonWriter out = new JsonWriter().object().member("__type", type.wireName());
 

@@ -18,4 +18,9 @@ public interface RequestHandler {
    *     not block or throw, and must arrange for {@link Response#release} to be called
    */
   void handle(Request request, Consumer<Response> reply);
+
+  /** Returns whether a load balancer should send requests to this server. Does not block. */
+  default boolean isReady() {
+    return true;
+  }
 }

@@ -35,6 +35,12 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
   String endpoint() default "";
 
   @AttributeDefinition(
+      name = "Slow request threshold",
+      description = "Requests that take at least this many milliseconds are logged. 0 logs none.",
+      required = false)
+  int slowRequestMillis() default 0;
+
+  @AttributeDefinition(
       name = "Master key",
       description =
           "file:PATH or env:NAME of the key that encrypts access keys. Defaults to keys/master.key in the data folder.",

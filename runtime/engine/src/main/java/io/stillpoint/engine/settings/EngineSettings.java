@@ -2,6 +2,7 @@ package io.stillpoint.engine.settings;
 
 import io.stillpoint.support.config.InstanceConfiguration;
 import io.stillpoint.support.config.SecretReference;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import java.util.regex.Pattern;
  * @param endpoint the host and port that DescribeEndpoints returns; empty to echo those the client
  *     used
  * @param masterKey a reference to the key that encrypts access keys; empty for the generated one
+ * @param slowRequest the duration from which a request is logged; zero to log none
  * @param defaultInstance the instance for tables that match no placement
  * @param placements the placement rules, most specific first
  * @param groups the table name patterns of each swap group, by group name
@@ -29,11 +31,12 @@ public record EngineSettings(
     String region,
     String endpoint,
     String masterKey,
+    Duration slowRequest,
     String defaultInstance,
     List<Placement> placements,
     Map<String, List<Placement>> groups) {
   public static final EngineSettings DEFAULT =
-      new EngineSettings("local", "us-east-1", "", "", "local", List.of(), Map.of());
+      new EngineSettings("local", "us-east-1", "", "", Duration.ZERO, "local", List.of(), Map.of());
 
   private static final String PLACE = "place.";
   private static final String GROUP = "group.";
@@ -46,6 +49,7 @@ public record EngineSettings(
           "endpoint",
           "default",
           "masterKey",
+          "slowRequestMillis",
           "trust",
           "trust.sha256",
           "trust.certificates");
@@ -53,6 +57,7 @@ public record EngineSettings(
   private static final Pattern INSTANCE = Pattern.compile("[A-Za-z0-9_-]{1,64}");
   private static final Pattern REGION = Pattern.compile("[a-z0-9-]{1,32}");
   private static final Pattern ENDPOINT = Pattern.compile("[A-Za-z0-9.\\-\\[\\]:]{1,255}");
+  private static final Pattern MILLIS = Pattern.compile("[0-9]{1,9}");
   private static final Pattern TABLES = Pattern.compile("[A-Za-z0-9_.*-]{1,255}");
 
   public EngineSettings {
@@ -112,6 +117,7 @@ public record EngineSettings(
     } catch (IllegalArgumentException e) {
       problems.add(e.getMessage() + ".");
     }
+    String slowMillis = reader.value("slowRequestMillis", "0", MILLIS, "a number of milliseconds");
     List<Placement> placements = new ArrayList<>();
     Map<String, List<Placement>> groups = new TreeMap<>();
     for (String key : reader.configuration().keySet()) {
@@ -131,7 +137,15 @@ public record EngineSettings(
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(String.join(" ", problems));
     }
-    return new EngineSettings(home, region, endpoint, masterKey, fallback, placements, groups);
+    return new EngineSettings(
+        home,
+        region,
+        endpoint,
+        masterKey,
+        Duration.ofMillis(Long.parseLong(slowMillis)),
+        fallback,
+        placements,
+        groups);
   }
 
   /** Returns the unrecognized keys, sorted. */

@@ -42,7 +42,7 @@ public final class SettingsSource {
     if (!unknown.isEmpty()) {
       LOG.warn(
           "etc/stillpoint.cfg: {} unknown and ignored. Valid keys are home, default, "
-              + "region, endpoint, masterKey, trust, trust.sha256, trust.certificates, place.<table name "
+              + "region, endpoint, masterKey, slowRequestMillis, trust, trust.sha256, trust.certificates, place.<table name "
               + "pattern> and group.<name>.",
           String.join(", ", unknown) + (unknown.size() == 1 ? " is" : " are"));
     }

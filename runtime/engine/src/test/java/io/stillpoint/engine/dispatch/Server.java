@@ -68,6 +68,7 @@ final class Server implements AutoCloseable {
     engine =
         new EngineAssembly(
             Authenticator.NONE,
+            new RequestRecorder(() -> Duration.ZERO),
             backends,
             tables,
             () -> INSTANCE,

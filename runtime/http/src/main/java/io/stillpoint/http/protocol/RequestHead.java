@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.AsciiString;
 import io.stillpoint.engine.request.ApiOperation;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Validates a request's line and headers. HTTP framing and the Host header are checked first; the
@@ -48,13 +49,14 @@ public final class RequestHead {
   }
 
   /** Returns the response to send directly, or null if the request should go to the engine. */
-  public static DirectResponse check(HttpRequest request, Predicate<String> hosts, String region) {
-    DirectResponse response = directResponse(request, hosts, region);
+  public static DirectResponse check(
+      HttpRequest request, Predicate<String> hosts, Supplier<DirectResponse> health) {
+    DirectResponse response = directResponse(request, hosts, health);
     return request.method().equals(HttpMethod.HEAD) ? response.withoutBody() : response;
   }
 
   private static DirectResponse directResponse(
-      HttpRequest request, Predicate<String> hosts, String region) {
+      HttpRequest request, Predicate<String> hosts, Supplier<DirectResponse> health) {
     HttpHeaders headers = request.headers();
     DirectResponse response = checkHttp(request, headers);
     if (response == null) {
@@ -66,7 +68,7 @@ public final class RequestHead {
     HttpMethod method = request.method();
     if (!method.equals(HttpMethod.POST)) {
       return method.equals(HttpMethod.GET) && isRoot(request.uri())
-          ? DirectResponse.healthy(region)
+          ? health.get()
           : DirectResponse.notAnApiRequest();
     }
     MediaType type = MediaType.of(headers.get(HttpHeaderNames.CONTENT_TYPE));

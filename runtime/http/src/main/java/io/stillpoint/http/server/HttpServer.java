@@ -8,7 +8,9 @@ import io.netty.util.concurrent.FastThreadLocal;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.http.config.Settings;
 import io.stillpoint.http.config.TlsFiles;
-import io.stillpoint.http.protocol.HostNames;
+import io.stillpoint.http.protocol.DirectResponse;
+import io.stillpoint.http.protocol.MediaType;
+import io.stillpoint.support.net.HostNames;
 import io.stillpoint.support.tls.ReloadingTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -188,6 +190,15 @@ public final class HttpServer implements AutoCloseable {
 
   RequestHandler handler() {
     return handler.get();
+  }
+
+  /** Returns the response to {@code GET /}, which load balancers use as a readiness probe. */
+  DirectResponse health() {
+    RequestHandler engine = handler();
+    return engine != null && engine.isReady()
+        ? DirectResponse.healthy(settings.region())
+        : DirectResponse.unavailable(
+            MediaType.JSON_1_0, "The server is not ready. Run health:check to see why.");
   }
 
   boolean isStopping() {

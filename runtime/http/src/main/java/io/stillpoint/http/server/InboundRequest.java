@@ -51,7 +51,7 @@ final class InboundRequest {
     exchange.extraHeaders = cors.responseHeaders(request);
     directResponse = cors.preflight(request);
     if (directResponse == null) {
-      directResponse = RequestHead.check(request, server::allowsHost, server.settings().region());
+      directResponse = RequestHead.check(request, server::allowsHost, server::health);
     }
     contentLength = HttpUtil.getContentLength(request, -1L);
     if (directResponse == null && contentLength > limits.maxBodyBytes()) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -71,6 +72,25 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     } finally {
       readiness.removeListeners();
     }
+  }
+
+  /**
+   * Returns the admin listener's address, or empty if its bundle is not running. Call this after
+   * the bundles have started.
+   *
+   * @throws LaunchException if the listener cannot start
+   */
+  public static Optional<String> adminAddress(BundleContext context) throws LaunchException {
+    ServiceReference<?> reference =
+        new Readiness(context, "")
+            .find(null, "(|(stillpoint.admin.address=*)(stillpoint.admin.problem=*))");
+    if (reference != null && reference.getProperty("stillpoint.admin.address") == null) {
+      throw new LaunchException(
+          ExitStatus.ENDPOINT,
+          "the admin listener cannot start: " + text(reference, "stillpoint.admin.problem"));
+    }
+    return Optional.ofNullable(reference)
+        .map(listener -> text(listener, "stillpoint.admin.address"));
   }
 
   private void removeListeners() {

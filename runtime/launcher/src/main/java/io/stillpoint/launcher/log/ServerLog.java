@@ -2,8 +2,10 @@ package io.stillpoint.launcher.log;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
@@ -50,30 +52,49 @@ public final class ServerLog {
    *
    * @param folder the existing {@code log/} folder
    * @param screen receives the warnings
+   * @param json whether to write every event as a JSON line, both to the file and to the terminal
    */
-  public static ServerLog start(Path folder, Terminal screen) {
+  public static ServerLog start(Path folder, Terminal screen, boolean json) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     context.addTurboFilter(new RateLimitFilter(System::nanoTime));
     Path file = folder.resolve("stillpoint.log");
-    TerminalAppender terminal = new TerminalAppender(screen);
+    Encoder<ILoggingEvent> encoder = json ? jsonEncoder() : textEncoder();
+    encoder.setContext(context);
+    encoder.start();
+    TerminalAppender terminal = new TerminalAppender(screen, json ? encoder : null);
     terminal.setContext(context);
     terminal.start();
     ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.INFO);
     root.addAppender(terminal);
-    root.addAppender(fileAppender(context, file));
+    root.addAppender(fileAppender(context, file, encoder));
     context.getLogger(HIKARI_POOL_LOGGER).setLevel(Level.ERROR);
     context.getLogger(MONGODB_DRIVER_LOGGER).setLevel(Level.WARN);
     return new ServerLog(file, context, terminal);
   }
 
-  private static RollingFileAppender<ILoggingEvent> fileAppender(LoggerContext context, Path file) {
+  private static Encoder<ILoggingEvent> jsonEncoder() {
+    JsonEncoder encoder = new JsonEncoder();
+    encoder.setWithFormattedMessage(true);
+    encoder.setWithMessage(false);
+    encoder.setWithArguments(false);
+    encoder.setWithContext(false);
+    encoder.setWithMDC(false);
+    encoder.setWithSequenceNumber(false);
+    encoder.setWithNanoseconds(false);
+    return encoder;
+  }
+
+  private static Encoder<ILoggingEvent> textEncoder() {
     PatternLayoutEncoder encoder = new PatternLayoutEncoder();
-    encoder.setContext(context);
     encoder.setCharset(StandardCharsets.UTF_8);
     encoder.setPattern("%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{36}: %msg%n");
-    encoder.start();
+    return encoder;
+  }
+
+  private static RollingFileAppender<ILoggingEvent> fileAppender(
+      LoggerContext context, Path file, Encoder<ILoggingEvent> encoder) {
 
     RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
     appender.setContext(context);

@@ -4,6 +4,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.encoder.Encoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -19,11 +21,17 @@ final class TerminalAppender extends AppenderBase<ILoggingEvent> {
   private static final int MAX_BUFFERED = 100;
 
   private final Terminal terminal;
+  private final Encoder<ILoggingEvent> json;
   private final List<String> buffered = new ArrayList<>();
   private String firstError;
   private boolean open;
 
-  TerminalAppender(Terminal terminal) {
+  /**
+   * Creates an appender. Unless {@code json} is null, it prints all events with that encoder, for a
+   * log collector.
+   */
+  TerminalAppender(Terminal terminal, Encoder<ILoggingEvent> json) {
+    this.json = json;
     this.terminal = terminal;
   }
 
@@ -41,7 +49,7 @@ final class TerminalAppender extends AppenderBase<ILoggingEvent> {
 
   @Override
   protected synchronized void append(ILoggingEvent event) {
-    if (!event.getLevel().isGreaterOrEqual(Level.WARN)) {
+    if (json == null && !event.getLevel().isGreaterOrEqual(Level.WARN)) {
       return;
     }
     if (firstError == null && event.getLevel().isGreaterOrEqual(Level.ERROR)) {
@@ -54,7 +62,10 @@ final class TerminalAppender extends AppenderBase<ILoggingEvent> {
     }
   }
 
-  private static String line(ILoggingEvent event) {
+  private String line(ILoggingEvent event) {
+    if (json != null) {
+      return new String(json.encode(event), StandardCharsets.UTF_8).strip();
+    }
     LocalTime time =
         Instant.ofEpochMilli(event.getTimeStamp())
             .atZone(ZoneId.systemDefault())

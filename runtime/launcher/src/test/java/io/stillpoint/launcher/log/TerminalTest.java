@@ -60,7 +60,7 @@ class TerminalTest {
   void logsWithoutWaitingForBlockedTerminal(@TempDir Path folder) throws Exception {
     PrintStream stream = blockedStream();
     Terminal terminal = new Terminal(stream, stream);
-    ServerLog log = ServerLog.start(folder, terminal);
+    ServerLog log = ServerLog.start(folder, terminal, false);
     log.openTerminal();
     Logger logger = LoggerFactory.getLogger("com.example");
     logger.warn("the first");

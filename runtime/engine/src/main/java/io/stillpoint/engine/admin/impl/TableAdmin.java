@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -46,6 +47,12 @@ public final class TableAdmin implements Tables {
 
   /** Total time that one listing waits for table sizes. */
   private static final Duration SIZES_TIMEOUT = Duration.ofSeconds(2);
+
+  /**
+   * From this size, a listing reads whole catalogs and shows the last measured sizes without
+   * waiting.
+   */
+  private static final int MANY_TABLES = 100;
 
   private static final Duration RECLAIM_TIMEOUT = Duration.ofSeconds(30);
 
@@ -76,9 +83,21 @@ public final class TableAdmin implements Tables {
   @Override
   public List<TableSummary> list() {
     List<TableRegistration> rows = registrations(Deadline.after(TIMEOUT));
-    Deadline sizesDeadline = Deadline.after(SIZES_TIMEOUT);
+    Deadline deadline = Deadline.after(rows.size() < MANY_TABLES ? SIZES_TIMEOUT : Duration.ZERO);
+    return summarize(rows, table -> control.sizes().of(table, deadline));
+  }
+
+  @Override
+  public List<TableSummary> listWithoutSizes() {
+    return summarize(registrations(Deadline.after(TIMEOUT)), table -> Optional.empty());
+  }
+
+  private List<TableSummary> summarize(
+      List<TableRegistration> rows, Function<TableInfo, Optional<TableSizes.Sizes>> measure) {
+    CatalogPrefetch prefetch =
+        new CatalogPrefetch(backends, rows.size() < MANY_TABLES ? List.of() : rows);
     Map<String, String> timedOut = new HashMap<>();
-    return rows.stream().map(row -> summary(row, sizesDeadline, timedOut)).toList();
+    return rows.stream().map(row -> summary(row, prefetch, measure, timedOut)).toList();
   }
 
   @Override
@@ -106,7 +125,10 @@ public final class TableAdmin implements Tables {
    *     again
    */
   private TableSummary summary(
-      TableRegistration row, Deadline sizesDeadline, Map<String, String> timedOut) {
+      TableRegistration row,
+      CatalogPrefetch prefetch,
+      Function<TableInfo, Optional<TableSizes.Sizes>> measure,
+      Map<String, String> timedOut) {
     String problem = timedOut.get(row.instance());
     if (problem != null) {
       return unavailable(row, problem);
@@ -114,11 +136,11 @@ public final class TableAdmin implements Tables {
     // Each table gets its own deadline, so that a slow instance does not affect the others.
     Deadline deadline = Deadline.after(TIMEOUT);
     try {
-      Optional<TableInfo> found = find(row, deadline, timedOut);
+      Optional<TableInfo> found = prefetch.find(row).or(() -> find(row, deadline, timedOut));
       if (found.isEmpty()) {
         return withoutDetails(row, "DELETING", "");
       }
-      Optional<TableSizes.Sizes> sizes = control.sizes().of(found.get(), sizesDeadline);
+      Optional<TableSizes.Sizes> sizes = measure.apply(found.get());
       return new TableSummary(
           row.account(),
           row.name(),

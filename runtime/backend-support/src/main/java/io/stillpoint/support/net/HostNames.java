@@ -1,4 +1,4 @@
-package io.stillpoint.http.protocol;
+package io.stillpoint.support.net;
 
 import java.util.HashSet;
 import java.util.Locale;

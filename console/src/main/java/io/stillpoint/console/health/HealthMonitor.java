@@ -1,0 +1,104 @@
+package io.stillpoint.console.health;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.console.probe.Probe;
+import io.stillpoint.engine.admin.AdminException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
+import org.apache.felix.hc.api.ResultLog;
+import org.apache.felix.hc.api.execution.HealthCheckMetadata;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+
+/**
+ * Runs the registered {@link HealthCheck} services concurrently. A check that throws or times out
+ * fails. Thread-safe.
+ */
+@Component(
+    service = HealthMonitor.class,
+    // Without its checks, a starting or stopping server would look healthy.
+    reference = @Reference(name = "builtIn", service = ServerChecks.class))
+public final class HealthMonitor {
+  /** The tag of checks whose failure only a restart can fix. */
+  public static final String LIVE = "live";
+
+  /** The tag of checks whose failure means that clients should use another server. */
+  public static final String READY = "ready";
+
+  /** How long periodic callers share results, because some checks read every table's definition. */
+  private static final Duration MAX_AGE = Duration.ofSeconds(10);
+
+  /** Shorter than Prometheus's default scrape timeout of 10 seconds. */
+  private static final Duration MONITORING_TIMEOUT = Duration.ofSeconds(6);
+
+  private static final Duration OPERATOR_TIMEOUT = Duration.ofSeconds(30);
+
+  private final Map<ServiceReference<HealthCheck>, Check> checks = new ConcurrentHashMap<>();
+
+  private record Check(List<String> tags, Probe<Result> probe) {}
+
+  @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+  void addCheck(HealthCheck check, ServiceReference<HealthCheck> reference) {
+    HealthCheckMetadata metadata = new HealthCheckMetadata(reference);
+    checks.put(
+        reference, new Check(metadata.getTags(), new Probe<>(metadata.getTitle(), check::execute)));
+  }
+
+  void removeCheck(ServiceReference<HealthCheck> reference) {
+    checks.remove(reference);
+  }
+
+  /** Runs all checks now. */
+  public List<CheckResult> checkAll() {
+    return run(check -> true, Duration.ZERO, OPERATOR_TIMEOUT);
+  }
+
+  /** Runs the checks with a tag now. */
+  public List<CheckResult> checkTagged(String tag) {
+    return run(check -> check.tags().contains(tag), Duration.ZERO, MONITORING_TIMEOUT);
+  }
+
+  /** Returns results of all checks that are at most 10 seconds old. */
+  public List<CheckResult> recentResults() {
+    return run(check -> true, MAX_AGE, MONITORING_TIMEOUT);
+  }
+
+  private List<CheckResult> run(Predicate<Check> selected, Duration maxAge, Duration timeout) {
+    List<Probe.Reading<Result>> readings =
+        checks.values().stream()
+            .filter(selected)
+            .map(check -> check.probe().read(maxAge))
+            .sorted(Comparator.comparing(Probe.Reading::name))
+            .toList();
+    Deadline deadline = Deadline.after(timeout);
+    return readings.stream().flatMap(reading -> findings(reading, deadline).stream()).toList();
+  }
+
+  private static List<CheckResult> findings(Probe.Reading<Result> reading, Deadline deadline) {
+    Result result;
+    try {
+      result = reading.await(deadline);
+    } catch (AdminException e) {
+      result = new Result(Result.Status.CRITICAL, e.getMessage());
+    }
+    List<CheckResult> findings = new ArrayList<>();
+    for (ResultLog.Entry entry : result) {
+      if (!entry.isDebug()) {
+        findings.add(CheckResult.of(reading.name(), entry.getStatus(), entry.getMessage()));
+      }
+    }
+    return findings.isEmpty()
+        ? List.of(CheckResult.of(reading.name(), result.getStatus(), ""))
+        : findings;
+  }
+}

@@ -1,0 +1,203 @@
+package io.stillpoint.console.health;
+
+import static org.apache.felix.hc.api.Result.Status.CRITICAL;
+import static org.apache.felix.hc.api.Result.Status.OK;
+import static org.apache.felix.hc.api.Result.Status.WARN;
+
+import io.stillpoint.console.backend.Instances;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.Disagreement;
+import io.stillpoint.engine.admin.Poller;
+import io.stillpoint.engine.admin.PollerStatus;
+import io.stillpoint.engine.admin.Recovery;
+import io.stillpoint.engine.admin.RequestStatistics;
+import io.stillpoint.engine.admin.TableSummary;
+import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.plugins.Plugins;
+import io.stillpoint.plugins.RejectedFile;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
+import org.apache.felix.hc.api.ResultLog;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Registers the health checks that span several bundles, or must report that a bundle is not
+ * running.
+ */
+@Component(service = ServerChecks.class, immediate = true)
+public final class ServerChecks {
+  /** The HTTP bundle's service, referenced by name to avoid a dependency on that bundle. */
+  private static final String ENDPOINT_SERVICE = "io.stillpoint.http.Endpoint";
+
+  /** Leaves time to react before a full disk makes an embedded database reject writes. */
+  private static final long MIN_FREE_BYTES = 1L << 30;
+
+  private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
+  private final Shell shell;
+
+  @Activate
+  public ServerChecks(@Reference Shell shell) {
+    this.shell = shell;
+    register("threads", ServerChecks::checkThreads, HealthMonitor.LIVE);
+    register("engine", this::checkEngine, HealthMonitor.READY);
+    register("endpoint", this::checkEndpoint, HealthMonitor.READY);
+    register("instances", this::checkInstances);
+    register("plugins", this::checkPlugins);
+    register("tables", this::checkTables);
+    register("name registry", this::checkRegistry);
+    register("background work", this::checkBackgroundWork);
+    register("disk space", this::checkDiskSpace);
+  }
+
+  private void register(String name, HealthCheck check, String... tags) {
+    Map<String, Object> properties = Map.of(HealthCheck.NAME, name, HealthCheck.TAGS, tags);
+    registrations.add(
+        shell
+            .context()
+            .registerService(HealthCheck.class, check, FrameworkUtil.asDictionary(properties)));
+  }
+
+  @Deactivate
+  void close() {
+    registrations.forEach(ServiceRegistration::unregister);
+  }
+
+  private static Result checkThreads() {
+    long[] deadlocked = ManagementFactory.getThreadMXBean().findDeadlockedThreads();
+    return deadlocked == null
+        ? new Result(OK, "No deadlock")
+        : new Result(
+            CRITICAL,
+            deadlocked.length
+                + " threads are deadlocked. Take a thread dump with kill -QUIT, then restart the server.");
+  }
+
+  private Result checkEngine() {
+    // This throws if the engine is stopped, in which case its own checks are not registered.
+    shell.service(RequestStatistics.class);
+    return new Result(OK, "Running");
+  }
+
+  private Result checkEndpoint() {
+    ServiceReference<?> endpoint = shell.context().getServiceReference(ENDPOINT_SERVICE);
+    if (endpoint == null) {
+      return new Result(CRITICAL, "The HTTP bundle is not running.");
+    }
+    if (!"LISTENING".equals(endpoint.getProperty("stillpoint.http.status"))) {
+      return new Result(CRITICAL, String.valueOf(endpoint.getProperty("stillpoint.http.reason")));
+    }
+    String detail = "Listening on " + endpoint.getProperty("stillpoint.http.address");
+    Object rejection = endpoint.getProperty("stillpoint.http.configuration.refused");
+    return rejection == null
+        ? new Result(OK, detail)
+        : new Result(
+            WARN,
+            detail + ", but the change to etc/io.stillpoint.http.cfg was rejected: " + rejection);
+  }
+
+  private Result checkInstances() {
+    ResultLog log = new ResultLog();
+    for (BackendSummary row : Instances.list(shell)) {
+      String detail =
+          row.reason().isEmpty()
+              ? row.status()
+              : row.reason() + " See backend:diag " + row.instance() + ".";
+      log.add(
+          new ResultLog.Entry(
+              Instances.isHealthy(row) ? OK : CRITICAL, row.instance() + ": " + detail));
+    }
+    return new Result(log);
+  }
+
+  /** Warns of a rejected file, which is harmless now but prevents the next server start. */
+  private Result checkPlugins() {
+    List<RejectedFile> rejected = shell.service(Plugins.class).rejectedFiles();
+    ResultLog log = new ResultLog();
+    rejected.forEach(
+        file -> log.add(new ResultLog.Entry(WARN, "deploy/" + file.name() + ": " + file.reason())));
+    return rejected.isEmpty() ? new Result(OK, "No rejected files in deploy/") : new Result(log);
+  }
+
+  private Result checkTables() {
+    List<TableSummary> tables = shell.service(Tables.class).listWithoutSizes();
+    List<TableSummary> unavailable =
+        tables.stream().filter(table -> !table.problem().isEmpty()).toList();
+    if (unavailable.isEmpty()) {
+      return new Result(OK, Formats.count(tables.size(), "table") + " available");
+    }
+    TableSummary first = unavailable.get(0);
+    return new Result(
+        CRITICAL,
+        "%s unavailable (see table:list). '%s' is %s: %s"
+            .formatted(
+                Formats.count(unavailable.size(), "table"),
+                first.name(),
+                first.status(),
+                first.problem()));
+  }
+
+  private Result checkRegistry() {
+    List<Disagreement> found = shell.service(Recovery.class).disagreements();
+    return found.isEmpty()
+        ? new Result(OK, "Agrees with the reachable instances")
+        : new Result(
+            CRITICAL,
+            "%s (see backend:recover --dry-run). '%s': %s"
+                .formatted(
+                    Formats.count(found.size(), "disagreement"),
+                    found.get(0).table(),
+                    found.get(0).problem()));
+  }
+
+  private Result checkBackgroundWork() {
+    PollerStatus status = shell.service(Poller.class).status();
+    if (!status.problem().isEmpty()) {
+      return new Result(CRITICAL, status.problem());
+    }
+    for (PollerStatus.Backfill backfill : status.backfills()) {
+      if (!backfill.problem().isEmpty()) {
+        return new Result(
+            WARN,
+            "The backfill of index '" + backfill.index() + "' is waiting: " + backfill.problem());
+      }
+    }
+    return new Result(
+        OK,
+        "%s being created or deleted, %s"
+            .formatted(
+                Formats.count(status.operations().size(), "table"),
+                Formats.count(status.backfills().size(), "index backfill")));
+  }
+
+  private Result checkDiskSpace() {
+    String dataFolder = shell.context().getProperty("stillpoint.data");
+    if (dataFolder == null) {
+      return new Result(OK, "This server has no data folder");
+    }
+    try {
+      long free = Files.getFileStore(Path.of(dataFolder)).getUsableSpace();
+      String detail = Formats.bytes(free) + " free in " + dataFolder;
+      return free < MIN_FREE_BYTES
+          ? new Result(WARN, "Only " + detail + ". Free some space before writes fail.")
+          : new Result(OK, detail);
+    } catch (IOException e) {
+      return new Result(
+          CRITICAL, "Cannot read the free space of " + dataFolder + ": " + e.getMessage());
+    }
+  }
+}

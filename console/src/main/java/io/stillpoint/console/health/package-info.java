@@ -1,0 +1,4 @@
+/**
+ * Runs Felix Health Check services for the shell, the HTTP probes, the metrics and the web console.
+ */
+package io.stillpoint.console.health;

@@ -1,0 +1,83 @@
+package io.stillpoint.console.probe;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.support.concurrent.Threads;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads a value on a background thread and shares it between callers. At most one read runs at a
+ * time, so a source that hangs occupies one thread however often it is polled. Thread-safe.
+ *
+ * @param <T> the type of the value
+ */
+public final class Probe<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(Probe.class);
+
+  private final String name;
+  private final Supplier<T> source;
+  private FutureTask<T> latest;
+  private volatile long finishedNanos;
+
+  public Probe(String name, Supplier<T> source) {
+    this.name = name;
+    this.source = source;
+  }
+
+  /**
+   * Starts a read, unless one is running or finished less than {@code maxAge} ago. Does not block.
+   */
+  public synchronized Reading<T> read(Duration maxAge) {
+    if (latest == null
+        || (latest.isDone() && System.nanoTime() - finishedNanos >= maxAge.toNanos())) {
+      FutureTask<T> next = new FutureTask<>(this::readSource);
+      Threads.start("stillpoint-probe", next);
+      latest = next;
+    }
+    return new Reading<>(name, latest);
+  }
+
+  private T readSource() {
+    try {
+      return source.get();
+    } catch (AdminException | CommandException e) {
+      throw e;
+    } catch (RuntimeException | LinkageError e) {
+      LOG.info("Cannot read '{}'", name, e);
+      throw new AdminException("Cannot read '" + name + "'. See log/stillpoint.log.");
+    } finally {
+      finishedNanos = System.nanoTime();
+    }
+  }
+
+  /** A running or finished read of the named probe. */
+  public record Reading<T>(String name, Future<T> result) {
+    /**
+     * Waits for the value. The read continues after a timeout.
+     *
+     * @throws AdminException if the read failed or the deadline passed
+     */
+    public T await(Deadline deadline) {
+      try {
+        return result.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+      } catch (ExecutionException e) {
+        throw new AdminException(String.valueOf(e.getCause().getMessage()));
+      } catch (TimeoutException e) {
+        throw new AdminException(
+            "Timed out reading '" + name + "'. A database may be unresponsive.");
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new AdminException("Interrupted while reading '" + name + "'.");
+      }
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.stillpoint.console.web;
+
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.support.config.InstanceConfiguration;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Dictionary;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.metatype.annotations.Designate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the admin listener while the bundle is active. If a new configuration is unusable, the
+ * previous one stays.
+ *
+ * <p>The listener's health check carries the service property {@value #ADDRESS}, or {@value
+ * #PROBLEM} if there is no listener. The launcher reads them.
+ */
+@Component(service = AdminListener.class, configurationPid = AdminSettings.PID, immediate = true)
+@Designate(ocd = AdminConfiguration.class)
+public final class AdminListener {
+  private static final Logger LOG = LoggerFactory.getLogger(AdminListener.class);
+  private static final String ADDRESS = "stillpoint.admin.address";
+  private static final String PROBLEM = "stillpoint.admin.problem";
+
+  private final Shell shell;
+  private final Sessions sessions = new Sessions(InstantSource.system());
+  private final ServiceRegistration<HealthCheck> registration;
+  private volatile AdminServer server;
+
+  /** Why the latest configuration was rejected, or empty. */
+  private volatile String problem = "";
+
+  @Activate
+  public AdminListener(Map<String, Object> configuration, @Reference Shell shell) {
+    this.shell = shell;
+    configure(configuration);
+    HealthCheck check = this::checkHealth;
+    registration = shell.context().registerService(HealthCheck.class, check, serviceProperties());
+  }
+
+  @Modified
+  void modified(Map<String, Object> configuration) {
+    // An editor may truncate the file before saving it, which must not switch off TLS or sign-in.
+    if (server == null || !InstanceConfiguration.unknown(configuration, List.of()).isEmpty()) {
+      configure(configuration);
+      registration.setProperties(serviceProperties());
+    }
+  }
+
+  @Deactivate
+  void close() {
+    registration.unregister();
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  private void configure(Map<String, Object> configuration) {
+    try {
+      restart(AdminSettings.of(configuration, shell.context()::getProperty));
+      problem = "";
+    } catch (IOException | IllegalArgumentException e) {
+      problem = e.getMessage();
+      LOG.error(
+          "Rejected the admin listener's settings (etc/{}.cfg): {}", AdminSettings.PID, problem);
+    }
+  }
+
+  private void restart(AdminSettings settings) throws IOException {
+    AdminServer previous = server;
+    if (previous == null) {
+      start(settings, 0);
+      return;
+    }
+    // The new listener usually needs the same port, so the previous one must close first.
+    server = null;
+    previous.close();
+    try {
+      start(settings, previous.port());
+    } catch (IOException e) {
+      start(previous.settings(), previous.port());
+      throw e;
+    }
+  }
+
+  private void start(AdminSettings settings, int previousPort) throws IOException {
+    server = new AdminServer(settings, previousPort, new Router(shell, settings, sessions));
+    LOG.info("The admin listener is at {}.", server.address());
+    if (!settings.host().isLoopbackAddress() && settings.tls().isEmpty()) {
+      LOG.warn(
+          "The admin listener accepts tokens from the network without TLS. Set tlsCertificate and tlsKey in etc/{}.cfg.",
+          AdminSettings.PID);
+    }
+  }
+
+  private Dictionary<String, String> serviceProperties() {
+    Map<String, String> properties = new HashMap<>(Map.of(HealthCheck.NAME, "admin listener"));
+    properties.put(server == null ? PROBLEM : ADDRESS, server == null ? problem : server.address());
+    return FrameworkUtil.asDictionary(properties);
+  }
+
+  private Result checkHealth() {
+    String detail = "Listening on " + address();
+    return problem.isEmpty()
+        ? new Result(Result.Status.OK, detail)
+        : new Result(
+            Result.Status.WARN,
+            detail
+                + ", but the change to etc/"
+                + AdminSettings.PID
+                + ".cfg was rejected: "
+                + problem);
+  }
+
+  /** Returns the listener's URL, or throws {@link AdminException} if it is not running. */
+  String address() {
+    AdminServer running = server;
+    if (running == null) {
+      throw new AdminException("The admin listener is not running: " + problem);
+    }
+    return running.address();
+  }
+
+  Sessions sessions() {
+    return sessions;
+  }
+}

@@ -1,0 +1,116 @@
+package io.stillpoint.console.web;
+
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.stillpoint.support.concurrent.Threads;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Listens on one address with the JDK's HTTP server. It shares no threads or limits with the
+ * DynamoDB endpoint.
+ */
+final class AdminServer implements AutoCloseable {
+  private static final int MAX_CONNECTIONS = 64;
+  private static final int IDLE_THREAD_SECONDS = 30;
+
+  /**
+   * Limits that the JDK accepts only as system properties; see the module jdk.httpserver. Times are
+   * in seconds.
+   */
+  private static final Map<String, String> LIMITS =
+      Map.of(
+          "jdk.httpserver.maxConnections", Integer.toString(MAX_CONNECTIONS),
+          "sun.net.httpserver.maxReqTime", "10",
+          "sun.net.httpserver.maxRspTime", "120",
+          "sun.net.httpserver.nodelay", "true");
+
+  private final AdminSettings settings;
+  private final HttpServer server;
+  private final ExecutorService workers =
+      new ThreadPoolExecutor(
+          0,
+          MAX_CONNECTIONS,
+          IDLE_THREAD_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Threads.numberedFactory("stillpoint-admin"));
+
+  /**
+   * Starts listening.
+   *
+   * @param previousPort the port to keep if the settings allow it, or 0
+   * @throws IOException if no port can be bound
+   */
+  AdminServer(AdminSettings settings, int previousPort, HttpHandler handler) throws IOException {
+    LIMITS.forEach(System.getProperties()::putIfAbsent);
+    this.settings = settings;
+    server = createServer(settings);
+    server.setExecutor(workers);
+    server.createContext("/", handler);
+    List<Integer> ports = new ArrayList<>(settings.ports());
+    if (ports.contains(previousPort) || ports.contains(0)) {
+      ports.add(0, previousPort);
+    }
+    bind(ports);
+    server.start();
+  }
+
+  private static HttpServer createServer(AdminSettings settings) throws IOException {
+    if (settings.tls().isEmpty()) {
+      return HttpServer.create();
+    }
+    HttpsServer secure = HttpsServer.create();
+    secure.setHttpsConfigurator(new HttpsConfigurator(settings.tls().get()));
+    return secure;
+  }
+
+  private void bind(List<Integer> ports) throws IOException {
+    String reason = "";
+    for (int port : ports) {
+      try {
+        server.bind(new InetSocketAddress(settings.host(), port), 0);
+        return;
+      } catch (IOException e) {
+        reason = e.getMessage();
+      }
+    }
+    close();
+    throw new IOException(
+        "Cannot bind %s port %d: %s. Choose another with --admin-host or --admin-port."
+            .formatted(settings.host().getHostAddress(), ports.get(0), reason));
+  }
+
+  AdminSettings settings() {
+    return settings;
+  }
+
+  int port() {
+    return server.getAddress().getPort();
+  }
+
+  /** Returns a URL that works on this machine. */
+  String address() {
+    String host =
+        settings.host().isAnyLocalAddress() ? "localhost" : settings.host().getHostAddress();
+    return (settings.tls().isPresent() ? "https://" : "http://")
+        + (host.contains(":") ? "[" + host + "]" : host)
+        + ":"
+        + port();
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+    workers.shutdownNow();
+  }
+}

@@ -1,0 +1,30 @@
+package io.stillpoint.console.web;
+
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.output.OutputFormat;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Prints a token with which the shell's user can sign in to the web console. */
+@Command(
+    name = "console:token",
+    header = "Creates a sign-in token for the web console.",
+    description =
+        "The token works once, on this server, within 5 minutes. The session lasts 8 hours.",
+    footer = "  console:token")
+public final class ConsoleToken extends ShellCommand {
+  @Mixin OutputFormat output;
+
+  record Issued(String url, String token) {}
+
+  @Override
+  protected String execute(Shell shell) {
+    AdminListener listener = shell.service(AdminListener.class);
+    return output.render(
+        new Issued(listener.address(), listener.sessions().issueToken(Shell.user())),
+        issued ->
+            "Open %s and sign in with this token within %d minutes:\n\n  %s"
+                .formatted(issued.url(), Sessions.TOKEN_LIFETIME.toMinutes(), issued.token()));
+  }
+}

@@ -1,0 +1,21 @@
+package io.stillpoint.console.web;
+
+/** Rejects a request with an HTTP status and a message for the operator. */
+final class HttpException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final int status;
+
+  HttpException(int status, String message) {
+    super(message, null, false, false);
+    this.status = status;
+  }
+
+  static HttpException notFound() {
+    return new HttpException(404, "Not found.");
+  }
+
+  int status() {
+    return status;
+  }
+}

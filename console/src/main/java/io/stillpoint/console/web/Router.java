@@ -1,0 +1,144 @@
+package io.stillpoint.console.web;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import io.stillpoint.console.command.AuditLog;
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.health.CheckResult;
+import io.stillpoint.console.health.HealthMonitor;
+import io.stillpoint.console.metrics.MetricsCollector;
+import io.stillpoint.console.metrics.PrometheusFormat;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.RequestCounts;
+import io.stillpoint.engine.admin.RequestStatistics;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Authorizes and serves the requests of the admin listener. Thread-safe. */
+final class Router implements HttpHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(Router.class);
+  private static final String API = "/api/";
+  private static final String SWAPS = "/api/swaps/";
+
+  private final Shell shell;
+  private final Sessions sessions;
+  private final AccessPolicy access;
+  private final StatusApi status;
+
+  record Viewer(Optional<String> user, boolean mayRead) {}
+
+  record HealthReport(String status, List<CheckResult> checks) {}
+
+  Router(Shell shell, AdminSettings settings, Sessions sessions) {
+    this.shell = shell;
+    this.sessions = sessions;
+    access = new AccessPolicy(settings, sessions);
+    status = new StatusApi(shell);
+  }
+
+  @Override
+  public void handle(HttpExchange raw) throws IOException {
+    WebExchange exchange = new WebExchange(raw);
+    try {
+      switch (exchange.method()) {
+        case "GET", "HEAD" -> get(exchange);
+        case "POST" -> post(exchange);
+        default -> throw new HttpException(501, "Only GET, HEAD and POST are supported.");
+      }
+    } catch (HttpException e) {
+      exchange.sendError(e.status(), e.getMessage());
+    } catch (AdminException | CommandException e) {
+      exchange.sendError(exchange.method().equals("POST") ? 409 : 503, e.getMessage());
+    } catch (RuntimeException | LinkageError e) {
+      LOG.error("The admin request for {} failed", exchange.path(), e);
+      exchange.sendError(500, "The request failed. See log/stillpoint.log.");
+    } finally {
+      raw.close();
+    }
+  }
+
+  private void get(WebExchange exchange) throws IOException {
+    // Load balancers and Prometheus may use any host name.
+    switch (exchange.path()) {
+      case "/health/live" -> sendHealth(exchange, HealthMonitor.LIVE);
+      case "/health/ready" -> sendHealth(exchange, HealthMonitor.READY);
+      case "/metrics" -> sendMetrics(exchange);
+      default -> getConsole(exchange);
+    }
+  }
+
+  private void sendHealth(WebExchange exchange, String tag) throws IOException {
+    List<CheckResult> results = shell.service(HealthMonitor.class).checkTagged(tag);
+    boolean up = results.stream().noneMatch(result -> result.status() == CheckResult.Status.FAILED);
+    exchange.sendJson(
+        up ? 200 : 503,
+        new HealthReport(up ? "UP" : "DOWN", access.mayRead(exchange) ? results : List.of()));
+  }
+
+  private void sendMetrics(WebExchange exchange) throws IOException {
+    access.requireScraper(exchange);
+    List<RequestCounts> requests =
+        shell.findService(RequestStatistics.class).map(RequestStatistics::counts).orElse(List.of());
+    exchange.send(
+        200,
+        PrometheusFormat.CONTENT_TYPE,
+        PrometheusFormat.write(requests, shell.service(MetricsCollector.class).collectAll()));
+  }
+
+  private void getConsole(WebExchange exchange) throws IOException {
+    access.requireOwnOrigin(exchange);
+    String path = exchange.path();
+    if (path.equals("/api/session")) {
+      exchange.sendJson(200, new Viewer(access.user(exchange), access.mayRead(exchange)));
+    } else if (path.startsWith(API)) {
+      access.requireReader(exchange);
+      exchange.sendJson(200, status.read(path.substring(API.length())));
+    } else {
+      Assets.send(exchange);
+    }
+  }
+
+  private void post(WebExchange exchange) throws IOException {
+    access.requireOwnOrigin(exchange);
+    String path = exchange.path();
+    if (path.equals("/api/sign-in")) {
+      signIn(exchange);
+      return;
+    }
+    String operator = operator(access.requireUser(exchange), exchange);
+    if (path.equals("/api/sign-out")) {
+      sessions.signOut(exchange.bearerToken());
+      AuditLog.record("sign out", "done", operator);
+      exchange.sendJson(200, Map.of());
+    } else if (path.startsWith(SWAPS)) {
+      exchange.sendJson(
+          200,
+          new SwapRequest(shell, exchange.readJson(), operator)
+              .run(path.substring(SWAPS.length())));
+    } else {
+      throw HttpException.notFound();
+    }
+  }
+
+  private void signIn(WebExchange exchange) throws IOException {
+    Optional<Sessions.Session> session =
+        sessions.signIn(exchange.readJson().path("token").asText().strip());
+    if (session.isEmpty()) {
+      // Unlike the audit log, this log is rate limited, and the client is anonymous.
+      LOG.info("Rejected a web console sign-in from {}", exchange.clientAddress());
+      throw new HttpException(
+          401, "This token is wrong, expired or already used. Run console:token again.");
+    }
+    AuditLog.record("sign in", "done", operator(session.get().user(), exchange));
+    exchange.sendJson(200, session.get());
+  }
+
+  private static String operator(String user, WebExchange exchange) {
+    return user + " in the web console from " + exchange.clientAddress();
+  }
+}

@@ -1,0 +1,50 @@
+// Backend instances with their limits and load.
+
+import * as format from './format.js';
+import { traffic } from './store.js';
+import { badge, bar, card, el, empty, facts, notice, problem, table, withData } from './ui.js';
+
+function meter(label, used, limit) {
+  if (used == null || !limit) return format.UNKNOWN;
+  return el('.meter', bar('meter', label, used / limit, used < limit ? 'good' : 'warn'), `${used} of ${limit}`);
+}
+
+const inUse = (label, limit, free) => meter(label, free == null ? null : limit - free, limit);
+
+const METERS = {
+  'Calls in flight': ({ details }) => meter('Calls', details?.callsInFlight, details?.concurrency),
+  'Snapshot permits used': ({ details }) => inUse('Permits', details?.permits, details?.freePermits),
+  'Slots used': ({ details }) => inUse('Slots', details?.slots, details?.freeSlots),
+};
+
+const status = (summary) => badge(summary.status === 'SERVING' && summary.reason ? 'DEGRADED' : summary.status);
+const name = (summary) => [el('strong', summary.instance), summary.home && el('span.tag', 'home')];
+const version = (summary) => [summary.backend, ' ', el('span.caption', summary.bundle.split(' ')[1])];
+const none = () => empty('No backend instances', 'Configure one in a file such as etc/io.stillpoint.sqlite-local.cfg.');
+
+export function backendTable(instances) {
+  return instances.length === 0 ? none() : table(instances, {
+    Instance: ({ summary }) => [name(summary), problem(summary.reason)],
+    Backend: ({ summary }) => version(summary),
+    Status: ({ summary }) => status(summary),
+    ...METERS,
+    '#Requests/s': ({ summary }) => format.rate(traffic.recent((row) => row.instance === summary.instance).requests),
+  });
+}
+
+function backendCard(instance) {
+  const { summary, details } = instance;
+  return card(name(summary), status(summary),
+    summary.reason && notice('bad', summary.reason),
+    facts([['Bundle', summary.bundle || format.UNKNOWN]]),
+    details && facts([
+      ...Object.entries(METERS).map(([label, view]) => [label, view(instance)]),
+      ['Storage contract', details.contract],
+      ['Durable', summary.durable ? 'Yes' : 'No, in memory'],
+      ['Largest batch', `${format.count(details.maxBatchEntries)} entries, ${format.bytes(details.maxBatchBytes)}`],
+      ...details.gauges.map((gauge) => [gauge.description, format.measurement(gauge)]),
+    ]));
+}
+
+export const BackendsPage = () =>
+  withData('backends', (instances) => (instances.length === 0 ? none() : el('.columns', instances.map(backendCard))));

@@ -1,0 +1,71 @@
+import uPlot from './webjars/uplot/uPlot.esm.js';
+import { Component, el } from './ui.js';
+
+const HEIGHT = 176;
+const MIN_SECONDS = 30;
+
+const cssValue = (name) => getComputedStyle(document.body).getPropertyValue(name).trim();
+
+/**
+ * Plots traffic over time. The properties are `label`, `points`, `series` (each with the `key` in a point, a `label`
+ * and a CSS `color` variable), `format` for values, and `minScale`, the lowest maximum of the value axis.
+ */
+export class Chart extends Component {
+  componentDidMount() {
+    const { series, format, minScale } = this.props;
+    const axis = { stroke: () => cssValue('--muted'), font: `11px ${cssValue('font-family')}`, ticks: { show: false } };
+    const clock = (seconds) => new Date(seconds * 1000).toISOString().slice(11, 19);
+    const latest = (plot, index) => plot.data[index].at(-1);
+    this.plot = new uPlot({
+      width: this.base.clientWidth,
+      height: HEIGHT,
+      cursor: { y: false, drag: { x: false } },
+      scales: {
+        x: { range: ({ data: [times] }) => [Math.min(times[0], times.at(-1) - MIN_SECONDS), times.at(-1)] },
+        y: { range: (plot, min, max) => [0, Math.max(minScale, max * 1.15)] },
+      },
+      axes: [
+        { ...axis, size: 26, space: 90, grid: { show: false }, values: (plot, ticks) => ticks.map(clock) },
+        {
+          ...axis,
+          size: 56,
+          grid: { width: 1, stroke: () => cssValue('--line') },
+          values: (plot, ticks) => ticks.map(format),
+        },
+      ],
+      series: [
+        { label: 'UTC', value: (plot, seconds) => clock(seconds ?? latest(plot, 0)) },
+        ...series.map(({ label, color }) => ({
+          label,
+          width: 2,
+          points: { show: false },
+          stroke: () => cssValue(color),
+          fill: () => `${cssValue(color)}14`,
+          value: (plot, value, index, hovered) => format(hovered == null ? latest(plot, index) : value),
+        })),
+      ],
+    }, this.columns(), this.base.firstChild);
+    this.observer = new ResizeObserver(() => this.plot.setSize({ width: this.base.clientWidth, height: HEIGHT }));
+    this.observer.observe(this.base);
+  }
+
+  componentDidUpdate(previous) {
+    if (previous.points !== this.props.points) this.plot.setData(this.columns());
+  }
+
+  componentWillUnmount() {
+    this.observer.disconnect();
+    this.plot.destroy();
+  }
+
+  columns() {
+    const { points, series } = this.props;
+    const times = points.map((point) => point.millis / 1000);
+    return [times, ...series.map(({ key }) => points.map((point) => point[key] ?? null))];
+  }
+
+  render({ label, points }) {
+    const idle = !points.some((point) => point.requests > 0);
+    return el('.chart', { role: 'figure', 'aria-label': label }, el('div'), idle && el('p', 'Waiting for requests'));
+  }
+}

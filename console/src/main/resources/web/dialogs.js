@@ -1,0 +1,139 @@
+// Signing in, and the dialogs that change swaps.
+
+import * as format from './format.js';
+import { currentUser, post, resources, showDialog, signIn } from './store.js';
+import { Component, button, chip, el, h, notice, table } from './ui.js';
+
+const close = () => showDialog(null);
+
+/** Runs `submit` with the form's fields, and shows its progress and its error. */
+class Form extends Component {
+  async submit(event) {
+    event.preventDefault();
+    const fields = new FormData(event.target);
+    this.setState({ busy: true, error: null });
+    try {
+      await this.props.submit(fields);
+    } catch (error) {
+      this.setState({ error: error.message });
+    }
+    this.setState({ busy: false });
+  }
+
+  render({ title, action, danger, disabled, cancel = close, children }, { busy, error }) {
+    return el('form', { onSubmit: (event) => this.submit(event) }, el('fieldset', { disabled: busy },
+      el('h2', { id: 'form-title' }, title),
+      children,
+      error && notice('bad', error),
+      el('footer',
+        cancel && button('Cancel', cancel),
+        el(danger ? 'button.danger' : 'button.primary', { disabled }, busy ? 'Working…' : action))));
+  }
+}
+
+export function SignIn({ cancel, onSignedIn = () => {} }) {
+  const submit = (fields) => signIn(fields.get('token')).then(onSignedIn);
+  return h(Form, { title: 'Sign in', action: 'Sign in', submit, cancel },
+    el('p', 'Run this on the server, then paste the token that it prints.'),
+    el('pre', 'bin/stillpoint console:token'),
+    el('label.field', 'Token', el('input', { name: 'token', type: 'password', required: true, autocomplete: 'off' })));
+}
+
+export const showSignIn = () => showDialog(h(SignIn, { onSignedIn: close }));
+
+/** Shows a dialog. Every dialog needs a session, so this asks to sign in first. */
+export class Modal extends Component {
+  componentDidMount() {
+    this.base.showModal();
+  }
+
+  render({ children }) {
+    const content = currentUser() || children.type === SignIn ? children : h(SignIn);
+    // Closing while an action runs would hide its error.
+    const onCancel = (event) => this.base.querySelector('fieldset:disabled') && event.preventDefault();
+    return el('dialog', { onCancel, onClose: close, 'aria-labelledby': 'form-title' }, content);
+  }
+}
+
+/** Starts a swap of `tables`, but only after a dry run for the chosen target has passed. */
+export class MoveTables extends Component {
+  async submit(target, passed) {
+    const { tables } = this.props;
+    const request = {
+      account: tables[0].account,
+      tables: tables.map((row) => row.name),
+      target,
+      allowVolatile: this.state.allowVolatile,
+    };
+    if (passed) {
+      await post('swaps/start', request);
+      close();
+      location.hash = 'jobs';
+    } else {
+      this.setState({ target, dryRun: await post('swaps/dry-run', request) });
+    }
+  }
+
+  render({ tables }, { target: chosen, allowVolatile, dryRun }) {
+    const targets = (resources.backends.data ?? [])
+      .map((instance) => instance.summary)
+      .filter(({ instance }) => tables.every((row) => row.instance !== instance));
+    const target = chosen ?? targets[0]?.instance;
+    const blockers = [...new Set(dryRun?.plans.flatMap((plan) => plan.blockers))];
+    const passed = dryRun && blockers.length === 0;
+    const change = (state) => this.setState({ ...state, dryRun: null });
+    const form = {
+      title: `Move ${tables.length === 1 ? tables[0].name : format.plural(tables.length, 'table')}`,
+      action: passed ? 'Start swap' : 'Dry run',
+      disabled: !target,
+      submit: () => this.submit(target, passed),
+    };
+    if (!target) return h(Form, form, el('p', 'There is no other instance to move to. Configure one in etc/.'));
+    return h(Form, form,
+      el('p', 'Requests continue during the copy. Writes pause briefly at cutover, and you can revert afterwards.'),
+      el('label.field', 'Target instance',
+        el('select', { value: target, onChange: (event) => change({ target: event.target.value }) },
+          targets.map(({ instance, backend }) => el('option', { value: instance }, `${instance} (${backend})`)))),
+      targets.some((row) => row.instance === target && !row.durable) && el('label.check',
+        el('input', {
+          type: 'checkbox',
+          checked: allowVolatile,
+          onChange: (event) => change({ allowVolatile: event.target.checked }),
+        }),
+        'Accept that this instance loses its tables when it stops'),
+      dryRun && table(dryRun.plans, {
+        Table: (plan) => el('strong', plan.table),
+        From: (plan) => chip(plan.source),
+        '#Items': (plan) => format.count(plan.items),
+        '#Size': (plan) => format.bytes(plan.bytes),
+        '#Estimate': (plan) => format.duration(plan.estimatedSeconds),
+      }),
+      dryRun?.warnings.map((text) => notice('warn', text)),
+      blockers.map((text) => notice('bad', text)),
+      passed && notice('good', 'The dry run passed. Nothing has changed yet.'));
+  }
+}
+
+const SWAP_ACTIONS = {
+  abort: ['Abort', 'The move is canceled, and each table ends up where it was before.'],
+  back: ['Revert', 'The old copy catches up with the writes made since cutover, and then serves again.'],
+  finish: ['Finish', 'The old copy is deleted permanently. After this, the swap cannot be reverted.'],
+};
+
+/** Returns a button that asks before it applies an action to the swap with the given tables. */
+export function swapButton(action, members) {
+  const [verb, effect] = SWAP_ACTIONS[action];
+  const request = { account: members[0].account, tables: members.map((member) => member.table) };
+  const form = {
+    title: `${verb} this swap?`,
+    action: `${verb} swap`,
+    danger: action !== 'back',
+    submit: () => post(`swaps/${action}`, request).then(close),
+  };
+  const details = table(members, {
+    Table: (member) => el('strong', member.table),
+    'Served by': (member) => chip(member.servingInstance),
+    [action === 'abort' ? 'Target' : 'Old copy']: (member) => chip(member.otherInstance),
+  });
+  return button(verb, () => showDialog(h(Form, form, el('p', effect), details)), 'plain', { key: action });
+}

@@ -1,0 +1,34 @@
+import * as format from './format.js';
+import { resources } from './store.js';
+import { badge, card, el, notice, table, withData } from './ui.js';
+
+const SEVERITIES = ['FAILED', 'WARNING', 'OK'];
+
+const worstFirst = (results) =>
+  [...results].sort((a, b) => SEVERITIES.indexOf(a.status) - SEVERITIES.indexOf(b.status));
+const problems = () => worstFirst(resources.health.data ?? []).filter((result) => !result.ok);
+const toneOf = (result) => (result.status === 'FAILED' ? 'bad' : 'warn');
+
+/** Summarizes the checks in a link to the health page. */
+export function healthBadge() {
+  const link = (tone, text) => el(`a.badge.${tone}`, { href: '#health' }, text);
+  const found = problems();
+  if (resources.session.error) return link('bad', 'Disconnected');
+  if (resources.health.error) return link('warn', 'Health unknown');
+  if (!resources.health.data) return link('plain', 'Checking');
+  return found.length === 0 ? link('good', 'Healthy') : link(toneOf(found[0]), format.plural(found.length, 'problem'));
+}
+
+/** Shows the most severe problem, if there is one. */
+export function healthBanner() {
+  const [worst, ...others] = problems();
+  return worst && notice(toneOf(worst), el('strong', `${format.words(worst.check)}: `), worst.detail, ' ',
+    others.length > 0 && el('a', { href: '#health' }, `See ${others.length} more`));
+}
+
+export const HealthPage = () => card('Checks', 'Run about every 10 seconds', withData('health', (results) =>
+  table(worstFirst(results), {
+    Check: (result) => el('strong', format.words(result.check)),
+    Result: (result) => badge(result.status),
+    Detail: (result) => result.detail,
+  })));

@@ -1,0 +1,67 @@
+import { backendTable } from './backends.js';
+import { Chart } from './chart.js';
+import * as format from './format.js';
+import { activity } from './jobs.js';
+import { traffic } from './store.js';
+import { card, chip, el, empty, h, table, withData } from './ui.js';
+
+const THROUGHPUT = {
+  label: 'Throughput',
+  format: format.rate,
+  minScale: 4,
+  series: [
+    { key: 'requests', label: 'All', color: '--accent' },
+    { key: 'clientErrors', label: '4xx', color: '--amber' },
+    { key: 'serverErrors', label: '5xx', color: '--bad' },
+  ],
+};
+
+const LATENCY = {
+  label: 'Latency',
+  format: format.duration,
+  minScale: 0.001,
+  series: [
+    { key: 'p99', label: 'p99', color: '--busy' },
+    { key: 'p50', label: 'Median', color: '--accent' },
+  ],
+};
+
+const tile = (label, value, tone = 'plain') => el(`.tile.${tone}`, el('span', label), el('strong', value));
+const chart = (options, unit) =>
+  card(options.label, unit, withData('requests', () => h(Chart, { ...options, points: traffic.points })));
+
+function operations({ counts }) {
+  if (counts.length === 0) return empty('No requests yet', 'Point an AWS SDK or the AWS CLI at the endpoint.');
+  const rows = counts
+    .map(({ operation, instance }) => ({
+      operation,
+      instance,
+      ...traffic.recent((row) => row.operation === operation && row.instance === instance),
+    }))
+    .sort((a, b) => a.operation.localeCompare(b.operation) || a.instance.localeCompare(b.instance));
+  return table(rows, {
+    Operation: (row) => el('strong', row.operation),
+    Instance: (row) => (row.instance ? chip(row.instance) : format.UNKNOWN),
+    '#Requests/s': (row) => format.rate(row.requests),
+    '#4xx/s': (row) => format.rate(row.clientErrors),
+    '#5xx/s': (row) => format.rate(row.serverErrors),
+    '#Median': (row) => format.duration(row.p50),
+    '#p99': (row) => format.duration(row.p99),
+    '#Since start': (row) => format.count(row.total),
+  });
+}
+
+export function OverviewPage() {
+  const recent = traffic.recent();
+  return [
+    el('.tiles', { title: 'Last 10 seconds, on this server' },
+      tile('Requests per second', format.rate(recent.requests)),
+      tile('Median latency', format.duration(recent.p50)),
+      tile('p99 latency', format.duration(recent.p99)),
+      tile('Server errors per second', format.rate(recent.serverErrors), recent.serverErrors > 0 ? 'bad' : 'plain')),
+    el('.columns', chart(THROUGHPUT, 'Requests per second'), chart(LATENCY, 'Time in the engine')),
+    activity(),
+    card('Backends', el('a', { href: '#backends' }, 'Details'), withData('backends', backendTable)),
+    card('Operations', 'Last 10 seconds', withData('requests', operations)),
+  ];
+}

@@ -1,0 +1,92 @@
+// Holds the page's state and keeps it current by polling the server.
+
+import { Traffic } from './traffic.js';
+
+const SESSION_KEY = 'stillpoint.session';
+const READ_TIMEOUT_MILLIS = 15_000;
+const ACTION_TIMEOUT_MILLIS = 120_000;
+
+/** The pause between two reads of each resource under /api/, in seconds. */
+const INTERVALS = {
+  session: 3, requests: 1, swaps: 1, jobs: 1, backends: 2, poller: 2, health: 3, tables: 5, metrics: 5,
+};
+
+/** Each resource has the last `data` that was read, and an `error` if the latest read failed. */
+export const resources = Object.fromEntries(Object.keys(INTERVALS).map((name) => [name, {}]));
+export const traffic = new Traffic();
+
+let changed = () => {};
+
+async function call(path, options, timeoutMillis, unreachable) {
+  const session = sessionStorage.getItem(SESSION_KEY);
+  const headers = { 'Content-Type': 'application/json', ...(session && { Authorization: `Bearer ${session}` }) };
+  let response;
+  let body;
+  try {
+    response = await fetch(`api/${path}`, { ...options, headers, signal: AbortSignal.timeout(timeoutMillis) });
+    body = await response.json();
+  } catch {
+    throw new Error(unreachable);
+  }
+  if (!response.ok) throw new Error(body.message);
+  return body;
+}
+
+/** Sends an action, and then has every resource read again. Never retries. */
+export async function post(path, body = {}) {
+  const unknown = 'The server did not respond. The action may or may not have taken effect.';
+  try {
+    return await call(path, { method: 'POST', body: JSON.stringify(body) }, ACTION_TIMEOUT_MILLIS, unknown);
+  } finally {
+    Object.values(resources).forEach((resource) => (resource.due = 0));
+  }
+}
+
+async function read(name) {
+  const resource = resources[name];
+  const pending = call(name, {}, READ_TIMEOUT_MILLIS, 'The server is not responding.');
+  resource.pending = pending;
+  const outcome = await pending.then((data) => ({ data, error: null }), (error) => ({ error: error.message }));
+  // Signing in or out starts a newer read, which must win.
+  if (resource.pending !== pending) return;
+  Object.assign(resource, outcome, { pending: null, due: performance.now() + INTERVALS[name] * 1000 });
+  if (name === 'requests') {
+    if (outcome.error) traffic.interrupt();
+    else traffic.add(outcome.data);
+  }
+  changed();
+}
+
+/** Reads those of the named resources that are due. */
+export function poll(names) {
+  for (const name of ['session', ...(resources.session.data?.mayRead ? names : [])]) {
+    const { pending, due = 0 } = resources[name];
+    if (!pending && due <= performance.now()) read(name);
+  }
+}
+
+export function onChange(listener) {
+  changed = listener;
+}
+
+export const currentUser = () => resources.session.data?.user;
+
+export async function signIn(token) {
+  sessionStorage.setItem(SESSION_KEY, (await post('sign-in', { token })).secret);
+  await read('session');
+}
+
+export async function signOut() {
+  // Forget the session even if the server is unreachable.
+  await Promise.allSettled([post('sign-out')]);
+  sessionStorage.removeItem(SESSION_KEY);
+  await read('session');
+}
+
+/** The open dialog, as a Preact node, or null. */
+export let dialog = null;
+
+export function showDialog(node) {
+  dialog = node;
+  changed();
+}

@@ -1,0 +1,66 @@
+// The building blocks of the pages. All text goes through Preact, which never parses it as HTML.
+
+import { h, isValidElement } from './webjars/preact/preact.module.js';
+import * as format from './format.js';
+import { resources } from './store.js';
+
+export { Component, h, render } from './webjars/preact/preact.module.js';
+
+/** Creates an element from "tag.class.class", optional attributes and children. */
+export function el(selector, ...rest) {
+  const [tag, ...classes] = selector.split('.');
+  const attributes = rest[0]?.constructor === Object && !isValidElement(rest[0]) ? rest.shift() : {};
+  return h(tag || 'div', { class: classes.join(' ') || null, ...attributes }, ...rest);
+}
+
+const TONES = {
+  good: ['OK', 'SERVING', 'ACTIVE', 'CUT_OVER', 'COMPLETED'],
+  warn: ['WARNING', 'CONNECTING', 'WAITING', 'ABORTING', 'DEGRADED'],
+  bad: ['FAILED', 'REFUSED', 'ABSENT', 'UNAVAILABLE', 'NEEDS_RECOVERY'],
+  plain: ['IDLE', 'ENDED', 'QUEUED', 'CANCELED'],
+};
+
+/** Shows a state. Any state without a listed tone is work in progress. */
+export function badge(state) {
+  const tone = Object.keys(TONES).find((name) => TONES[name].includes(state)) ?? 'busy';
+  return el(`span.badge.${tone}`, state === 'OK' ? state : format.words(state));
+}
+
+export const button = (label, onClick, style = 'plain', attributes = {}) =>
+  el(`button.${style}`, { type: 'button', onClick, ...attributes }, label);
+export const chip = (text) => el('span.chip', text);
+export const notice = (tone, ...content) => el(`p.notice.${tone}`, { role: 'alert' }, ...content);
+export const problem = (text) => text && el('.problem', text);
+export const empty = (title, ...hint) => el('.empty', el('strong', title), el('p', ...hint));
+export const card = (title, aside, ...content) =>
+  el('section.card', el('header', el('h2', title), el('.aside', aside)), ...content);
+export const facts = (pairs) => el('dl', pairs.map(([label, value]) => el('div', el('dt', label), el('dd', value))));
+
+/** Shows a resource: a placeholder while it loads, and after an error the last data, dimmed. */
+export function withData(name, view) {
+  const { data, error } = resources[name];
+  if (!data && !error) return el('.loading', { role: 'status', 'aria-label': 'Loading' }, el('i'), el('i'), el('i'));
+  // One banner reports a lost connection for the whole page.
+  const explain = error && !(data && resources.session.error);
+  return [
+    explain && notice('bad', error, data && ' Showing the last known state.'),
+    data && el(error ? '.stale' : 'div', view(data)),
+  ];
+}
+
+/** Lays out rows. `columns` maps each heading to its cell; a leading # aligns the column to the right. */
+export function table(rows, columns, keyOf = (row, index) => index) {
+  const cells = (tag, content) =>
+    Object.keys(columns).map((heading) => el(heading.startsWith('#') ? `${tag}.number` : tag, content(heading)));
+  const line = (row, index) => el('tr', { key: keyOf(row, index) }, cells('td', (heading) => columns[heading](row)));
+  return el('.scroll', el('table',
+    el('thead', el('tr', cells('th', (heading) => heading.replace('#', '')))),
+    el('tbody', rows.map(line))));
+}
+
+/** Draws a bar filled to a fraction, or a moving one if the fraction is null. */
+export function bar(role, label, fraction, tone = 'busy') {
+  const percent = fraction == null ? null : Math.floor(100 * Math.min(1, fraction));
+  return el(`.bar.${tone}`, { role, 'aria-label': label, 'aria-valuenow': percent },
+    percent == null ? el('i.moving', { key: 'moving' }) : el('i', { style: { width: `${percent}%` } }));
+}

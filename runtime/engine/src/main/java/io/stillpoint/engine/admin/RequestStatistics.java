@@ -1,0 +1,23 @@
+package io.stillpoint.engine.admin;
+
+import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** Reports the requests that the engine has completed since it started (OPS-7). Thread-safe. */
+@ProviderType
+public interface RequestStatistics {
+  /**
+   * The inclusive upper bounds of the latency buckets in seconds, ascending. A final bucket has no
+   * bound.
+   */
+  List<Double> BUCKET_BOUNDS =
+      List.of(
+          0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0,
+          2.5, 5.0, 10.0);
+
+  /**
+   * Returns one element for each combination of operation and instance that has occurred. Does not
+   * block.
+   */
+  List<RequestCounts> counts();
+}
