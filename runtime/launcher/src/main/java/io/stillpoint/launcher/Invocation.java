@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
  *
  * @param data the data folder, if one was given
  * @param inMemory whether to use a temporary folder and keep tables in memory
+ * @param instantTables whether table operations respond only once their effect is complete
  * @param port the endpoint port; 0 selects a free one
  * @param command the shell command for {@link Verb#EXEC}; otherwise empty
  */
@@ -23,6 +24,7 @@ record Invocation(
     Verb verb,
     Optional<Path> data,
     boolean inMemory,
+    boolean instantTables,
     OptionalInt port,
     Optional<String> host,
     MonitoringOptions monitoring,
@@ -71,6 +73,7 @@ record Invocation(
     return new Invocation(
         Verb.EXEC,
         data,
+        false,
         false,
         OptionalInt.empty(),
         Optional.empty(),

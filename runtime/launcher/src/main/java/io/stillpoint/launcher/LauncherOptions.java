@@ -58,6 +58,11 @@ final class LauncherOptions {
   boolean inMemory;
 
   @Option(
+      names = "--instant-tables",
+      description = "Create, update and delete tables before responding, like an emulator.")
+  boolean instantTables;
+
+  @Option(
       names = "--port",
       paramLabel = "N",
       description = "Endpoint port (default: 8000; 0 selects a free port).")
@@ -98,6 +103,7 @@ final class LauncherOptions {
         options.validatedVerb(),
         Optional.ofNullable(options.data),
         options.inMemory,
+        options.instantTables,
         options.port == null ? OptionalInt.empty() : OptionalInt.of(options.port),
         Optional.ofNullable(options.host),
         options.monitoring,
@@ -114,6 +120,9 @@ final class LauncherOptions {
     }
     if (!name.equals("start") && (inMemory || port != null || host != null)) {
       throw usage("--in-memory, --port and --host apply only to start.");
+    }
+    if (!name.equals("start") && instantTables) {
+      throw usage("--instant-tables applies only to start.");
     }
     Verb verb =
         switch (name) {

@@ -111,6 +111,7 @@ final class Server {
         .ifPresent(port -> settings.put("stillpoint.http.port", Integer.toString(port)));
     invocation.host().ifPresent(host -> settings.put("stillpoint.http.host", host));
     invocation.monitoring().addTo(settings);
+    settings.put("stillpoint.instantTables", Boolean.toString(invocation.instantTables()));
     return settings;
   }
 

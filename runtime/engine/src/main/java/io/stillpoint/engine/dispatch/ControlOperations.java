@@ -5,7 +5,9 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
+import io.stillpoint.engine.dynamodb.table.AwsOnlyOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.table.TagOperations;
 import io.stillpoint.engine.dynamodb.table.TimeToLiveOperations;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.CreateTable;
@@ -16,6 +18,7 @@ import io.stillpoint.engine.model.DescribeTimeToLive;
 import io.stillpoint.engine.model.ListTables;
 import io.stillpoint.engine.model.ListTagsOfResource;
 import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.model.TagChange;
 import io.stillpoint.engine.model.UpdateTable;
 import io.stillpoint.engine.model.UpdateTimeToLive;
 import java.util.LinkedHashMap;
@@ -70,10 +73,15 @@ final class ControlOperations {
     operations.put(
         "DescribeTimeToLive",
         operation(DescribeTimeToLive::from, DescribeTimeToLive::table, ttl::describe));
+    TagOperations tags = new TagOperations(tables);
     operations.put(
         "ListTagsOfResource",
-        operation(
-            ListTagsOfResource::from, ListTagsOfResource::table, account::listTagsOfResource));
+        operation(ListTagsOfResource::from, ListTagsOfResource::table, tags::list));
+    operations.put(
+        "TagResource", operation(TagChange::fromTagResource, TagChange::table, tags::change));
+    operations.put(
+        "UntagResource", operation(TagChange::fromUntagResource, TagChange::table, tags::change));
+    operations.putAll(new AwsOnlyOperations(tables).byName());
     operations.put(
         "DescribeContinuousBackups",
         operation(

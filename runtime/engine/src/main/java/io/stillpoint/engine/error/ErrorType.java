@@ -17,6 +17,8 @@ public enum ErrorType {
   TABLE_NOT_FOUND(400, "com.amazonaws.dynamodb.v20120810#TableNotFoundException"),
   EXPIRED_ITERATOR(400, "com.amazonaws.dynamodb.v20120810#ExpiredIteratorException"),
   TRIMMED_DATA_ACCESS(400, "com.amazonaws.dynamodb.v20120810#TrimmedDataAccessException"),
+  GLOBAL_TABLE_NOT_FOUND(400, "com.amazonaws.dynamodb.v20120810#GlobalTableNotFoundException"),
+  POLICY_NOT_FOUND(400, "com.amazonaws.dynamodb.v20120810#PolicyNotFoundException"),
   RESOURCE_IN_USE(400, "com.amazonaws.dynamodb.v20120810#ResourceInUseException"),
   LIMIT_EXCEEDED(400, "com.amazonaws.dynamodb.v20120810#LimitExceededException"),
   CONDITIONAL_CHECK_FAILED(400, "com.amazonaws.dynamodb.v20120810#ConditionalCheckFailedException"),

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
  * A validated CreateTable request.
  *
  * @param throughput the requested capacity settings; an on-demand maximum of -1 means no limit
+ * @param encryption null if absent
+ * @param tags by key; not yet checked against the limits per table
  * @param indexes the local indexes followed by the global indexes, each in request order
  * @param stream null if the request has no StreamSpecification
  */
@@ -27,6 +29,8 @@ public record CreateTable(
     BillingMode billingMode,
     Throughput throughput,
     TableClass tableClass,
+    SseSpecification encryption,
+    Map<String, String> tags,
     boolean deletionProtection,
     List<NewIndex> indexes,
     StreamSpecification stream) {
@@ -53,10 +57,7 @@ public record CreateTable(
           TableShapes.DELETION_PROTECTION,
           TableShapes.ON_DEMAND,
           TableShapes.WARM,
-          Shapes.any("Tags"),
-          Shapes.any("ResourcePolicy"),
-          Shapes.any("GlobalTableSourceArn"),
-          Shapes.any("GlobalTableSettingsReplicationMode"));
+          Shape.member("Tags", TagChange.TAGS));
 
   /**
    * Validates and decodes a request body.
@@ -89,18 +90,21 @@ public record CreateTable(
         billing,
         throughput,
         input.enumValue("TableClass", TableClass.class, TableClass.STANDARD),
+        SseSpecification.from(input.struct("SSESpecification")),
+        TagChange.tags(input),
         input.bool("DeletionProtectionEnabled", false),
         indexes,
         StreamSpecification.from(input));
   }
 
   private static void rejectUnsupported(Input input) {
-    TableParameters.rejectUnsupported(input);
-    if (input.object().get("Tags") instanceof Json.Arr tags && !tags.elements().isEmpty()) {
-      throw Parameters.unsupported("Tags");
-    }
+
     Parameters.rejectIfPresent(
-        input, "ResourcePolicy", "GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
+        input,
+        "VectorIndexes",
+        "ResourcePolicy",
+        "GlobalTableSourceArn",
+        "GlobalTableSettingsReplicationMode");
   }
 
   private static Throughput throughput(Input input, BillingMode billing) {

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.model;
 
+import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
-import io.stillpoint.engine.validation.TableNames;
 
 /** A validated ListTagsOfResource request. */
 public record ListTagsOfResource(TableRef table) {
@@ -17,13 +17,11 @@ public record ListTagsOfResource(TableRef table) {
    */
   public static ListTagsOfResource from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
-    String arn = input.text("ResourceArn");
-    if (arn == null) {
-      throw Input.invalid("Invalid TableArn");
+    TableRef table = TableParameters.resource(input);
+    // All tags fit on one page, so no token is ever issued.
+    if (input.has("NextToken") && !input.text("NextToken").isEmpty()) {
+      throw ServiceException.invalidParameter("Invalid NextToken");
     }
-    if (!TableNames.isArn(arn)) {
-      throw Input.invalid("Invalid TableArn: Invalid ResourceArn provided as input " + arn);
-    }
-    return new ListTagsOfResource(TableRef.of(arn));
+    return new ListTagsOfResource(table);
   }
 }

@@ -35,7 +35,10 @@ final class Parameters {
     List<String> given = expressions.stream().filter(input::has).toList();
     if (!given.isEmpty()) {
       List<String> legacyGiven = legacy.stream().filter(input::has).toList();
-      if (!legacyGiven.isEmpty()) {
+      // KeyConditions may accompany the expressions that are older than KeyConditionExpression.
+      boolean allowed =
+          legacyGiven.equals(List.of("KeyConditions")) && !input.has("KeyConditionExpression");
+      if (!legacyGiven.isEmpty() && !allowed) {
         throw mixedStyles(legacyGiven, given);
       }
     } else if (input.has("ExpressionAttributeNames")) {

@@ -63,10 +63,7 @@ public record Query(
     Parameters.checkExpressions(
         input,
         List.of("ProjectionExpression", "FilterExpression", "KeyConditionExpression"),
-        // KeyConditions predates KeyConditionExpression and may accompany the other expressions.
-        input.has("KeyConditionExpression")
-            ? List.of("AttributesToGet", "QueryFilter", "ConditionalOperator", "KeyConditions")
-            : List.of("AttributesToGet", "QueryFilter", "ConditionalOperator"));
+        List.of("AttributesToGet", "QueryFilter", "ConditionalOperator", "KeyConditions"));
     Map<String, AttributeValue> startKey = Parameters.startKey(input);
     Expression filter = LegacyConditions.filter(input, "QueryFilter");
     Expression projection = Parameters.projection(input);

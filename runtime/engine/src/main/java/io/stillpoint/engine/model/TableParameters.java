@@ -4,6 +4,7 @@ import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Constraint;
 import io.stillpoint.engine.validation.ConstraintCheck;
 import io.stillpoint.engine.validation.Shape;
+import io.stillpoint.engine.validation.TableNames;
 import io.stillpoint.engine.validation.TypeCheck;
 import io.stillpoint.format.table.Throughput;
 import io.stillpoint.format.table.Throughput.Units;
@@ -62,12 +63,15 @@ final class TableParameters {
     return units;
   }
 
-  /** Rejects a request that enables server-side encryption. Disabling it is accepted. */
-  static void rejectUnsupported(Input input) {
-
-    Input encryption = input.struct("SSESpecification");
-    if (encryption != null && encryption.bool("Enabled", false)) {
-      throw Parameters.unsupported("SSESpecification");
+  /** Decodes ResourceArn, which must be a table's ARN. */
+  static TableRef resource(Input input) {
+    String arn = input.text("ResourceArn");
+    if (arn == null) {
+      throw Input.invalid("Invalid TableArn");
     }
+    if (!TableNames.isArn(arn)) {
+      throw Input.invalid("Invalid TableArn: Invalid ResourceArn provided as input " + arn);
+    }
+    return TableRef.of(arn);
   }
 }

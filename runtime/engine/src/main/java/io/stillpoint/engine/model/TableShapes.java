@@ -36,10 +36,7 @@ final class TableShapes {
                   "StreamViewType",
                   Shape.Scalar.STRING,
                   oneOf("NEW_IMAGE", "OLD_IMAGE", "NEW_AND_OLD_IMAGES", "KEYS_ONLY"))));
-  static final Shape.Member ENCRYPTION =
-      member(
-          "SSESpecification",
-          Shape.struct("SSESpecification", member("Enabled", Shape.Scalar.BOOLEAN)));
+  static final Shape.Member ENCRYPTION = member("SSESpecification", SseSpecification.SHAPE);
   static final Shape.Member THROUGHPUT = member("ProvisionedThroughput", throughput());
   static final Shape.Member ON_DEMAND =
       member(

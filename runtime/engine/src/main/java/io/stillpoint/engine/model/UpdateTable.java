@@ -27,6 +27,7 @@ public record UpdateTable(
     BillingMode billingMode,
     Throughput throughput,
     TableClass tableClass,
+    SseSpecification encryption,
     Boolean deletionProtection,
     List<IndexUpdate> indexUpdates,
     StreamSpecification stream) {
@@ -67,11 +68,7 @@ public record UpdateTable(
           TableShapes.TABLE_CLASS,
           TableShapes.DELETION_PROTECTION,
           TableShapes.ON_DEMAND,
-          TableShapes.WARM,
-          Shapes.any("ReplicaUpdates"),
-          Shapes.any("MultiRegionConsistency"),
-          Shapes.any("GlobalTableWitnessUpdates"),
-          Shapes.any("GlobalTableSettingsReplicationMode"));
+          TableShapes.WARM);
 
   /**
    * Validates and decodes a request body.
@@ -82,14 +79,16 @@ public record UpdateTable(
   public static UpdateTable from(Json.Obj request) {
     Input input = TableParameters.validate(request, SHAPE);
     List<Input> updates = input.structList("GlobalSecondaryIndexUpdates");
-    requireAnyChange(input, updates);
-    TableParameters.rejectUnsupported(input);
+
     Parameters.rejectIfPresent(
         input,
         "ReplicaUpdates",
         "MultiRegionConsistency",
         "GlobalTableWitnessUpdates",
-        "GlobalTableSettingsReplicationMode");
+        "GlobalTableSettingsReplicationMode",
+        "DisassociationProtectionEnabled",
+        "VectorIndexUpdates");
+    requireAnyChange(input, updates);
     BillingMode billing = input.enumValue("BillingMode", BillingMode.class, null);
     Throughput throughput = TableParameters.throughput(input);
     if (billing == BillingMode.PROVISIONED && !throughput.provisioned().isSet()) {
@@ -108,6 +107,7 @@ public record UpdateTable(
         billing,
         throughput,
         input.enumValue("TableClass", TableClass.class, null),
+        SseSpecification.from(input.struct("SSESpecification")),
         input.has("DeletionProtectionEnabled")
             ? input.bool("DeletionProtectionEnabled", false)
             : null,
@@ -122,14 +122,10 @@ public record UpdateTable(
                 "BillingMode",
                 "StreamSpecification",
                 "SSESpecification",
-                "ReplicaUpdates",
                 "TableClass",
                 "DeletionProtectionEnabled",
                 "OnDemandThroughput",
-                "WarmThroughput",
-                "MultiRegionConsistency",
-                "GlobalTableWitnessUpdates",
-                "GlobalTableSettingsReplicationMode")
+                "WarmThroughput")
             .anyMatch(input::has);
     if (!changesTable && indexUpdates.isEmpty()) {
       throw Input.invalid(

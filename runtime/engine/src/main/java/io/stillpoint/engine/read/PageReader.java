@@ -1,8 +1,10 @@
 package io.stillpoint.engine.read;
 
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
@@ -22,6 +24,8 @@ final class PageReader {
    * Limits over-reading when items are fetched for a local index: three large items fill a page.
    */
   private static final int MAX_FETCHES_PER_READ = 25;
+
+  private static final int UNFILTERED_ENTRIES_PER_READ = 1_000;
 
   private final ReadSource source;
   private final ResultSelection selection;
@@ -49,24 +53,73 @@ final class PageReader {
       memory.reserveInitial(PageBounds.MAX_PAGE_BYTES, deadline);
     }
     bounds = new PageBounds(spec.limit(), readsValues ? memory : null);
-    KeyRange remaining = range;
-    while (remaining != null && !bounds.isFull()) {
-      Page page = storage.range(request(remaining), deadline);
-      addAll(page.entries(), deadline);
-      remaining = page.more() && last != null && !bounds.isFull() ? after(remaining, last) : null;
-    }
+    KeyRange.Segment segment = range == null ? null : range.segment();
+    boolean more = segment == null ? fill(range, deadline) : fillSegment(range, deadline);
     return new ItemPage(
         selection.countOnly() ? null : items,
         count,
         bounds.scanned(),
-        bounds.isFull() && last != null ? PaginationKeys.fromEntry(source, last) : null,
+        more && last != null
+            ? SegmentMarker.mark(PaginationKeys.fromEntry(source, last), last.key(), segment)
+            : null,
         source.index(),
         scannedBytes,
         fetchedSizes);
   }
 
-  private RangeRequest request(KeyRange range) {
-    int entries = bounds.remainingEntries();
+  /** Adds the entries of a range, and returns whether more may follow. */
+  private boolean fill(KeyRange range, Deadline deadline) {
+    KeyRange remaining = range;
+    while (remaining != null && !bounds.isFull()) {
+      Page page = storage.range(request(remaining, bounds.remainingEntries()), deadline);
+      addAll(page.entries(), deadline);
+      remaining = page.more() && last != null && !bounds.isFull() ? after(remaining, last) : null;
+    }
+    return bounds.isFull();
+  }
+
+  /**
+   * Adds the entries of a segment, and returns whether more may follow. The backend skips other
+   * segments faster than the engine can, but reports no position if it runs out of time. The engine
+   * then takes over, so that every request makes progress.
+   */
+  private boolean fillSegment(KeyRange range, Deadline deadline) {
+    long quarter = deadline.remainingNanos() / 4;
+    Deadline backendLimit = new Deadline(deadline.nanoTime() - 2 * quarter);
+    // A start in another segment means that the backend has already timed out on this gap.
+    if (range.first().equals(EntryKey.LEAST) || range.segment().contains(range.first())) {
+      try {
+        return fill(range, backendLimit);
+      } catch (TransientException e) {
+        if (backendLimit.remainingNanos() > quarter) {
+          // A failure this early is not a timeout.
+          throw e;
+        }
+      }
+    }
+    EntryKey from = last == null ? ((KeyRange.OfSpace) range).from() : last.key().next();
+    return filterSegment(
+        from, range.segment(), new Deadline(deadline.nanoTime() - quarter), deadline);
+  }
+
+  /** Reads all segments and keeps one, until the page is full or {@code stop} has passed. */
+  private boolean filterSegment(
+      EntryKey from, KeyRange.Segment segment, Deadline stop, Deadline deadline) {
+    KeyRange remaining = new KeyRange.OfSpace(from, null);
+    do {
+      Page page = storage.range(request(remaining, UNFILTERED_ENTRIES_PER_READ), deadline);
+      List<Entry> entries = page.entries();
+      addAll(entries.stream().filter(entry -> segment.contains(entry.key())).toList(), deadline);
+      if (bounds.isFull() || !page.more()) {
+        return bounds.isFull();
+      }
+      last = entries.get(entries.size() - 1);
+      remaining = after(remaining, last);
+    } while (!stop.hasPassed());
+    return true;
+  }
+
+  private RangeRequest request(KeyRange range, int entries) {
     return new RangeRequest(
         source.table().at(),
         source.space(),

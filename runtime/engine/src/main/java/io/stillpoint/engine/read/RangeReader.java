@@ -20,6 +20,7 @@ import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.key.SortKeyLayout;
 import io.stillpoint.format.table.KeyAttribute;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Executes queries and scans on tables and indexes, one page per call. Thread-safe.
@@ -79,14 +80,18 @@ public final class RangeReader {
           ScanOrderMarker marker =
               new ScanOrderMarker(
                   table.definition().lineage().scanOrderSince(), System.currentTimeMillis());
-          EntryKey start = PaginationKeys.toEntryKey(source, marker.strip(spec.startKey()), false);
-          KeyRange range = scanRange(start, segment);
+          KeyRange range = scanRange(source, marker.strip(spec.startKey()), segment);
           return marker.mark(new PageReader(source, spec, storage).read(range, memory, deadline));
         });
   }
 
-  private static KeyRange scanRange(EntryKey start, KeyRange.Segment segment) {
-    if (start != null
+  private static KeyRange scanRange(
+      ReadSource source, Map<String, AttributeValue> startKey, KeyRange.Segment segment) {
+    boolean marked = SegmentMarker.isMarked(startKey, segment);
+    EntryKey start =
+        PaginationKeys.toEntryKey(source, marked ? SegmentMarker.strip(startKey) : startKey, false);
+    if (!marked
+        && start != null
         && segment != null
         && !segment.contains(EntryHeader.segmentHash(start.partition()))) {
       throw ServiceException.validation(

@@ -14,6 +14,7 @@ public enum ApiOperation {
   TRANSACT_GET_ITEMS("TransactGetItems", Role.READ_ONLY, Scope.TABLES),
   QUERY("Query", Role.READ_ONLY, Scope.TABLES),
   SCAN("Scan", Role.READ_ONLY, Scope.TABLES),
+  SEARCH_VECTORS("SearchVectors", Role.READ_ONLY, Scope.TABLES),
   DESCRIBE_TABLE("DescribeTable", Role.READ_ONLY, Scope.TABLES),
   DESCRIBE_TIME_TO_LIVE("DescribeTimeToLive", Role.READ_ONLY, Scope.TABLES),
   DESCRIBE_CONTINUOUS_BACKUPS("DescribeContinuousBackups", Role.READ_ONLY, Scope.TABLES),

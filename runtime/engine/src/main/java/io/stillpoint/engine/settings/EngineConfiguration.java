@@ -54,4 +54,16 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
               + " home instance.",
       required = false)
   String default$();
+
+  @AttributeDefinition(
+      name = "Encrypted at rest",
+      description = "Declares that all storage is encrypted, so that SSESpecification is accepted.",
+      required = false)
+  boolean encryptedAtRest() default false;
+
+  @AttributeDefinition(
+      name = "Instant tables",
+      description = "Makes table operations respond only once the table is ACTIVE or gone.",
+      required = false)
+  boolean instantTables() default false;
 }

@@ -23,6 +23,8 @@ import java.util.regex.Pattern;
  * @param masterKey a reference to the key that encrypts access keys; empty for the generated one
  * @param slowRequest the duration from which a request is logged; zero to log none
  * @param defaultInstance the instance for tables that match no placement
+ * @param encryptedAtRest whether the operator declares that all storage is encrypted
+ * @param instantTables whether table operations respond only once their effect is complete
  * @param placements the placement rules, most specific first
  * @param groups the table name patterns of each swap group, by group name
  */
@@ -33,10 +35,13 @@ public record EngineSettings(
     String masterKey,
     Duration slowRequest,
     String defaultInstance,
+    boolean encryptedAtRest,
+    boolean instantTables,
     List<Placement> placements,
     Map<String, List<Placement>> groups) {
   public static final EngineSettings DEFAULT =
-      new EngineSettings("local", "us-east-1", "", "", Duration.ZERO, "local", List.of(), Map.of());
+      new EngineSettings(
+          "local", "us-east-1", "", "", Duration.ZERO, "local", false, false, List.of(), Map.of());
 
   private static final String PLACE = "place.";
   private static final String GROUP = "group.";
@@ -48,6 +53,8 @@ public record EngineSettings(
           "region",
           "endpoint",
           "default",
+          "encryptedAtRest",
+          "instantTables",
           "masterKey",
           "slowRequestMillis",
           "trust",
@@ -55,6 +62,7 @@ public record EngineSettings(
           "trust.certificates");
 
   private static final Pattern INSTANCE = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+  private static final Pattern BOOLEAN = Pattern.compile("true|false");
   private static final Pattern REGION = Pattern.compile("[a-z0-9-]{1,32}");
   private static final Pattern ENDPOINT = Pattern.compile("[A-Za-z0-9.\\-\\[\\]:]{1,255}");
   private static final Pattern MILLIS = Pattern.compile("[0-9]{1,9}");
@@ -118,6 +126,8 @@ public record EngineSettings(
       problems.add(e.getMessage() + ".");
     }
     String slowMillis = reader.value("slowRequestMillis", "0", MILLIS, "a number of milliseconds");
+    boolean encrypted = reader.flag("encryptedAtRest");
+    boolean instant = reader.flag("instantTables");
     List<Placement> placements = new ArrayList<>();
     Map<String, List<Placement>> groups = new TreeMap<>();
     for (String key : reader.configuration().keySet()) {
@@ -144,6 +154,8 @@ public record EngineSettings(
         masterKey,
         Duration.ofMillis(Long.parseLong(slowMillis)),
         fallback,
+        encrypted,
+        instant,
         placements,
         groups);
   }
@@ -167,6 +179,10 @@ public record EngineSettings(
               + pattern
               + "' is not a table name pattern; use only letters, digits, '_', '-', '.' and '*'.");
       return Optional.empty();
+    }
+
+    boolean flag(String key) {
+      return Boolean.parseBoolean(value(key, "false", BOOLEAN, "a boolean"));
     }
 
     String value(String key, String fallback, Pattern syntax, String expected) {

@@ -1,8 +1,10 @@
 package io.stillpoint.engine.settings;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Modified;
@@ -20,15 +22,25 @@ import org.slf4j.LoggerFactory;
 public final class SettingsSource {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsSource.class);
 
+  private final boolean forceInstantTables;
   private volatile EngineSettings current = EngineSettings.DEFAULT;
 
+  /** Creates the component. The launcher's {@code --instant-tables} overrides the file. */
   @Activate
+  public SettingsSource(BundleContext context, Map<String, ?> configuration) {
+    forceInstantTables = Boolean.parseBoolean(context.getProperty("stillpoint.instantTables"));
+    configure(configuration);
+  }
+
+  /** Creates a source from a configuration, for use without OSGi. */
   public SettingsSource(Map<String, ?> configuration) {
+    forceInstantTables = false;
     configure(configuration);
   }
 
   /** Creates a source with fixed settings, for use without OSGi. */
   public SettingsSource(EngineSettings settings) {
+    forceInstantTables = false;
     current = Objects.requireNonNull(settings, "settings");
   }
 
@@ -42,12 +54,17 @@ public final class SettingsSource {
     if (!unknown.isEmpty()) {
       LOG.warn(
           "etc/stillpoint.cfg: {} unknown and ignored. Valid keys are home, default, "
+              + "encryptedAtRest, instantTables, "
               + "region, endpoint, masterKey, slowRequestMillis, trust, trust.sha256, trust.certificates, place.<table name "
               + "pattern> and group.<name>.",
           String.join(", ", unknown) + (unknown.size() == 1 ? " is" : " are"));
     }
+    Map<String, Object> effective = new HashMap<>(configuration);
+    if (forceInstantTables) {
+      effective.put("instantTables", true);
+    }
     try {
-      current = EngineSettings.of(configuration);
+      current = EngineSettings.of(effective);
     } catch (IllegalArgumentException e) {
       LOG.error(
           "etc/stillpoint.cfg was rejected: {} The previous settings stay in effect: "

@@ -77,6 +77,7 @@ class RequestTableTest {
             "recorded: dynalite 4.0.0",
             "recorded: dynamodb-conformance",
             "recorded: extenddb issue 365",
+            "reported in 2026",
             "API reference",
             "ours");
     assertAll(

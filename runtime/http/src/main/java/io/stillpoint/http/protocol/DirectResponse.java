@@ -73,7 +73,9 @@ public record DirectResponse(Response response, MediaType type, boolean close) {
   private static DirectResponse json(
       int status, String errorType, String message, MediaType type, boolean close) {
     StringBuilder text = new StringBuilder(96 + message.length());
-    text.append("{\"__type\":\"").append(errorType).append("\",\"message\":\"");
+    text.append("{\"__type\":\"").append(errorType);
+    // DynamoDB capitalizes this member in the errors of its RPC framework.
+    text.append(errorType.startsWith(CORAL) ? "\",\"Message\":\"" : "\",\"message\":\"");
     for (int i = 0; i < message.length(); i++) {
       char c = message.charAt(i);
       if (c == '"' || c == '\\') {

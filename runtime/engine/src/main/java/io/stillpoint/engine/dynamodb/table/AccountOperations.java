@@ -6,7 +6,6 @@ import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.model.DescribeContinuousBackups;
-import io.stillpoint.engine.model.ListTagsOfResource;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.settings.SettingsSource;
 import org.osgi.service.component.annotations.Activate;
@@ -15,8 +14,7 @@ import org.osgi.service.component.annotations.Reference;
 
 /**
  * Implements the informational operations that tools call routinely: limits, endpoints, and the
- * status of unsupported features (tags, backups). Follows the conventions of {@link
- * TableOperations}.
+ * status of unsupported features ( backups). Follows the conventions of {@link TableOperations}.
  */
 @Component(service = AccountOperations.class)
 public final class AccountOperations {
@@ -54,19 +52,6 @@ public final class AccountOperations {
     out.member("Address", configured.isEmpty() ? host : configured);
     out.member("CachePeriodInMinutes", CACHE_MINUTES);
     return out.endObject().endArray().endObject().toBytes();
-  }
-
-  /** Returns an empty tag list. */
-  public Bytes listTagsOfResource(String account, ListTagsOfResource request, Deadline deadline) {
-    TableRef ref = request.table();
-    // The misspelling "ResourcArn" is DynamoDB's.
-    requireTable(
-        account,
-        ref,
-        deadline,
-        ErrorType.RESOURCE_NOT_FOUND,
-        "Requested resource not found: ResourcArn: " + ref.requested() + " not found");
-    return new JsonWriter().object().name("Tags").array().endArray().endObject().toBytes();
   }
 
   /** Reports that continuous backups are disabled. */

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.dynamodb.table;
 
 import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.json.JsonWriter;
@@ -10,6 +11,7 @@ import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.Projection;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableHistory;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
 import io.stillpoint.format.table.Throughput.Units;
@@ -55,20 +57,24 @@ final class DescriptionWriter {
     keySchema(definition.key());
     out.member("TableStatus", table.status().name());
     out.name("CreationDateTime").value(seconds(definition.created()));
-    throughput(definition.throughput());
+    throughput(definition.throughput(), Spaces.ITEMS);
     out.member("TableSizeBytes", sizes.items().bytes());
     out.member("ItemCount", sizes.items().entries());
     out.member("TableArn", arn);
     StreamRules.describe(out, definition, arn);
     out.member("TableId", definition.id().toString());
-    if (definition.billingMode().equals(TableDefinition.PAY_PER_REQUEST)) {
+    long payPerRequestSince = HistoryRules.payPerRequestSince(definition);
+    if (payPerRequestSince != 0) {
       out.name("BillingModeSummary").object();
       out.member("BillingMode", definition.billingMode());
+      time("LastUpdateToPayPerRequestDateTime", payPerRequestSince);
       out.endObject();
     }
     indexes("LocalSecondaryIndexes", IndexDefinition.Kind.LOCAL);
     indexes("GlobalSecondaryIndexes", IndexDefinition.Kind.GLOBAL);
+    EncryptionRules.describe(out, definition);
     out.name("TableClassSummary").object();
+    time("LastUpdateDateTime", HistoryRules.of(definition).tableClass());
     out.member("TableClass", definition.tableClass()).endObject();
     out.member("DeletionProtectionEnabled", definition.deletionProtection());
     out.endObject();
@@ -93,6 +99,13 @@ final class DescriptionWriter {
     key.attributes().forEach(attribute -> types.put(attribute.name(), attribute.type()));
   }
 
+  /** Writes a time given in epoch milliseconds, unless it is 0. */
+  private void time(String member, long millis) {
+    if (millis != 0) {
+      out.name(member).value(seconds(Instant.ofEpochMilli(millis)));
+    }
+  }
+
   private void keySchema(KeySchema key) {
     out.name("KeySchema").array();
     key.partition().forEach(attribute -> key(attribute, "HASH"));
@@ -104,9 +117,12 @@ final class DescriptionWriter {
     out.object().member("AttributeName", attribute.name()).member("KeyType", role).endObject();
   }
 
-  private void throughput(Throughput throughput) {
+  private void throughput(Throughput throughput, int space) {
     out.name("ProvisionedThroughput").object();
-    out.member("NumberOfDecreasesToday", 0);
+    TableHistory.Capacity changes = HistoryRules.of(table.definition()).capacityOf(space);
+    time("LastIncreaseDateTime", changes.increased());
+    time("LastDecreaseDateTime", changes.decreased());
+    out.member("NumberOfDecreasesToday", changes.decreasesOn(System.currentTimeMillis()));
     out.member("ReadCapacityUnits", throughput.provisioned().read());
     out.member("WriteCapacityUnits", throughput.provisioned().write());
     out.endObject();
@@ -153,7 +169,7 @@ final class DescriptionWriter {
       if (index.backfilling()) {
         out.member("Backfilling", true);
       }
-      throughput(index.throughput());
+      throughput(index.throughput(), index.space());
     }
     SpaceSize size = sizes.of(index.space());
     out.member("IndexSizeBytes", size.bytes());

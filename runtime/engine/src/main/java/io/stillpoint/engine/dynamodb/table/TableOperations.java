@@ -99,11 +99,12 @@ public final class TableOperations {
     checkPlacement(name, instance, deadline);
     TableDefinition definition =
         StreamRules.create(define(account, request, transitionDueAt(instance)), request.stream());
+    definition = TagOperations.withTags(definition, request.tags());
+    definition = EncryptionRules.apply(definition, request.encryption(), settings.current());
     StoredTable stored = control.lifecycle().create(definition, instance, deadline);
-    return description(
-        "TableDescription",
-        new TableInfo(definition, TableStatus.CREATING, stored.revision(), instance),
-        UNKNOWN_SIZES);
+    TableInfo created =
+        new TableInfo(definition, TableStatus.CREATING, stored.revision(), instance);
+    return description("TableDescription", awaitIfInstant(created, deadline), UNKNOWN_SIZES);
   }
 
   private TableDefinition define(String account, CreateTable request, Instant due) {
@@ -199,18 +200,24 @@ public final class TableOperations {
 
   /** Updates a table and describes it with the status UPDATING. A new index is backfilled later. */
   public Bytes updateTable(String account, UpdateTable request, Deadline deadline) {
-    TableInfo updated =
-        alter(
-            account,
-            request.table(),
-            deadline,
-            table ->
-                StreamRules.update(
-                    TableUpdate.apply(table, request, transitionDueAt(table.instance())),
-                    request.stream(),
-                    now()));
+    TableInfo updated = alter(account, request.table(), deadline, table -> update(table, request));
     return description(
-        "TableDescription", updated, control.sizes().of(updated).orElse(UNKNOWN_SIZES));
+        "TableDescription",
+        awaitIfInstant(updated, deadline),
+        control.sizes().of(updated).orElse(UNKNOWN_SIZES));
+  }
+
+  private TableDefinition update(TableInfo table, UpdateTable request) {
+    TableDefinition next = TableUpdate.apply(table, request, transitionDueAt(table.instance()));
+    next = StreamRules.update(next, request.stream(), now());
+    next = EncryptionRules.apply(next, request.encryption(), settings.current());
+    return HistoryRules.recordChanges(table.definition(), next, clock.millis());
+  }
+
+  private TableInfo awaitIfInstant(TableInfo table, Deadline deadline) {
+    return settings.current().instantTables()
+        ? new TransitionWaiter(finder).await(table, deadline)
+        : table;
   }
 
   /**
@@ -289,7 +296,10 @@ public final class TableOperations {
     control.sizes().invalidate(table.definition().id());
     return description(
         "TableDescription",
-        new TableInfo(table.definition(), TableStatus.DELETING, table.revision(), table.instance()),
+        awaitIfInstant(
+            new TableInfo(
+                table.definition(), TableStatus.DELETING, table.revision(), table.instance()),
+            deadline),
         sizes);
   }
 
@@ -317,7 +327,9 @@ public final class TableOperations {
   }
 
   private Instant transitionDueAt(String instance) {
-    return now().plus(backends.controlPlaneDelay(instance));
+    return settings.current().instantTables()
+        ? now()
+        : now().plus(backends.controlPlaneDelay(instance));
   }
 
   /** Returns the operations on these tables' streams. */

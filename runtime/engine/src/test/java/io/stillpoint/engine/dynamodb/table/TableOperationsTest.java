@@ -264,26 +264,6 @@ class TableOperationsTest {
     assertEquals(AttributeValue.Type.S, now.key().range().type(), "the stored type stays");
   }
 
-  @Test
-  @Tag("DDB-5")
-  void rejectsMultiAttributeIndexKeys() {
-    engine.create(json(MUSIC));
-    engine.awaitStatus("Music", "ACTIVE");
-    assertRejected(
-        ErrorType.VALIDATION,
-        "One or more parameter values were invalid: A global index with several HASH or RANGE"
-            + " attributes is not supported by this version",
-        () ->
-            engine.update(
-                newIndex(
-                    "{'AttributeName':'label','KeyType':'HASH'},"
-                        + "{'AttributeName':'song','KeyType':'RANGE'},"
-                        + "{'AttributeName':'year','KeyType':'RANGE'}",
-                    "{'AttributeName':'label','AttributeType':'S'},"
-                        + "{'AttributeName':'song','AttributeType':'S'},"
-                        + "{'AttributeName':'year','AttributeType':'N'}")));
-  }
-
   private static void assertRejected(ErrorType type, String message, Executable call) {
     ServiceException error = assertThrows(ServiceException.class, call);
     assertEquals(message, error.getMessage());

@@ -1,0 +1,146 @@
+package io.stillpoint.engine.dynamodb.table;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.error.ErrorType;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.model.AwsOnlyRequest;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Implements the operations of global tables, Kinesis destinations, Contributor Insights and
+ * resource policies, which depend on other AWS services. Reads report the feature as off, so that
+ * tools that inspect every setting of a table work. Attempts to enable a feature are rejected.
+ */
+public record AwsOnlyOperations(TableOperations tables) {
+  private static final String TABLE = "TableName";
+  private static final String GLOBAL_TABLE = "GlobalTableName";
+  private static final String RESOURCE = "ResourceArn";
+
+  @FunctionalInterface
+  private interface Handler {
+    Bytes run(String account, AwsOnlyRequest request, Deadline deadline);
+  }
+
+  /** Returns the operations by API name. */
+  public Map<String, Operation> byName() {
+    return Map.ofEntries(
+        emptyList("ListGlobalTables", "GlobalTables"),
+        noGlobalTable("DescribeGlobalTable", GLOBAL_TABLE, ErrorType.GLOBAL_TABLE_NOT_FOUND),
+        noGlobalTable(
+            "DescribeGlobalTableSettings", GLOBAL_TABLE, ErrorType.GLOBAL_TABLE_NOT_FOUND),
+        noGlobalTable("DescribeTableReplicaAutoScaling", TABLE, ErrorType.RESOURCE_NOT_FOUND),
+        rejected("CreateGlobalTable", GLOBAL_TABLE),
+        rejected("UpdateGlobalTable", GLOBAL_TABLE),
+        rejected("UpdateGlobalTableSettings", GLOBAL_TABLE),
+        rejected("UpdateTableReplicaAutoScaling", TABLE),
+        operation("DescribeKinesisStreamingDestination", TABLE, this::describeKinesis),
+        rejected("EnableKinesisStreamingDestination", TABLE),
+        rejected("UpdateKinesisStreamingDestination", TABLE),
+        rejected("DisableKinesisStreamingDestination", TABLE),
+        emptyList("ListContributorInsights", "ContributorInsightsSummaries"),
+        operation("DescribeContributorInsights", TABLE, this::describeInsights),
+        operation("UpdateContributorInsights", TABLE, this::updateInsights),
+        operation("GetResourcePolicy", RESOURCE, this::getPolicy),
+        operation("DeleteResourcePolicy", RESOURCE, this::deletePolicy),
+        rejected("PutResourcePolicy", RESOURCE));
+  }
+
+  private Bytes describeKinesis(String account, AwsOnlyRequest request, Deadline deadline) {
+    TableInfo table = tables.find(account, request.table(), deadline);
+    JsonWriter out = new JsonWriter().object().member(TABLE, table.name());
+    return out.name("KinesisDataStreamDestinations").array().endArray().endObject().toBytes();
+  }
+
+  private Bytes describeInsights(String account, AwsOnlyRequest request, Deadline deadline) {
+    TableInfo table = tables.find(account, request.table(), deadline);
+    String index = request.indexName();
+    if (index != null && table.definition().index(index).isEmpty()) {
+      throw new ServiceException(
+          ErrorType.RESOURCE_NOT_FOUND,
+          "Requested resource not found: Index: "
+              + index
+              + " not found for table: "
+              + table.name());
+    }
+    JsonWriter out =
+        new JsonWriter().object().member(TABLE, table.name()).member("IndexName", index);
+    return out.member("ContributorInsightsStatus", "DISABLED").endObject().toBytes();
+  }
+
+  private Bytes updateInsights(String account, AwsOnlyRequest request, Deadline deadline) {
+    if (!"DISABLE".equals(request.action())) {
+      throw unsupported("UpdateContributorInsights with an action other than DISABLE");
+    }
+    return describeInsights(account, request, deadline);
+  }
+
+  private Bytes getPolicy(String account, AwsOnlyRequest request, Deadline deadline) {
+    tables.find(account, request.table(), deadline);
+    throw noPolicy(request);
+  }
+
+  private Bytes deletePolicy(String account, AwsOnlyRequest request, Deadline deadline) {
+    tables.find(account, request.table(), deadline);
+    if (request.expectedRevision() != null) {
+      throw noPolicy(request);
+    }
+    return Bytes.utf8("{}");
+  }
+
+  private static ServiceException noPolicy(AwsOnlyRequest request) {
+    return new ServiceException(
+        ErrorType.POLICY_NOT_FOUND,
+        "Resource-based policy not found for the provided ResourceArn: "
+            + request.table().requested());
+  }
+
+  private static ServiceException unsupported(String subject) {
+    return ServiceException.validation(
+        subject + " is not supported: the feature exists only in AWS");
+  }
+
+  private static Map.Entry<String, Operation> emptyList(String name, String member) {
+    Bytes response =
+        new JsonWriter().object().name(member).array().endArray().endObject().toBytes();
+    return Map.entry(
+        name, (caller, json) -> Call.control(List.of(), (deadline, memory) -> response));
+  }
+
+  private static Map.Entry<String, Operation> noGlobalTable(
+      String name, String tableMember, ErrorType type) {
+    return operation(
+        name,
+        tableMember,
+        (account, request, deadline) -> {
+          throw new ServiceException(
+              type, "Global table with name: '" + request.table().name() + "' does not exist.");
+        });
+  }
+
+  private static Map.Entry<String, Operation> rejected(String name, String tableMember) {
+    return operation(
+        name,
+        tableMember,
+        (account, request, deadline) -> {
+          throw unsupported(name);
+        });
+  }
+
+  private static Map.Entry<String, Operation> operation(
+      String name, String tableMember, Handler handler) {
+    return Map.entry(
+        name,
+        (caller, json) -> {
+          AwsOnlyRequest request = AwsOnlyRequest.from(json, tableMember);
+          return Call.control(
+              List.of(request.table()),
+              (deadline, memory) -> handler.run(caller.account(), request, deadline));
+        });
+  }
+}

@@ -1,0 +1,56 @@
+package io.stillpoint.engine.dynamodb.table;
+
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.model.SseSpecification;
+import io.stillpoint.engine.settings.EngineSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableEncryption;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Stores and reports SSESpecification. Stillpoint encrypts nothing itself, so it reports encryption
+ * only if the operator has declared that the storage is encrypted.
+ */
+public final class EncryptionRules {
+  private static final String DEFAULT_KEY = "alias/aws/dynamodb";
+
+  private EncryptionRules() {}
+
+  /**
+   * Returns the definition with the requested encryption setting.
+   *
+   * @param requested null leaves the setting unchanged
+   * @throws ServiceException VALIDATION if encryption is requested but not declared
+   */
+  public static TableDefinition apply(
+      TableDefinition table, SseSpecification requested, EngineSettings settings) {
+    if (requested == null) {
+      return table;
+    }
+    if (!requested.enabled()) {
+      return table.with(TableEncryption.SETTING, null);
+    }
+    if (!settings.encryptedAtRest()) {
+      throw ServiceException.invalidParameter(
+          "SSESpecification cannot be enabled, because Stillpoint does not encrypt data itself."
+              + " If the storage is encrypted, set encryptedAtRest=true in etc/stillpoint.cfg.");
+    }
+    String key = Objects.requireNonNullElse(requested.keyId(), DEFAULT_KEY);
+    if (!key.startsWith("arn:")) {
+      String resource = key.startsWith("alias/") ? key : "key/" + key;
+      key = "arn:aws:kms:" + settings.region() + ":" + table.account() + ":" + resource;
+    }
+    return table.with(TableEncryption.SETTING, new TableEncryption(key));
+  }
+
+  /** Writes the SSEDescription member if the table has the setting. */
+  public static void describe(JsonWriter out, TableDefinition table) {
+    Optional<TableEncryption> encryption = table.setting(TableEncryption.SETTING);
+    if (encryption.isPresent()) {
+      out.name("SSEDescription").object().member("Status", "ENABLED").member("SSEType", "KMS");
+      out.member("KMSMasterKeyArn", encryption.get().keyArn()).endObject();
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.stillpoint.engine.dynamodb.table;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.lifecycle.TableFinder;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Delays the response to a table operation until its effect is complete, for {@code instantTables}.
+ */
+record TransitionWaiter(TableFinder finder) {
+  private static final long POLL_NANOS = Duration.ofMillis(5).toNanos();
+
+  /** The part of the deadline that is left for the response. */
+  private static final long RESERVE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /**
+   * Waits until the table and its indexes are ACTIVE, the table is gone, or time runs out. Returns
+   * the last state seen.
+   */
+  TableInfo await(TableInfo table, Deadline deadline) {
+    TableDefinition definition = table.definition();
+    TableInfo current = table;
+    try {
+      while (!isActive(current)
+          && deadline.remainingNanos() > RESERVE_NANOS
+          && !Thread.currentThread().isInterrupted()) {
+        LockSupport.parkNanos(POLL_NANOS);
+        Optional<TableInfo> found =
+            finder.find(definition.account(), TableRef.of(table.name()), deadline);
+        if (found.isEmpty() || !found.get().definition().id().equals(definition.id())) {
+          break;
+        }
+        current = found.get();
+      }
+    } catch (StorageException | ServiceException e) {
+      // The operation has been applied, so a failed poll must not fail the request.
+    }
+    return current;
+  }
+
+  private static boolean isActive(TableInfo table) {
+    return table.status() == TableStatus.ACTIVE
+        && table.definition().indexes().stream()
+            .allMatch(index -> index.status() == IndexStatus.ACTIVE);
+  }
+}
