@@ -560,6 +560,11 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
         </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-assembly-plugin</artifactId>
+          <version>3.7.1</version>
+        </plugin>
         <!-- For bin/new-backend. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -35,7 +35,15 @@ local operations = {
 local operation, partitions
 local mixed, puts = false, false
 
+local prepared = {}
+
 function init(arguments)
+  if arguments[1]:sub(1, 1) == "@" then
+    for text in assert(io.open(arguments[1]:sub(2), "rb")):read("*a"):gmatch("[^\f]+") do
+      prepared[#prepared + 1] = text
+    end
+    return
+  end
   mixed = arguments[1] == "mixed"
   operation = operations[mixed and "get" or arguments[1]]
   partitions = tonumber(arguments[2])
@@ -50,6 +58,9 @@ function init(arguments)
 end
 
 function request()
+  if #prepared > 0 then
+    return prepared[math.random(#prepared)]
+  end
   local partition = string.format("p%04d", math.random(0, partitions - 1))
   local sort = string.format("s%03d", math.random(0, 99))
   if mixed then

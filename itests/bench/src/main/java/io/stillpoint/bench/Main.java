@@ -35,6 +35,7 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("start", StartupBenchmark::runServer);
     benchmarks.put("shell", StartupBenchmark::runShell);
     benchmarks.put("get", report -> new RequestBenchmark("get", report).run());
+    benchmarks.put("signed", SignedRequestBenchmark::run);
     benchmarks.put("query", report -> new RequestBenchmark("query", report).run());
     benchmarks.put("put", report -> new RequestBenchmark("put", report).run());
     benchmarks.put("floor", report -> new RequestBenchmark("put", report).runFloor());

@@ -1,6 +1,7 @@
 package io.stillpoint.launcher;
 
 import io.stillpoint.launcher.data.DataFolder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -21,6 +22,7 @@ final class Banner {
     String data = " --data " + quoted(folder.root().toString());
     String note =
         folder.isTemporary() ? " (temporary; in-memory tables are lost when the server stops)" : "";
+    boolean signed = Files.isDirectory(folder.root().resolve("keys"));
     return String.join(
         "\n",
         title() + " serves DynamoDB requests.",
@@ -35,9 +37,12 @@ final class Banner {
         "  shell     " + command + " shell" + data,
         "  stop      Ctrl-C, or " + command + " stop" + data,
         "",
-        "Try it from another terminal:",
+        signed
+            ? "Try it from another terminal, with one of your access keys:"
+            : "Try it from another terminal:",
         "",
-        "  AWS_ACCESS_KEY_ID=local AWS_SECRET_ACCESS_KEY=local aws dynamodb list-tables"
+        (signed ? "  " : "  AWS_ACCESS_KEY_ID=local AWS_SECRET_ACCESS_KEY=local ")
+            + "aws dynamodb list-tables"
             + " --region us-east-1 --endpoint-url "
             + address,
         "");

@@ -71,7 +71,7 @@ final class LauncherOptions {
   @Option(
       names = "--host",
       paramLabel = "ADDRESS",
-      description = "Loopback address to listen on (default: 127.0.0.1).")
+      description = "Endpoint address (default: 127.0.0.1; others need a key).")
   String host;
 
   @Mixin MonitoringOptions monitoring;

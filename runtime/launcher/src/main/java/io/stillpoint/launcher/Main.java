@@ -14,7 +14,7 @@ public final class Main {
   public static void main(String[] args) {
     int status;
     try {
-      status = run(Invocation.parse(args));
+      status = run(EnvironmentOptions.parse(System.getenv(), args));
     } catch (LaunchException e) {
       Terminal terminal = new Terminal(System.out, System.err);
       terminal.warn("stillpoint: " + e.getMessage());

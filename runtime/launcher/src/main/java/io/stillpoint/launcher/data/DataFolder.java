@@ -92,12 +92,21 @@ public final class DataFolder implements AutoCloseable {
     FolderLock lock = FolderLock.tryAcquire(run).orElseThrow(() -> alreadyRunning(root, asGiven));
     DataFolder folder = new DataFolder(root, temporary, lock);
     try {
-      DefaultFiles.writeIfEmpty(folder.etc(), temporary);
+      if (isEmpty(folder.etc()) || isEmpty(folder.log())) {
+        // Only at the first start, so that a deleted file is not recreated.
+        DefaultFiles.writeMissing(folder.etc(), temporary);
+      }
     } catch (IOException e) {
       folder.close();
       throw e;
     }
     return folder;
+  }
+
+  private static boolean isEmpty(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.findAny().isEmpty();
+    }
   }
 
   private static Path createRoot(Path folder) throws IOException {

@@ -4,12 +4,16 @@ import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 import java.util.Properties;
-import java.util.stream.Stream;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Writes the default configuration on the first start, and reads the home instance name from it.
@@ -25,6 +29,9 @@ public final class DefaultFiles {
   static final String INSTANCE_FILE = "io.stillpoint.sqlite-local.cfg";
 
   private static final String DEFAULT_HOME = "local";
+
+  /** File Install's syntax for an environment variable, with an optional default. */
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:(\\w+)(?::-([^}]*))?}");
 
   private static final String SERVER_TEXT =
       """
@@ -58,18 +65,41 @@ public final class DefaultFiles {
 
   private DefaultFiles() {}
 
-  /** Writes the defaults only if {@code etc/} is empty, so that a deleted file is not recreated. */
-  static void writeIfEmpty(Path etc, boolean inMemory) throws IOException {
-    try (Stream<Path> files = Files.list(etc)) {
-      if (files.findAny().isPresent()) {
-        return;
-      }
+  /**
+   * Completes the operator's files: adds the server settings if absent, and the instance {@value
+   * #DEFAULT_HOME} if the settings use it and no file defines it.
+   */
+  static void writeMissing(Path etc, boolean inMemory) throws IOException {
+    writeIfAbsent(etc.resolve(SERVER_FILE), SERVER_TEXT);
+    Properties settings = read(etc.resolve(SERVER_FILE));
+    settings.putIfAbsent("home", DEFAULT_HOME);
+    boolean used =
+        settings.stringPropertyNames().stream()
+            .anyMatch(
+                key ->
+                    key.matches("home|default|place\\..*")
+                        && settings.getProperty(key).equals(DEFAULT_HOME));
+    if (used && !definesDefaultInstance(etc)) {
+      writeIfAbsent(etc.resolve(INSTANCE_FILE), inMemory ? MEMORY_TEXT : FILE_TEXT);
     }
-    write(etc.resolve(INSTANCE_FILE), inMemory ? MEMORY_TEXT : FILE_TEXT);
-    write(etc.resolve(SERVER_FILE), SERVER_TEXT);
   }
 
-  private static void write(Path file, String text) throws IOException {
+  private static boolean definesDefaultInstance(Path etc) throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(etc, "*-*.{cfg,config}")) {
+      for (Path file : files) {
+        // Values in a .config file are quoted.
+        if (read(file).getProperty("instance", "").replace("\"", "").equals(DEFAULT_HOME)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static void writeIfAbsent(Path file, String text) throws IOException {
+    if (Files.exists(file)) {
+      return;
+    }
     Files.createFile(
         file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     Files.writeString(file, text);
@@ -81,16 +111,32 @@ public final class DefaultFiles {
    * @throws LaunchException if {@code stillpoint.cfg} is unreadable
    */
   public static String home(Path etc) throws LaunchException {
-    Path file = etc.resolve(SERVER_FILE);
+    try {
+      return read(etc.resolve(SERVER_FILE)).getProperty("home", DEFAULT_HOME);
+    } catch (IOException e) {
+      throw new LaunchException(ExitStatus.STORAGE, e.getMessage());
+    }
+  }
+
+  /** Reads a file as Felix File Install does: in ISO 8859-1, substituting environment variables. */
+  private static Properties read(Path file) throws IOException {
     Properties properties = new Properties();
-    // Read as ISO 8859-1 to match Felix File Install.
     try (InputStream bytes = Files.newInputStream(file)) {
       properties.load(bytes);
     } catch (NoSuchFileException e) {
-      return DEFAULT_HOME;
+      return properties;
     } catch (IOException | IllegalArgumentException e) {
-      throw new LaunchException(ExitStatus.STORAGE, file + " cannot be read: " + e.getMessage());
+      throw new IOException(file + " cannot be read: " + e.getMessage(), e);
     }
-    return properties.getProperty("home", DEFAULT_HOME).strip();
+    properties.replaceAll(
+        (key, value) ->
+            VARIABLE.matcher(value.toString()).replaceAll(DefaultFiles::valueOf).strip());
+    return properties;
+  }
+
+  private static String valueOf(MatchResult variable) {
+    String value = System.getenv().getOrDefault(variable.group(1), "");
+    return Matcher.quoteReplacement(
+        value.isEmpty() ? Objects.toString(variable.group(2), "") : value);
   }
 }

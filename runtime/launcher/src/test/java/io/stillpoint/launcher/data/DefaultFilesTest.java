@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("OPS-2")
 class DefaultFilesTest {
@@ -23,5 +25,24 @@ class DefaultFilesTest {
     assertEquals("main", DefaultFiles.home(etc));
     Files.delete(file);
     assertEquals("local", DefaultFiles.home(etc));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "main,,true",
+    "local,,false",
+    "main,region=eu-west-1,true",
+    "main,home=main,false",
+    "main,home=${env:NOT_SET:-main},false",
+    "main,home=main;default=local,true"
+  })
+  void addsDefaultInstanceIfUsedButNotDefined(String instance, String settings, boolean added)
+      throws Exception {
+    Files.writeString(etc.resolve("io.stillpoint.postgres-main.cfg"), "instance=" + instance);
+    if (settings != null) {
+      Files.writeString(etc.resolve(DefaultFiles.SERVER_FILE), settings.replace(';', '\n'));
+    }
+    DefaultFiles.writeMissing(etc, false);
+    assertEquals(added, Files.exists(etc.resolve(DefaultFiles.INSTANCE_FILE)));
   }
 }

@@ -1,0 +1,61 @@
+package io.stillpoint.system.interop;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the {@code sh} blocks of the production guide on the archive, with the AWS CLI. */
+@Tag("interop")
+@Tag("DDB-10")
+class ProductionGuideIT {
+  private static final Path ROOT = Path.of(System.getProperty("stillpoint.root"));
+
+  @Test
+  void installsAndServesSignedRequestsOverTls(@TempDir Path folder) throws Exception {
+    try (DirectoryStream<Path> archives =
+        Files.newDirectoryStream(ROOT.resolve("runtime/launcher/target"), "*.tar.gz")) {
+      for (Path archive : archives) {
+        Files.createSymbolicLink(folder.resolve(archive.getFileName()), archive.toRealPath());
+      }
+    }
+    String port;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = Integer.toString(free.getLocalPort());
+    }
+    String script =
+        Pattern.compile("(?s)```sh\n(.*?)```")
+            .matcher(Files.readString(ROOT.resolve("docs/operating/production.md")))
+            .results()
+            .map(block -> block.group(1))
+            .collect(Collectors.joining())
+            .replace("8000", port)
+            .replace("0.0.0.0", "127.0.0.1");
+    Path output = folder.resolve("output");
+    ProcessBuilder builder =
+        new ProcessBuilder("bash", "-ec", "trap 'jobs -p | xargs -r kill || true' EXIT\n" + script)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile());
+    builder.environment().put("STILLPOINT_PORT", port);
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    Process shell = builder.start();
+    try {
+      boolean succeeded = shell.waitFor(3, TimeUnit.MINUTES) && shell.exitValue() == 0;
+      String text = Files.readString(output);
+      assertTrue(succeeded && text.contains("Nina Simone"), text);
+    } finally {
+      shell.descendants().forEach(ProcessHandle::destroyForcibly);
+      shell.destroyForcibly();
+    }
+  }
+}

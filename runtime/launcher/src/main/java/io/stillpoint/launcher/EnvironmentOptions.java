@@ -1,0 +1,48 @@
+package io.stillpoint.launcher;
+
+import io.stillpoint.launcher.error.LaunchException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Supplies options from the environment: {@code STILLPOINT_PORT} stands for {@code --port}, and so
+ * on.
+ */
+final class EnvironmentOptions {
+  private static final List<String> START_OPTIONS =
+      List.of("port", "host", "admin-port", "admin-host", "log-format");
+
+  private EnvironmentOptions() {}
+
+  /**
+   * Parses a command line, which takes precedence, with the variables that apply to its command.
+   */
+  static Invocation parse(Map<String, String> environment, String... args) throws LaunchException {
+    Invocation explicit = Invocation.parse(args);
+    List<String> options =
+        new ArrayList<>(explicit.verb() == Invocation.Verb.START ? START_OPTIONS : List.of());
+    if (!explicit.inMemory()) {
+      options.add("data");
+    }
+    List<String> variables = new ArrayList<>();
+    List<String> combined = new ArrayList<>(List.of(args));
+    for (String option : options) {
+      String variable = "STILLPOINT_" + option.toUpperCase(Locale.ROOT).replace('-', '_');
+      String value = environment.getOrDefault(variable, "");
+      // Kubernetes sets STILLPOINT_PORT=tcp://... if there is a Service named "stillpoint".
+      if (!value.isEmpty() && !value.startsWith("tcp://")) {
+        variables.add(variable);
+        combined.add(0, "--" + option + "=" + value);
+      }
+    }
+    try {
+      return variables.isEmpty() ? explicit : Invocation.parse(combined.toArray(String[]::new));
+    } catch (LaunchException e) {
+      throw new LaunchException(
+          e.status(),
+          "Check the environment (" + String.join(", ", variables) + "). " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.stillpoint.launcher;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.launcher.error.LaunchException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("OPS-2")
+class EnvironmentOptionsTest {
+  private static final Map<String, String> ENVIRONMENT =
+      Map.of("STILLPOINT_DATA", "/srv/tables", "STILLPOINT_PORT", "8001");
+
+  @Test
+  void commandLineTakesPrecedence() throws Exception {
+    assertEquals(
+        Invocation.parse("--data=/srv/tables", "--port=8001"),
+        EnvironmentOptions.parse(ENVIRONMENT));
+    assertEquals(
+        Invocation.parse("--in-memory", "--port=1"),
+        EnvironmentOptions.parse(ENVIRONMENT, "--in-memory", "--port=1"));
+  }
+
+  @Test
+  void clientsUseOnlyTheDataFolder() throws Exception {
+    for (String command : List.of("stop", "shell", "key:list")) {
+      assertEquals(
+          Invocation.parse(command, "--data=/srv/tables"),
+          EnvironmentOptions.parse(ENVIRONMENT, command));
+    }
+  }
+
+  @Test
+  void namesInvalidVariable() {
+    String message =
+        assertThrows(
+                LaunchException.class,
+                () -> EnvironmentOptions.parse(Map.of("STILLPOINT_PORT", "x")))
+            .getMessage();
+    assertTrue(message.contains("STILLPOINT_PORT"), message);
+  }
+}
