@@ -92,6 +92,7 @@
     <cassandra.driver.version>4.19.4</cassandra.driver.version>
     <cassandra.server.version>5.0.9</cassandra.server.version>
     <awssdk.version>2.57.8</awssdk.version>
+    <awssdk.v1.version>1.12.797</awssdk.v1.version>
     <pax.exam.version>4.14.0</pax.exam.version>
     <junit.version>5.13.4</junit.version>
     <archunit.version>1.4.1</archunit.version>
@@ -509,6 +510,11 @@
         <version>${awssdk.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.amazonaws</groupId>
+        <artifactId>aws-java-sdk-dynamodb</artifactId>
+        <version>${awssdk.v1.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

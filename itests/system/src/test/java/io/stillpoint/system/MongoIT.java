@@ -49,6 +49,22 @@ class MongoIT {
 
   @Nested
   @OnMongo
+  class LegacyParameters extends LegacyParametersIT {
+    LegacyParameters(DynamoDbClient client) {
+      super(client);
+    }
+  }
+
+  @Nested
+  @OnMongo
+  class MultiAttributeKeys extends MultiAttributeKeysIT {
+    MultiAttributeKeys(DynamoDbClient client) {
+      super(client);
+    }
+  }
+
+  @Nested
+  @OnMongo
   class Numbers extends NumbersIT {
     Numbers(DynamoDbClient client) {
       super(client);

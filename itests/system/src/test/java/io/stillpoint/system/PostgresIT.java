@@ -47,6 +47,22 @@ class PostgresIT {
 
   @Nested
   @OnPostgres
+  class LegacyParameters extends LegacyParametersIT {
+    LegacyParameters(DynamoDbClient client) {
+      super(client);
+    }
+  }
+
+  @Nested
+  @OnPostgres
+  class MultiAttributeKeys extends MultiAttributeKeysIT {
+    MultiAttributeKeys(DynamoDbClient client) {
+      super(client);
+    }
+  }
+
+  @Nested
+  @OnPostgres
   class Numbers extends NumbersIT {
     Numbers(DynamoDbClient client) {
       super(client);

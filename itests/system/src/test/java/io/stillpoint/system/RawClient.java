@@ -24,7 +24,7 @@ final class RawClient {
         HttpRequest.newBuilder(endpoint)
             .timeout(Duration.ofSeconds(20))
             .header("Content-Type", "application/x-amz-json-1.0")
-            .header("X-Amz-Target", "DynamoDB_20120810." + operation)
+            .header("X-Amz-Target", ServiceModel.target(operation))
             .header("Authorization", "AWS4-HMAC-SHA256 Credential=local")
             .POST(HttpRequest.BodyPublishers.ofByteArray(body))
             .build();

@@ -3,6 +3,7 @@ package io.stillpoint.system;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,11 +11,14 @@ import io.stillpoint.tck.requests.RequestTable;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,5 +90,20 @@ class RefusedRequestsIT {
     for (String fixture : FIXTURES) {
       assertEquals(0, client.scan(s -> s.tableName(fixture)).count(), fixture + " is empty");
     }
+  }
+
+  @Test
+  void capitalizesMessageOfSerializationException() throws Exception {
+    assertEquals(
+        "NUMBER_VALUE cannot be converted to String",
+        json.readTree(raw.send("GetItem", "{\"TableName\":1}").body()).path("Message").asText());
+  }
+
+  @Test
+  void closesShortenedList() throws Exception {
+    Map<String, ?> get = Map.of("Get", Map.of("TableName", "t".repeat(200), "Key", Map.of()));
+    byte[] body = json.writeValueAsBytes(Map.of("TransactItems", Collections.nCopies(101, get)));
+    String message = message(json.readTree(raw.send("TransactGetItems", body).body()));
+    assertTrue(message.contains(", …]' at 'transactItems'") && message.length() < 5000, message);
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -12,9 +13,12 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
+import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.Endpoint;
+import software.amazon.awssdk.services.dynamodb.model.GlobalTableNotFoundException;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.KeyType;
+import software.amazon.awssdk.services.dynamodb.model.PolicyNotFoundException;
 import software.amazon.awssdk.services.dynamodb.model.ResourceInUseException;
 import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
@@ -87,5 +91,62 @@ class TablesIT {
     assertThrows(
         ResourceNotFoundException.class,
         () -> client.describeTable(t -> t.tableName("tables-life")));
+  }
+
+  @Test
+  @Tag("DDB-6")
+  void keepsConcurrentTagChanges() throws Exception {
+    String arn = createActive("tables-tags");
+    Clients.runConcurrently(
+        3, i -> client.tagResource(r -> r.resourceArn(arn).tags(List.of(tag("k" + i, "v")))));
+    client.tagResource(r -> r.resourceArn(arn).tags(tag("k1", "")));
+    client.untagResource(r -> r.resourceArn(arn).tagKeys("k2", "absent"));
+    var tooMany = IntStream.range(0, 49).mapToObj(i -> tag("more" + i, "")).toList();
+    assertEquals(
+        400,
+        assertThrows(
+                DynamoDbException.class,
+                () -> client.tagResource(r -> r.resourceArn(arn).tags(tooMany)))
+            .statusCode());
+
+    assertEquals(
+        List.of(tag("k0", "v"), tag("k1", "")),
+        client.listTagsOfResource(r -> r.resourceArn(arn)).tags());
+    assertThrows(
+        ResourceNotFoundException.class,
+        () -> client.listTagsOfResource(r -> r.resourceArn(arn + "-absent")));
+  }
+
+  @Test
+  void reportsAwsOnlyFeaturesAsOff() {
+    String arn = createActive("tables-aws");
+    assertEquals(
+        "DISABLED",
+        client
+            .describeContributorInsights(r -> r.tableName(arn))
+            .contributorInsightsStatusAsString());
+    assertEquals(
+        List.of(),
+        client
+            .describeKinesisStreamingDestination(r -> r.tableName(arn))
+            .kinesisDataStreamDestinations());
+    assertEquals(List.of(), client.listGlobalTables().globalTables());
+    assertThrows(
+        GlobalTableNotFoundException.class,
+        () -> client.describeGlobalTable(r -> r.globalTableName("tables-aws")));
+    assertThrows(
+        PolicyNotFoundException.class, () -> client.getResourcePolicy(r -> r.resourceArn(arn)));
+  }
+
+  private String createActive(String name) {
+    TestTable.withHashKey(client, name);
+    return client.describeTable(r -> r.tableName(name)).table().tableArn();
+  }
+
+  private static software.amazon.awssdk.services.dynamodb.model.Tag tag(String key, String value) {
+    return software.amazon.awssdk.services.dynamodb.model.Tag.builder()
+        .key(key)
+        .value(value)
+        .build();
   }
 }

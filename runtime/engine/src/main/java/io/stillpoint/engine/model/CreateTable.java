@@ -66,8 +66,8 @@ public record CreateTable(
    *     invalid
    */
   public static CreateTable from(Json.Obj request) {
+    rejectUnsupported(new Input(request));
     Input input = TableParameters.validate(request, SHAPE);
-    rejectUnsupported(input);
     BillingMode billing =
         input.enumValue("BillingMode", BillingMode.class, BillingMode.PROVISIONED);
     Throughput throughput = throughput(input, billing);

@@ -77,17 +77,17 @@ public record UpdateTable(
    *     invalid
    */
   public static UpdateTable from(Json.Obj request) {
-    Input input = TableParameters.validate(request, SHAPE);
-    List<Input> updates = input.structList("GlobalSecondaryIndexUpdates");
-
     Parameters.rejectIfPresent(
-        input,
+        new Input(request),
         "ReplicaUpdates",
         "MultiRegionConsistency",
         "GlobalTableWitnessUpdates",
         "GlobalTableSettingsReplicationMode",
         "DisassociationProtectionEnabled",
         "VectorIndexUpdates");
+    Input input = TableParameters.validate(request, SHAPE);
+    List<Input> updates = input.structList("GlobalSecondaryIndexUpdates");
+
     requireAnyChange(input, updates);
     BillingMode billing = input.enumValue("BillingMode", BillingMode.class, null);
     Throughput throughput = TableParameters.throughput(input);
