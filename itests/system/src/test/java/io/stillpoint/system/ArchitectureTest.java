@@ -36,7 +36,7 @@ class ArchitectureTest {
           "read write transfer job changelog",
           "catalog index",
           "backend",
-          "expression model validation json request error memory settings");
+          "partiql expression model validation json request error memory settings");
 
   private static JavaClasses main;
 

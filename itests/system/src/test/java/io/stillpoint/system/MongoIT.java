@@ -73,6 +73,22 @@ class MongoIT {
 
   @Nested
   @OnMongo
+  class Partiql extends PartiqlIT {
+    Partiql(DynamoDbClient client) {
+      super(client);
+    }
+  }
+
+  @Nested
+  @OnMongo
+  class TimeToLive extends TimeToLiveIT {
+    TimeToLive(DynamoDbClient client) {
+      super(client);
+    }
+  }
+
+  @Nested
+  @OnMongo
   class Queries extends QueriesIT {
     Queries(DynamoDbClient client) {
       super(client);

@@ -71,6 +71,22 @@ class PostgresIT {
 
   @Nested
   @OnPostgres
+  class Partiql extends PartiqlIT {
+    Partiql(DynamoDbClient client) {
+      super(client);
+    }
+  }
+
+  @Nested
+  @OnPostgres
+  class TimeToLive extends TimeToLiveIT {
+    TimeToLive(DynamoDbClient client) {
+      super(client);
+    }
+  }
+
+  @Nested
+  @OnPostgres
   class Queries extends QueriesIT {
     Queries(DynamoDbClient client) {
       super(client);

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -95,11 +96,25 @@ public final class TableAccess {
    */
   public void validate(
       String account, TableRef ref, Deadline deadline, Consumer<TableHandle> validator) {
+    plan(
+        account,
+        ref,
+        deadline,
+        table -> {
+          validator.accept(table);
+          return null;
+        });
+  }
+
+  /**
+   * Computes a result from a table's definition, with the retries and errors of {@link #validate}.
+   */
+  public <T> T plan(
+      String account, TableRef ref, Deadline deadline, Function<TableHandle, T> planner) {
     TableHandle table = open(account, ref, deadline);
     while (true) {
       try {
-        validator.accept(table);
-        return;
+        return planner.apply(table);
       } catch (ServiceException e) {
         table = reloadOrRethrow(table, e, deadline);
       }
@@ -167,7 +182,7 @@ public final class TableAccess {
    */
   public <T> CompletionStage<T> tryWithTableAsync(
       String account, TableRef ref, Callback<CompletionStage<T>> call) {
-    TableHandle table = belongsTo(account, ref) ? tables.cached(account, ref.name()) : null;
+    TableHandle table = cached(account, ref);
     if (table == null || backends.suspensions().find(table.instance()) != null) {
       return null;
     }
@@ -254,6 +269,11 @@ public final class TableAccess {
   public String cachedInstance(String account, TableRef ref) {
     TableHandle table = tables.cached(account, ref.name());
     return table == null ? null : table.instance();
+  }
+
+  /** Returns a table's handle from the cache, or null if it is not cached. Does not block. */
+  public TableHandle cached(String account, TableRef ref) {
+    return belongsTo(account, ref) ? tables.cached(account, ref.name()) : null;
   }
 
   private TableHandle reloadAfterStaleRevision(TableHandle table, Deadline deadline) {

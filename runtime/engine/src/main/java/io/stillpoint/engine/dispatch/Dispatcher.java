@@ -9,8 +9,10 @@ import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.backend.OverloadException;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.json.JsonReader;
 import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.request.ApiOperation;
@@ -131,10 +133,13 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
     void parse() {
       try {
         request = request.authenticatedAs(authenticator.authenticate(request));
-        call =
-            operations
-                .get(request.operation())
-                .parse(request.caller(), JsonReader.parse(request.body(), memory));
+        Operation operation = operations.get(request.operation());
+        Json.Obj body = JsonReader.parse(request.body(), memory);
+        long extra = operation.extraMemory(body);
+        if (extra > 0) {
+          memory.grow(extra);
+        }
+        call = operation.parse(request.caller(), body);
         Authorizer.check(request.caller(), ApiOperation.find(request.operation()), call);
       } catch (Throwable e) {
         reject(e);

@@ -14,12 +14,16 @@ import io.stillpoint.engine.dynamodb.item.DeleteItemOperation;
 import io.stillpoint.engine.dynamodb.item.GetItemOperation;
 import io.stillpoint.engine.dynamodb.item.PutItemOperation;
 import io.stillpoint.engine.dynamodb.item.UpdateItemOperation;
+import io.stillpoint.engine.dynamodb.partiql.BatchExecuteStatementOperation;
+import io.stillpoint.engine.dynamodb.partiql.ExecuteStatementOperation;
+import io.stillpoint.engine.dynamodb.partiql.ExecuteTransactionOperation;
 import io.stillpoint.engine.dynamodb.query.QueryOperation;
 import io.stillpoint.engine.dynamodb.query.ScanOperation;
 import io.stillpoint.engine.dynamodb.transaction.TransactGetItemsOperation;
 import io.stillpoint.engine.dynamodb.transaction.TransactWriteItemsOperation;
 import io.stillpoint.engine.expression.ExpressionCache;
 import io.stillpoint.engine.memory.MemoryBudget;
+import io.stillpoint.engine.partiql.StatementCache;
 import io.stillpoint.engine.read.CollectionSizes;
 import io.stillpoint.engine.read.ItemReader;
 import io.stillpoint.engine.read.RangeReader;
@@ -81,6 +85,12 @@ final class EngineAssembly implements AutoCloseable {
     operations.put("BatchWriteItem", new BatchWriteItemOperation(engine));
     operations.put("TransactGetItems", new TransactGetItemsOperation(engine));
     operations.put("TransactWriteItems", new TransactWriteItemsOperation(engine));
+    StatementCache statements = new StatementCache();
+    operations.put("ExecuteStatement", new ExecuteStatementOperation(engine, access, statements));
+    operations.put(
+        "BatchExecuteStatement", new BatchExecuteStatementOperation(engine, access, statements));
+    operations.put(
+        "ExecuteTransaction", new ExecuteTransactionOperation(engine, access, statements));
     dispatcher =
         new Dispatcher(
             authenticator,

@@ -22,6 +22,7 @@ public enum ErrorType {
   RESOURCE_IN_USE(400, "com.amazonaws.dynamodb.v20120810#ResourceInUseException"),
   LIMIT_EXCEEDED(400, "com.amazonaws.dynamodb.v20120810#LimitExceededException"),
   CONDITIONAL_CHECK_FAILED(400, "com.amazonaws.dynamodb.v20120810#ConditionalCheckFailedException"),
+  DUPLICATE_ITEM(400, "com.amazonaws.dynamodb.v20120810#DuplicateItemException"),
   ITEM_COLLECTION_SIZE_LIMIT_EXCEEDED(
       400, "com.amazonaws.dynamodb.v20120810#ItemCollectionSizeLimitExceededException"),
   TRANSACTION_CANCELED(400, "com.amazonaws.dynamodb.v20120810#TransactionCanceledException"),

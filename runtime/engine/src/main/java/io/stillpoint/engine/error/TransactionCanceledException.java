@@ -35,10 +35,16 @@ public final class TransactionCanceledException extends ServiceException {
       if (error instanceof ConditionFailedException condition) {
         return new Reason("ConditionalCheckFailed", error.getMessage(), condition.item());
       }
-      return new Reason(
-          error.type() == ErrorType.VALIDATION ? VALIDATION_ERROR : error.type().name(),
-          error.getMessage(),
-          null);
+      String code =
+          switch (error.type()) {
+            case VALIDATION -> VALIDATION_ERROR;
+            case DUPLICATE_ITEM -> "DuplicateItem";
+            case RESOURCE_NOT_FOUND -> "ResourceNotFound";
+            case SERVICE_UNAVAILABLE -> "ThrottlingError";
+            case INTERNAL_SERVER_ERROR -> "InternalServerError";
+            default -> error.type().name();
+          };
+      return new Reason(code, error.getMessage(), null);
     }
   }
 

@@ -9,7 +9,9 @@ public enum ExpressionKind {
   QUERY_FILTER("QueryFilter"),
   KEY_CONDITION("KeyConditionExpression"),
   UPDATE("UpdateExpression"),
-  PROJECTION("ProjectionExpression");
+  PROJECTION("ProjectionExpression"),
+  /** A clause of a PartiQL statement. DynamoDB does not name the parameter in its errors. */
+  STATEMENT("Statement");
 
   private final String parameter;
 
@@ -24,6 +26,7 @@ public enum ExpressionKind {
 
   /** Creates DynamoDB's ValidationException for an invalid expression of this kind. */
   ServiceException invalid(String reason) {
-    return ServiceException.validation("Invalid " + parameter + ": " + reason);
+    return ServiceException.validation(
+        this == STATEMENT ? reason : "Invalid " + parameter + ": " + reason);
   }
 }

@@ -69,14 +69,7 @@ public final class KeyConditionExpression {
 
   private void comparison(Syntax.Comparison comparison, Map<String, RangeCondition> conditions) {
     boolean attributeFirst = comparison.left() instanceof Syntax.Path;
-    Operator operator =
-        switch (comparison.operator()) {
-          case "<" -> attributeFirst ? Operator.LESS : Operator.GREATER;
-          case "<=" -> attributeFirst ? Operator.LESS_OR_EQUAL : Operator.GREATER_OR_EQUAL;
-          case ">" -> attributeFirst ? Operator.GREATER : Operator.LESS;
-          case ">=" -> attributeFirst ? Operator.GREATER_OR_EQUAL : Operator.LESS_OR_EQUAL;
-          default -> Operator.EQUAL;
-        };
+    Operator operator = Operator.of(comparison.operator(), attributeFirst);
     List<Syntax> operands =
         attributeFirst
             ? List.of(comparison.left(), comparison.right())

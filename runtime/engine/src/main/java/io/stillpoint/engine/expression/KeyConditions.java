@@ -19,7 +19,7 @@ import java.util.Map;
 public final class KeyConditions {
   private final Map<String, RangeCondition> byAttribute;
 
-  KeyConditions(Map<String, RangeCondition> byAttribute) {
+  public KeyConditions(Map<String, RangeCondition> byAttribute) {
     this.byAttribute = Collections.unmodifiableMap(new LinkedHashMap<>(byAttribute));
   }
 

@@ -47,6 +47,7 @@ final class Parser {
           case PROJECTION -> new Syntax.Projected(parser.list(parser::path));
           case CONDITION, FILTER, QUERY_FILTER, KEY_CONDITION ->
               parser.requireCondition(parser.or());
+          case STATEMENT -> throw new IllegalArgumentException("PartiQL has its own parser");
         };
     if (parser.tokens.peek().type() != Token.Type.END) {
       throw parser.tokens.syntaxError();

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * Applies a ProjectionExpression whose placeholders have been resolved. Immutable and thread-safe.
@@ -14,17 +15,21 @@ import java.util.Map;
  * behavior; the Developer Guide does not specify it.
  */
 public final class Projection {
-  private final PathTree paths;
+  private final UnaryOperator<Map<String, AttributeValue>> select;
   private final ReferencedAttributes attributes;
 
   Projection(PathTree paths, ReferencedAttributes attributes) {
-    this.paths = paths;
+    this(item -> pick(item, paths), attributes);
+  }
+
+  Projection(UnaryOperator<Map<String, AttributeValue>> select, ReferencedAttributes attributes) {
+    this.select = select;
     this.attributes = attributes;
   }
 
   /** Returns the selected parts of an item, or an empty map if no path matches. */
   public Map<String, AttributeValue> apply(Map<String, AttributeValue> item) {
-    return pick(item, paths);
+    return select.apply(item);
   }
 
   /** Returns the attributes that the projection references. */

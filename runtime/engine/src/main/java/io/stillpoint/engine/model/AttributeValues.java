@@ -22,7 +22,7 @@ import java.util.Map;
  * one data type, numbers in range, non-empty sets without duplicates, and at most {@value
  * #MAX_LEVELS} nesting levels.
  */
-final class AttributeValues {
+public final class AttributeValues {
   /** Maximum nesting of a value, counting the innermost scalar. */
   private static final int MAX_LEVELS = 32;
 
@@ -43,7 +43,7 @@ final class AttributeValues {
    *
    * @throws InvalidValueException for the first invalid value
    */
-  static Map<String, AttributeValue> decodeAll(Json.Obj attributes) {
+  public static Map<String, AttributeValue> decodeAll(Json.Obj attributes) {
     return members(attributes, 1);
   }
 
@@ -52,7 +52,7 @@ final class AttributeValues {
    *
    * @throws InvalidValueException if the value is invalid
    */
-  static AttributeValue decode(Json.Obj value) {
+  public static AttributeValue decode(Json.Obj value) {
     return decode(value, 1);
   }
 

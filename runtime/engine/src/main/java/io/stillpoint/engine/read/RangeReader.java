@@ -15,7 +15,6 @@ import io.stillpoint.engine.expression.KeyCondition;
 import io.stillpoint.engine.expression.KeyConditions;
 import io.stillpoint.engine.expression.RangeCondition;
 import io.stillpoint.engine.memory.MemoryBudget;
-import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.key.SortKeyLayout;
 import io.stillpoint.format.table.KeyAttribute;
@@ -134,18 +133,7 @@ public final class RangeReader {
     if (condition == null) {
       return SortRange.ALL;
     }
-    SortKeyLayout kind = source.isIndex() ? SortKeyLayout.INDEX : SortKeyLayout.TABLE;
-    List<AttributeValue> operands = condition.operands();
-    Bytes value = KeyCodec.encode(operands.get(0));
-    return switch (condition.operator()) {
-      case EQUAL -> kind.equalTo(value);
-      case LESS -> kind.lessThan(value);
-      case LESS_OR_EQUAL -> kind.atMost(value);
-      case GREATER -> kind.greaterThan(value);
-      case GREATER_OR_EQUAL -> kind.atLeast(value);
-      case BETWEEN -> kind.between(value, KeyCodec.encode(operands.get(1)));
-      case BEGINS_WITH -> kind.beginsWith(value);
-    };
+    return condition.toSortRange(source.isIndex() ? SortKeyLayout.INDEX : SortKeyLayout.TABLE);
   }
 
   /**
@@ -164,9 +152,12 @@ public final class RangeReader {
     }
   }
 
-  /** Rejects a query filter on key attributes, which DynamoDB allows only in the key condition. */
+  /**
+   * Rejects a query filter on key attributes, which DynamoDB allows only in the key condition or in
+   * PartiQL.
+   */
   private static void requireNonKeyFilter(ReadSource source, Condition filter) {
-    if (filter == null) {
+    if (filter == null || filter.kind() == ExpressionKind.STATEMENT) {
       return;
     }
     for (KeyAttribute attribute : source.keyAttributes()) {

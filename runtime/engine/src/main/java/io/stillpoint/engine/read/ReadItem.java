@@ -14,7 +14,7 @@ import io.stillpoint.format.item.CanonicalJson;
  */
 public record ReadItem(Bytes json, long size) {
   /** Projects an item. A null item is absent, and a null projection selects all attributes. */
-  static ReadItem of(StoredItem item, Projection projection) {
+  public static ReadItem of(StoredItem item, Projection projection) {
     if (item == null) {
       return new ReadItem(null, 0);
     }

@@ -83,7 +83,7 @@ final class ExpiryJobHandler implements JobHandler {
       return THROTTLE_DELAY;
     }
     try {
-      return sweep.step(table.definition().key());
+      return sweep.step(table.definition());
     } finally {
       bulkhead.exit();
     }

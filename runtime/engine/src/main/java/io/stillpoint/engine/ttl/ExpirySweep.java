@@ -17,6 +17,8 @@ import io.stillpoint.engine.write.ItemAction;
 import io.stillpoint.engine.write.ItemWriter;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.support.concurrent.Backoff;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -64,6 +66,8 @@ final class ExpirySweep {
   private int idlePasses;
   private long recentFrom;
   private Deadline historyDue = Deadline.after(Duration.ZERO);
+
+  /** The range of older times whose reads postpone {@link #historyDue}, or null. */
   private SortRange history;
 
   ExpirySweep(TableAccess access, ItemWriter writer, ExpiryTarget target, InstantSource clock) {
@@ -76,10 +80,10 @@ final class ExpirySweep {
   }
 
   /** Deletes at most one batch of items, and returns the time to wait before the next step. */
-  Duration step(KeySchema schema) {
+  Duration step(TableDefinition table) {
     long now = clock.instant().getEpochSecond();
     if (remaining.isEmpty()) {
-      startPass(now);
+      startPass(now, table.setting(TimeToLive.SETTING).orElseThrow().backfilling());
     }
     KeyRange.OfPartition range = remaining.remove();
     long start = System.nanoTime();
@@ -92,20 +96,21 @@ final class ExpirySweep {
                       + HISTORY_PAUSE_FACTOR * (System.nanoTime() - start)));
     }
     if (!batch.isEmpty()) {
-      expire(schema, batch, now);
+      expire(table.key(), batch, now);
       Bytes last = batch.get(batch.size() - 1).key().sort();
       remaining.add(new KeyRange.OfPartition(range.partition(), range.sorts().after(last), false));
     }
     return remaining.isEmpty() ? PAUSE.delay(idlePasses++) : Duration.ZERO;
   }
 
-  private void startPass(long now) {
+  private void startPass(long now, boolean backfilling) {
     // The clock may have been set back.
     long from = Math.min(recentFrom, now - OVERLAP_SECONDS);
     addRanges(from, now + 1);
     if (historyDue.hasPassed()) {
       addRanges(now - ExpiryIndex.MAX_AGE_SECONDS, from);
-      history = remaining.getLast().sorts();
+      // A backfill keeps adding older times, so the next pass must read them again.
+      history = backfilling ? null : remaining.getLast().sorts();
     }
     recentFrom = now - OVERLAP_SECONDS;
   }

@@ -1,6 +1,8 @@
 package io.stillpoint.engine.write;
 
 import io.stillpoint.engine.error.ConditionFailedException;
+import io.stillpoint.engine.error.ErrorType;
+import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.Condition;
 import io.stillpoint.engine.index.IndexKeys;
 import io.stillpoint.engine.model.StoredItem;
@@ -12,17 +14,25 @@ import java.util.Map;
  *
  * @param condition null for an unconditional write
  * @param returnsItem whether the error for a failed condition includes the stored item
+ * @param requiresAbsent whether an existing item is a duplicate, as for an INSERT statement
  */
-public record Precondition(Condition condition, boolean returnsItem) {
+public record Precondition(Condition condition, boolean returnsItem, boolean requiresAbsent) {
   /** The precondition of an unconditional write. */
   public static final Precondition NONE = new Precondition(null, false);
 
+  /** The precondition of an INSERT statement. */
+  public static final Precondition ABSENT = new Precondition(null, false, true);
+
+  public Precondition(Condition condition, boolean returnsItem) {
+    this(condition, returnsItem, false);
+  }
+
   boolean isPresent() {
-    return condition != null;
+    return condition != null || requiresAbsent;
   }
 
   void validate(TableDefinition table) {
-    if (isPresent()) {
+    if (condition != null) {
       IndexKeys.requireScalarKeys(table, condition.attributes());
     }
   }
@@ -33,7 +43,10 @@ public record Precondition(Condition condition, boolean returnsItem) {
    * @throws ConditionFailedException if the condition is false
    */
   void require(StoredItem current) {
-    if (isPresent() && !condition.test(current == null ? Map.of() : current.attributes())) {
+    if (requiresAbsent && current != null) {
+      throw new ServiceException(ErrorType.DUPLICATE_ITEM, "Duplicate primary key exists in table");
+    }
+    if (condition != null && !condition.test(current == null ? Map.of() : current.attributes())) {
       throw new ConditionFailedException(returnsItem && current != null ? current.json() : null);
     }
   }

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.write;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.TableRef;
 import java.util.List;
 
@@ -13,6 +14,9 @@ import java.util.List;
  * @param wantsOld whether to return old images even for blind actions
  */
 public record Transaction(List<Step> steps, String token, Bytes digest, boolean wantsOld) {
+  /** Maximum total size of the items, keys and update values sent (Developer Guide, "Quotas"). */
+  private static final long MAX_PAYLOAD_BYTES = 4L * 1024 * 1024;
+
   /** One action and the table it targets. */
   public record Step(TableRef table, ItemAction action) {
     /** Returns false for a condition check and true for any other action. */
@@ -29,6 +33,14 @@ public record Transaction(List<Step> steps, String token, Bytes digest, boolean 
    *     list is empty unless old images were requested
    */
   public record Result(boolean replayed, List<WriteResult> items) {}
+
+  /** Throws DynamoDB's ValidationException if a request's values total more than 4 MB. */
+  public static void checkPayload(long bytes) {
+    if (bytes > MAX_PAYLOAD_BYTES) {
+      throw ServiceException.validation(
+          "Transaction payload size cannot exceed 4MB. Payload Size: " + bytes);
+    }
+  }
 
   /** Returns the distinct tables, in request order. */
   public List<TableRef> tables() {

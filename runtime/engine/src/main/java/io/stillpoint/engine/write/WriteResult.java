@@ -2,7 +2,10 @@ package io.stillpoint.engine.write;
 
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.model.ReturnValues;
 import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.format.item.AttributeValue;
+import java.util.Map;
 
 /**
  * The result of a write to one item.
@@ -15,5 +18,20 @@ public record WriteResult(TableHandle table, EntryKey key, StoredItem oldImage, 
   /** Returns the item after the write, or null if it does not exist. */
   public StoredItem newImage() {
     return effect.newImage();
+  }
+
+  /** Returns the attributes that the client asked for, or null if there are none. */
+  public StoredItem returned(ReturnValues requested) {
+    return switch (requested) {
+      case NONE -> null;
+      case ALL_OLD -> oldImage;
+      case ALL_NEW -> newImage();
+      case UPDATED_OLD -> nullIfEmpty(effect.update().updatedOld());
+      case UPDATED_NEW -> nullIfEmpty(effect.update().updatedNew());
+    };
+  }
+
+  private static StoredItem nullIfEmpty(Map<String, AttributeValue> attributes) {
+    return attributes.isEmpty() ? null : StoredItem.of(attributes);
   }
 }

@@ -318,9 +318,7 @@ class ItemOperationsTest {
   @Tag("DDB-9")
   void rejectsUnknownOperationsAndMalformedJson() {
     assertEquals("UnknownOperationException: ", server.fails("Frobnicate", "{}"));
-    assertEquals(
-        "UnknownOperationException: ExecuteStatement is not supported by this version",
-        server.fails("ExecuteStatement", "{'Statement':'SELECT * FROM x'}"));
+
     assertEquals("SerializationException: ", server.fails("PutItem", "{'TableName':"));
   }
 }

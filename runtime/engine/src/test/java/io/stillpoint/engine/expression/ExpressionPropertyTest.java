@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.format.item.AttributeValue;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -149,7 +150,7 @@ class ExpressionPropertyTest {
         Duration.ofSeconds(60),
         () -> {
           for (int i = 0; i < ROUNDS; i++) {
-            for (ExpressionKind kind : ExpressionKind.values()) {
+            for (ExpressionKind kind : EnumSet.complementOf(EnumSet.of(ExpressionKind.STATEMENT))) {
               evaluateIfValid(kind, mutated(printer.print(legal(kind))));
             }
           }
@@ -174,6 +175,7 @@ class ExpressionPropertyTest {
 
   private Syntax legal(ExpressionKind kind) {
     return switch (kind) {
+      case STATEMENT -> throw new AssertionError(kind);
       case UPDATE -> expressions.update();
       case PROJECTION -> expressions.projection();
       case CONDITION, FILTER, QUERY_FILTER, KEY_CONDITION -> expressions.condition(2);

@@ -7,6 +7,7 @@ import static io.stillpoint.engine.expression.TestBindings.bind;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.EnumSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -177,7 +178,7 @@ class SyntaxErrorTest {
   @ParameterizedTest
   @ValueSource(strings = {"", " ", " \r\n\t"})
   void rejectsBlankExpression(String blank) {
-    for (ExpressionKind kind : ExpressionKind.values()) {
+    for (ExpressionKind kind : EnumSet.complementOf(EnumSet.of(ExpressionKind.STATEMENT))) {
       assertRejected(
           "Invalid " + kind.parameter() + ": The expression can not be empty;",
           () -> bind(kind, blank));

@@ -28,6 +28,8 @@ class EngineMutantsTest {
           WriteMutants.all(),
           ChangeLogMutants.all(),
           JobMutants.all(),
+          ExpiryMutants.all(),
+          StatementMutants.all(),
           SharedHomeMutants.all(),
           SwapMutants.all());
 

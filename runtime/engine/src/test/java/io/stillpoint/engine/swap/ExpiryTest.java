@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.storage.Batch;
@@ -19,6 +20,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -98,7 +100,10 @@ class ExpiryTest {
           }
         };
     server.close();
-    server = new SwapServer(Map.of("local", instances.get("local")), (table, step) -> {});
+    // The server must not register the unwrapped storage, but needs it to inspect tables.
+    Map<String, TestBackend> known = new HashMap<>(Map.of("local", instances.get("local")));
+    server = new SwapServer(known, (table, step) -> {});
+    known.putAll(instances);
     server
         .backends
         .services()
@@ -156,6 +161,8 @@ class ExpiryTest {
     IntStream.range(0, 20).forEach(key -> put(key, key < 10 ? -1 : 7200));
     server.awaitState(TABLE, "CUT_OVER");
     server.finish(TABLE);
+    assertTrue(
+        server.dump("right", TABLE, EXPIRY_INDEX).size() >= 30, "[DDB-6/swap] entries were lost");
     put(10, -1);
     IntStream.rangeClosed(0, 10).forEach(this::awaitExpired);
     for (int space : List.of(Spaces.ITEMS, SwapServer.INDEX, EXPIRY_INDEX)) {

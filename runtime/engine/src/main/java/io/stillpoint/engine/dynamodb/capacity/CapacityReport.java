@@ -3,6 +3,9 @@ package io.stillpoint.engine.dynamodb.capacity;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.model.ReturnConsumedCapacity;
 import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.read.ItemPage;
+import io.stillpoint.engine.read.PageSpec;
+import io.stillpoint.engine.write.Transaction;
 import io.stillpoint.engine.write.WriteResult;
 import io.stillpoint.format.table.IndexDefinition;
 import java.util.LinkedHashMap;
@@ -38,6 +41,27 @@ public final class CapacityReport {
   public void addWrite(TableRef table, CapacityUnits.Access access, WriteResult result) {
     if (isRequested()) {
       WriteCapacity.add(of(table), access, result);
+    }
+  }
+
+  /** Adds a page of a query or scan, and the items that it fetched for a local index. */
+  public void addPage(PageSpec spec, ItemPage page) {
+    CapacityUnits.Access access = CapacityUnits.read(spec.consistent());
+    addRead(spec.table(), page.index(), access, page.scannedBytes());
+    page.fetchedSizes().forEach(size -> addRead(spec.table(), null, access, size));
+  }
+
+  /** Adds a write transaction. A replay counts as a read (API Reference, ClientRequestToken). */
+  public void addTransaction(Transaction transaction, Transaction.Result result) {
+    for (int i = 0; i < result.items().size(); i++) {
+      TableRef table = transaction.steps().get(i).table();
+      WriteResult item = result.items().get(i);
+      if (result.replayed()) {
+        long size = item.oldImage() == null ? 0 : item.oldImage().size();
+        addRead(table, null, CapacityUnits.Access.TRANSACTIONAL_READ, size);
+      } else {
+        addWrite(table, CapacityUnits.Access.TRANSACTIONAL_WRITE, item);
+      }
     }
   }
 

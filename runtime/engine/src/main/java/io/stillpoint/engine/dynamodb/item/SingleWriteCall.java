@@ -16,9 +16,7 @@ import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.write.ItemAction;
 import io.stillpoint.engine.write.WriteResult;
-import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -56,7 +54,7 @@ record SingleWriteCall(
   public Bytes run(Deadline deadline, MemoryBudget.Reservation memory) {
     WriteResult result = engine.writer().write(account, table, action, needsOldImage(), deadline);
     JsonWriter out = new JsonWriter(64).object();
-    StoredItem attributes = returnedAttributes(result);
+    StoredItem attributes = result.returned(returnValues);
     if (attributes != null) {
       out.name("Attributes").raw(attributes.json());
     }
@@ -73,20 +71,5 @@ record SingleWriteCall(
 
   private boolean needsOldImage() {
     return returnValues == ReturnValues.ALL_OLD || returnCapacity != ReturnConsumedCapacity.NONE;
-  }
-
-  /** Returns the response's {@code Attributes}, or null to omit the member. */
-  private StoredItem returnedAttributes(WriteResult result) {
-    return switch (returnValues) {
-      case NONE -> null;
-      case ALL_OLD -> result.oldImage();
-      case ALL_NEW -> result.newImage();
-      case UPDATED_OLD -> nullIfEmpty(result.effect().update().updatedOld());
-      case UPDATED_NEW -> nullIfEmpty(result.effect().update().updatedNew());
-    };
-  }
-
-  private static StoredItem nullIfEmpty(Map<String, AttributeValue> attributes) {
-    return attributes.isEmpty() ? null : StoredItem.of(attributes);
   }
 }

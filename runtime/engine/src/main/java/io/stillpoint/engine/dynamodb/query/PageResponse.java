@@ -2,7 +2,6 @@ package io.stillpoint.engine.dynamodb.query;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
-import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.model.ReturnConsumedCapacity;
 import io.stillpoint.engine.read.ItemPage;
@@ -31,9 +30,7 @@ final class PageResponse {
       out.name("LastEvaluatedKey").value(page.lastKey());
     }
     CapacityReport capacity = new CapacityReport(returnCapacity);
-    CapacityUnits.Access access = CapacityUnits.read(spec.consistent());
-    capacity.addRead(spec.table(), page.index(), access, page.scannedBytes());
-    page.fetchedSizes().forEach(size -> capacity.addRead(spec.table(), null, access, size));
+    capacity.addPage(spec, page);
     capacity.writeObject(out);
     return out.endObject().toBytes();
   }

@@ -8,8 +8,6 @@ import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
-import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
-import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.Expression;
 import io.stillpoint.engine.expression.UpdateProgram;
 import io.stillpoint.engine.json.Json;
@@ -33,8 +31,6 @@ import java.util.List;
 
 /** Maps TransactWriteItems requests and responses. */
 public record TransactWriteItemsOperation(DataPlane engine) implements Operation {
-  /** Maximum total size of the items, keys and update values sent (Developer Guide, "Quotas"). */
-  private static final long MAX_PAYLOAD_BYTES = 4L * 1024 * 1024;
 
   @Override
   public Call parse(Caller caller, Json.Obj body) {
@@ -49,10 +45,7 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
         payload += requested.attributes().values().values().stream().mapToLong(ItemSize::of).sum();
       }
     }
-    if (payload > MAX_PAYLOAD_BYTES) {
-      throw ServiceException.validation(
-          "Transaction payload size cannot exceed 4MB. Payload Size: " + payload);
-    }
+    Transaction.checkPayload(payload);
     String token = request.clientRequestToken();
     Bytes digest = token == null ? null : RequestDigest.of(request);
     boolean wantsOld = request.returnConsumedCapacity() != ReturnConsumedCapacity.NONE;
@@ -86,21 +79,15 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
       String account, TransactWriteItems request, Transaction transaction, Deadline deadline) {
     Transaction.Result result = engine.transactions().write(account, transaction, deadline);
     CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
+    capacity.addTransaction(transaction, result);
     CollectionMetrics metrics = new CollectionMetrics(engine.collections());
     boolean wantsMetrics =
         request.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE;
     for (int i = 0; i < result.items().size(); i++) {
       Transaction.Step step = transaction.steps().get(i);
       WriteResult item = result.items().get(i);
-      if (result.replayed()) {
-        // A replay is charged as a read of its items (API Reference, ClientRequestToken).
-        long size = item.oldImage() == null ? 0 : item.oldImage().size();
-        capacity.addRead(step.table(), null, CapacityUnits.Access.TRANSACTIONAL_READ, size);
-      } else {
-        capacity.addWrite(step.table(), CapacityUnits.Access.TRANSACTIONAL_WRITE, item);
-        if (wantsMetrics && step.isWrite()) {
-          metrics.add(step.table(), item);
-        }
+      if (wantsMetrics && step.isWrite() && !result.replayed()) {
+        metrics.add(step.table(), item);
       }
     }
     JsonWriter out = new JsonWriter().object();

@@ -1,0 +1,68 @@
+package io.stillpoint.engine.dynamodb.partiql;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.DataPlane;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.memory.MemoryBudget;
+import io.stillpoint.engine.model.BatchExecuteStatement;
+import io.stillpoint.engine.model.StatementRequest;
+import io.stillpoint.engine.partiql.StatementCache;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.validation.KeyValidation;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Maps BatchExecuteStatement requests and responses. The statements run in order, independently.
+ */
+public record BatchExecuteStatementOperation(
+    DataPlane engine, TableAccess access, StatementCache cache) implements Operation {
+  @Override
+  public Call parse(Caller caller, Json.Obj body) {
+    BatchExecuteStatement request = BatchExecuteStatement.from(body);
+    List<BatchEntry> entries =
+        request.statements().stream().map(each -> new BatchEntry(cache, each)).toList();
+    CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
+    StatementCall call =
+        new StatementCall.Blocking(
+            entries.stream().map(BatchEntry::statement).filter(Objects::nonNull).toList(),
+            (deadline, memory) -> run(caller.account(), entries, capacity, memory, deadline));
+    if (call.mixesReadsAndWrites()) {
+      throw ServiceException.validation(
+          "Read and write requests together in the same batch is not supported.");
+    }
+    return call;
+  }
+
+  @Override
+  public long extraMemory(Json.Obj body) {
+    return StatementRequest.estimateMemory(body, "Statements");
+  }
+
+  private Bytes run(
+      String account,
+      List<BatchEntry> entries,
+      CapacityReport capacity,
+      MemoryBudget.Reservation memory,
+      Deadline deadline) {
+    entries.forEach(entry -> entry.plan(access, account, deadline));
+    KeyValidation.checkDistinct(
+        entries.stream().map(BatchEntry::address).filter(Objects::nonNull).toList(),
+        KeyValidation.DUPLICATE_KEYS);
+    JsonWriter out = new JsonWriter().object().name("Responses").array();
+    for (BatchEntry entry : entries) {
+      entry.execute(engine, account, capacity, memory, deadline);
+      entry.writeTo(out);
+      memory.resize(out.length());
+    }
+    capacity.writeArray(out.endArray());
+    return out.endObject().toBytes();
+  }
+}

@@ -1,0 +1,110 @@
+package io.stillpoint.engine.dynamodb.partiql;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.DataPlane;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.memory.MemoryBudget;
+import io.stillpoint.engine.model.ExecuteStatement;
+import io.stillpoint.engine.partiql.BoundStatement;
+import io.stillpoint.engine.partiql.StatementCache;
+import io.stillpoint.engine.read.ReadItem;
+import io.stillpoint.engine.request.Caller;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/** Maps ExecuteStatement requests and responses. */
+public record ExecuteStatementOperation(DataPlane engine, TableAccess access, StatementCache cache)
+    implements Operation {
+  @Override
+  public Call parse(Caller caller, Json.Obj body) {
+    ExecuteStatement request = ExecuteStatement.from(body);
+    BoundStatement statement = cache.bind(request.statement());
+    PointWrite.rejectExists(statement);
+    if (request.nextToken() != null && !statement.isSelect()) {
+      throw NextToken.invalid();
+    }
+    return new Execution(engine, access, caller.account(), request, statement);
+  }
+
+  private record Execution(
+      DataPlane engine,
+      TableAccess access,
+      String account,
+      ExecuteStatement request,
+      BoundStatement statement)
+      implements StatementCall {
+    @Override
+    public List<BoundStatement> statements() {
+      return List.of(statement);
+    }
+
+    @Override
+    public CompletionStage<Bytes> tryRunAsync(Deadline deadline, Executor blocking) {
+      TableHandle table = access.cached(account, statement.table());
+      PointRead read;
+      try {
+        read = table == null ? null : pointRead(table);
+      } catch (ServiceException e) {
+        // The cached definition may be outdated, and reloading it would block.
+        return null;
+      }
+      if (read == null || read.parsesItem()) {
+        return null;
+      }
+      CompletionStage<List<ReadItem>> stage =
+          engine.reader().tryGetAsync(account, read.lookup(), deadline);
+      return stage == null
+          ? null
+          : stage.thenApply(items -> response(capacity -> read.result(items.get(0), capacity)));
+    }
+
+    @Override
+    public Bytes run(Deadline deadline, MemoryBudget.Reservation memory) {
+      return access.plan(account, statement.table(), deadline, this::plan).run(deadline, memory);
+    }
+
+    private Body plan(TableHandle table) {
+      if (!statement.isSelect()) {
+        PointWrite write = PointWrite.of(statement, table.definition());
+        return (deadline, memory) ->
+            response(capacity -> write.execute(engine.writer(), account, capacity, deadline));
+      }
+      PointRead read = pointRead(table);
+      if (read != null) {
+        return (deadline, memory) -> {
+          ReadItem item = engine.reader().get(account, read.lookup(), deadline).get(0);
+          return response(capacity -> read.result(item, capacity));
+        };
+      }
+      PagedSelect select = new PagedSelect(statement, table.definition());
+      return (deadline, memory) -> select.read(engine.ranges(), account, request, memory, deadline);
+    }
+
+    private PointRead pointRead(TableHandle table) {
+      return request.nextToken() == null ? PointRead.of(statement, table.definition()) : null;
+    }
+
+    /** Builds the response for a statement that yields one item's JSON, or null. */
+    private Bytes response(Function<CapacityReport, Bytes> result) {
+      CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
+      Bytes item = result.apply(capacity);
+      JsonWriter out =
+          new JsonWriter((item == null ? 0 : item.length()) + 64).object().name("Items").array();
+      if (item != null) {
+        out.raw(item);
+      }
+      capacity.writeObject(out.endArray());
+      return out.endObject().toBytes();
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package io.stillpoint.engine.dynamodb.partiql;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.partiql.BoundStatement;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
+import java.util.Base64;
+import java.util.Map;
+
+/**
+ * The position at which a SELECT statement continues. The encoded token is valid on every server.
+ * It grants no access: the table and the key ranges always come from the statement.
+ *
+ * @param query the position in the statement's list of queries; 0 for a scan
+ * @param startKey the key after which that read continues, or null for its beginning
+ */
+record NextToken(int query, Map<String, AttributeValue> startKey) {
+  static final NextToken START = new NextToken(0, null);
+
+  private static final int DIGEST_BYTES = 32;
+
+  String encode(BoundStatement statement) {
+    Bytes key = CanonicalJson.encode(startKey == null ? Map.of() : startKey);
+    return Base64.getEncoder()
+        .encodeToString(
+            statement.digest().concat(Bytes.wrap(new byte[] {(byte) query})).concat(key).array());
+  }
+
+  /**
+   * Decodes a client's token. Null yields {@link #START}.
+   *
+   * @throws ServiceException VALIDATION if it is malformed or belongs to another statement
+   */
+  static NextToken decode(String text, BoundStatement statement) {
+    if (text == null) {
+      return START;
+    }
+    try {
+      Bytes token = Bytes.wrap(Base64.getDecoder().decode(text));
+      if (token.length() <= DIGEST_BYTES) {
+        throw invalid();
+      }
+      Map<String, AttributeValue> key =
+          CanonicalJson.decodeItem(token.slice(DIGEST_BYTES + 1, token.length()));
+      if (!token.startsWith(statement.digest())) {
+        throw ServiceException.validation("NextToken does not match request");
+      }
+      return new NextToken(token.at(DIGEST_BYTES) & 0xFF, key.isEmpty() ? null : key);
+    } catch (IllegalArgumentException | ArithmeticException e) {
+      throw invalid();
+    }
+  }
+
+  static ServiceException invalid() {
+    return ServiceException.validation("Invalid NextToken");
+  }
+}

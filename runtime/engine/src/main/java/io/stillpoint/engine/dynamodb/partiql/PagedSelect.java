@@ -1,0 +1,127 @@
+package io.stillpoint.engine.dynamodb.partiql;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.expression.Condition;
+import io.stillpoint.engine.expression.KeyConditions;
+import io.stillpoint.engine.expression.Projection;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.memory.MemoryBudget;
+import io.stillpoint.engine.model.ExecuteStatement;
+import io.stillpoint.engine.partiql.BoundStatement;
+import io.stillpoint.engine.partiql.QueryPlanner;
+import io.stillpoint.engine.partiql.Statement;
+import io.stillpoint.engine.partiql.WhereClause;
+import io.stillpoint.engine.read.ItemPage;
+import io.stillpoint.engine.read.PageSpec;
+import io.stillpoint.engine.read.RangeReader;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.TableDefinition;
+import java.util.List;
+
+/** Runs a SELECT statement as a sequence of queries, or as a scan if it names no partition. */
+final class PagedSelect {
+  private static final long MAX_PAGE_BYTES = 1024 * 1024;
+
+  private final BoundStatement statement;
+  private final Statement.Select select;
+  private final List<KeyConditions> queries;
+  private final boolean descending;
+  private final Condition filter;
+  private final Projection projection;
+
+  /** Plans a statement. Throws a ValidationException if it does not fit the table. */
+  PagedSelect(BoundStatement statement, TableDefinition table) {
+    this.statement = statement;
+    select = (Statement.Select) statement.syntax();
+    projection = statement.projection();
+    WhereClause where = statement.where(select.index() == null ? table.key() : indexKey(table));
+    Condition condition = where.root() == null ? null : statement.binder().condition(where.root());
+    QueryPlanner planner = new QueryPlanner(where, select.orderBy());
+    queries = planner.queries();
+    descending = planner.readsBackward();
+    filter = !queries.isEmpty() && where.isKeyConditionOnly() ? null : condition;
+  }
+
+  private KeySchema indexKey(TableDefinition table) {
+    IndexDefinition index =
+        table
+            .index(select.index())
+            .orElseThrow(
+                () -> ServiceException.validation("The table does not have the specified index"));
+    if (index.key().isMultiAttribute()) {
+      throw ServiceException.validation(
+          "PartiQL cannot read index "
+              + index.name()
+              + " because it has a multi-attribute key. Use Query or Scan");
+    }
+    if (statement.request().consistentRead() && index.kind() == IndexDefinition.Kind.GLOBAL) {
+      throw ServiceException.validation(
+          "Strongly consistent read is not supported on Global Secondary Indexes");
+    }
+    return index.key();
+  }
+
+  /** Reads the page that a request asks for, and returns the response. */
+  Bytes read(
+      RangeReader reader,
+      String account,
+      ExecuteStatement request,
+      MemoryBudget.Reservation memory,
+      Deadline deadline) {
+    NextToken next = NextToken.decode(request.nextToken(), statement);
+    if (next.query() >= Math.max(1, queries.size())) {
+      throw NextToken.invalid();
+    }
+    CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
+    JsonWriter out = new JsonWriter().object().name("Items").array();
+    int limit = request.limit();
+    long bytes = 0;
+    do {
+      PageSpec spec =
+          new PageSpec(
+              select.table(),
+              select.index(),
+              statement.request().consistentRead(),
+              null,
+              filter,
+              projection,
+              limit,
+              next.startKey());
+      ItemPage page =
+          queries.isEmpty()
+              ? reader.scan(account, spec, null, memory, deadline)
+              : reader.query(
+                  account, spec, queries.get(next.query()), descending, memory, deadline);
+      page.items().forEach(item -> out.raw(item.json()));
+      capacity.addPage(spec, page);
+      limit -= page.scannedCount();
+      bytes += page.scannedBytes();
+      next = after(next.query(), page);
+      // Each query replaces the reservation, so continue only while it covers the items so far.
+    } while (next != null
+        && next.startKey() == null
+        && bytes < MAX_PAGE_BYTES
+        && out.length() < memory.bytes());
+    out.endArray();
+    if (next != null) {
+      out.member("NextToken", next.encode(statement));
+      if (next.startKey() != null) {
+        out.name("LastEvaluatedKey").value(next.startKey());
+      }
+    }
+    capacity.writeObject(out);
+    return out.endObject().toBytes();
+  }
+
+  /** Returns the position after a page, or null at the end of the results. */
+  private NextToken after(int query, ItemPage page) {
+    if (page.lastKey() != null) {
+      return new NextToken(query, page.lastKey());
+    }
+    return query + 1 < queries.size() ? new NextToken(query + 1, null) : null;
+  }
+}

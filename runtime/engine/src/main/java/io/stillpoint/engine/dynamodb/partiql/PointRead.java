@@ -1,0 +1,79 @@
+package io.stillpoint.engine.dynamodb.partiql;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
+import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.expression.Condition;
+import io.stillpoint.engine.expression.Projection;
+import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.engine.partiql.BoundStatement;
+import io.stillpoint.engine.partiql.Statement;
+import io.stillpoint.engine.partiql.WhereClause;
+import io.stillpoint.engine.read.KeyLookup;
+import io.stillpoint.engine.read.ReadItem;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.TableDefinition;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A SELECT statement that names one item by its primary key.
+ *
+ * @param filter null if the WHERE clause has only the key
+ * @param projection null for all attributes
+ */
+record PointRead(KeyLookup lookup, Condition filter, Projection projection) {
+  /** Plans a statement, or returns null if it is not such a read. */
+  static PointRead of(BoundStatement statement, TableDefinition table) {
+    if (!(statement.syntax() instanceof Statement.Select select)
+        || select.index() != null
+        || !select.orderBy().isEmpty()) {
+      return null;
+    }
+    WhereClause where = statement.where(table.key());
+    Map<String, AttributeValue> key = where.itemKey();
+    if (key == null) {
+      return null;
+    }
+    return new PointRead(
+        new KeyLookup(select.table(), List.of(key), null, statement.request().consistentRead()),
+        where.isKeyConditionOnly() ? null : statement.binder().condition(where.root()),
+        statement.projection());
+  }
+
+  /** Plans a statement of an operation that supports no other kind of read. */
+  static PointRead require(BoundStatement statement, TableDefinition table, String operation) {
+    PointRead read = of(statement, table);
+    if (read == null) {
+      throw ServiceException.validation(
+          "Select statements within "
+              + operation
+              + " must specify the primary key in the where clause.");
+    }
+    return read;
+  }
+
+  boolean parsesItem() {
+    return filter != null || projection != null;
+  }
+
+  /**
+   * Filters and projects the item that was read. Returns its JSON, or null if there is no result.
+   */
+  Bytes result(ReadItem read) {
+    if (!read.exists()) {
+      return null;
+    }
+    StoredItem item = StoredItem.of(read.size(), read.json());
+    return filter == null || filter.test(item.attributes())
+        ? ReadItem.of(item, projection).json()
+        : null;
+  }
+
+  /** Returns the result of a read outside a transaction, and adds its cost to a report. */
+  Bytes result(ReadItem read, CapacityReport capacity) {
+    capacity.addRead(lookup.table(), null, CapacityUnits.read(lookup.consistent()), read.size());
+    return result(read);
+  }
+}

@@ -1,0 +1,43 @@
+package io.stillpoint.engine.dynamodb.partiql;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.memory.MemoryBudget;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.partiql.BoundStatement;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A call that runs statements. The dispatcher authorizes it by their tables and kinds, so the body
+ * must run no other statement.
+ */
+interface StatementCall extends Call {
+  List<BoundStatement> statements();
+
+  @Override
+  default List<TableRef> tables() {
+    List<TableRef> tables = new ArrayList<>(statements().size());
+    statements().forEach(statement -> tables.add(statement.table()));
+    return tables;
+  }
+
+  @Override
+  default boolean isReadOnly() {
+    return statements().stream().allMatch(BoundStatement::isSelect);
+  }
+
+  /** Returns whether there are both SELECT statements and others. */
+  default boolean mixesReadsAndWrites() {
+    return !isReadOnly() && statements().stream().anyMatch(BoundStatement::isSelect);
+  }
+
+  /** A call that always runs on a worker thread. */
+  record Blocking(List<BoundStatement> statements, Body body) implements StatementCall {
+    @Override
+    public Bytes run(Deadline deadline, MemoryBudget.Reservation memory) {
+      return body.run(deadline, memory);
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.stillpoint.engine.mutant;
+
+import io.stillpoint.tck.mutant.Mutant;
+import java.util.List;
+
+/** Mutants that plan or authorize PartiQL statements wrongly. */
+final class StatementMutants {
+  private static final String TESTS = "io.stillpoint.engine.dispatch.";
+
+  private StatementMutants() {}
+
+  static List<Mutant> all() {
+    return List.of(
+        Mutant.ofEngine(
+                "PartiQL writes count as reads",
+                TESTS + "StatementAuthorizationTest#checksEveryStatement",
+                "DDB-7/denied")
+            .edit(
+                "dynamodb/partiql/StatementCall.java",
+                "allMatch(BoundStatement::isSelect)",
+                "count() > 0"),
+        Mutant.ofEngine(
+                "PartiQL reads overlapping ranges twice",
+                TESTS + "StatementFuzzTest#plannedQueriesReturnWhatScanReturns",
+                "DDB-7/plan")
+            .edit("partiql/QueryPlanner.java", "i < slices.size()", "i < 0"));
+  }
+}
