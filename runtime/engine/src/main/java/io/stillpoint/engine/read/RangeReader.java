@@ -15,6 +15,7 @@ import io.stillpoint.engine.expression.KeyCondition;
 import io.stillpoint.engine.expression.KeyConditions;
 import io.stillpoint.engine.expression.RangeCondition;
 import io.stillpoint.engine.memory.MemoryBudget;
+import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.key.SortKeyLayout;
 import io.stillpoint.format.table.KeyAttribute;

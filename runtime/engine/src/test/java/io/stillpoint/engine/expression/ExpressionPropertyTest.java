@@ -190,8 +190,7 @@ class ExpressionPropertyTest {
         case UPDATE -> cache.update(Expression.of(text), placeholders()).apply(Map.of(), item);
         case PROJECTION -> cache.projection(Expression.of(text), placeholders()).apply(item);
         case KEY_CONDITION -> cache.keyCondition(Expression.of(text), placeholders()).conditions();
-        case CONDITION, FILTER, QUERY_FILTER ->
-            cache.condition(kind, Expression.of(text), placeholders()).test(item);
+        default -> cache.condition(kind, Expression.of(text), placeholders()).test(item);
       }
     } catch (ServiceException e) {
       assertEquals(400, e.type().status(), context(text));
