@@ -13,7 +13,7 @@ public final class PostgresServers {
   private PostgresServers() {}
 
   /** Returns configuration lines for the instance {@code pg}. */
-  static List<String> instanceConfig(String database) {
+  public static List<String> instanceConfig(String database) {
     return instanceConfig(TestServer.port(), database);
   }
 
@@ -45,7 +45,7 @@ public final class PostgresServers {
   }
 
   /** Starts a server with its tables on PostgreSQL and its metadata store on SQLite. */
-  static FelixServer start(Path data, String database) {
+  public static FelixServer start(Path data, String database) {
     FelixServer server =
         FelixServer.start(
             data,

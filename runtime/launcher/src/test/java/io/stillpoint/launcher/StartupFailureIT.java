@@ -8,6 +8,8 @@ import io.stillpoint.launcher.testing.FakeBundle;
 import io.stillpoint.launcher.testing.Installation;
 import io.stillpoint.launcher.testing.ModifiedSqliteJar;
 import io.stillpoint.launcher.testing.StillpointProcess;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -111,6 +113,26 @@ class StartupFailureIT {
             "stillpoint.http.status=FAILED;stillpoint.http.reason=port 8000 is in use"));
 
     assertStartFails(5, "the endpoint cannot listen: port 8000 is in use. Log: ", "--data", "d");
+  }
+
+  @Test
+  @Tag("OPS-7")
+  void reportsBusyAdminPortAndLogsAsJson() throws Exception {
+    try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      assertStartFails(
+          5,
+          "Choose another with --admin-host or --admin-port.",
+          "--data",
+          "d",
+          "--log-format",
+          "json",
+          "--admin-port",
+          Integer.toString(busy.getLocalPort()));
+    }
+    List<String> log = Files.readAllLines(folder.resolve("d/log/stillpoint.log"));
+    assertTrue(
+        !log.isEmpty() && log.stream().allMatch(line -> line.startsWith("{\"timestamp\":")),
+        log::toString);
   }
 
   @Test

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /** Runs a continuous workload on one table and records its history. */
-final class TableWorkload implements AutoCloseable {
+public final class TableWorkload implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** Number of operations to wait for between the steps of a test. */
@@ -49,17 +49,17 @@ final class TableWorkload implements AutoCloseable {
   }
 
   /** Creates the table and starts the workload. */
-  static TableWorkload start(FelixServer server, String name, int connections) {
+  public static TableWorkload start(FelixServer server, String name, int connections) {
     return start(server.endpoint(), name, connections);
   }
 
-  static TableWorkload start(URI endpoint, String name, int connections) {
+  public static TableWorkload start(URI endpoint, String name, int connections) {
     DynamoDbClient sdk = SdkClient.connect(endpoint, TIMEOUT, connections);
     return new TableWorkload(sdk, SdkTable.create(sdk, name, TIMEOUT), connections);
   }
 
   /** Waits for another {@link #STEP} successful operations. */
-  void awaitAcknowledged() {
+  public void awaitAcknowledged() {
     long before = client.acknowledged();
     Waits.until(
         STEP + " operations on " + table.name() + " were acknowledged",
@@ -103,17 +103,17 @@ final class TableWorkload implements AutoCloseable {
         entries.stream().mapToLong(entry -> entry.returned() - entry.invoked()).max().orElse(0));
   }
 
-  void assertNoErrors() {
+  public void assertNoErrors() {
     assertEquals(List.of(), errors(entries()).limit(5).toList(), "[client errors] " + table.name());
   }
 
-  void stop() throws Exception {
+  public void stop() throws Exception {
     load.stop();
     load.await(Workloads.TIMEOUT);
   }
 
   /** Checks the history against the table's contents. Stop the workload first. */
-  void checkHistory() throws Exception {
+  public void checkHistory() throws Exception {
     new HistoryChecker()
         .check(history.entries(), List.of(SdkTable.dump(sdk, table)))
         .assertAccepted();

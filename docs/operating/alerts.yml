@@ -1,0 +1,106 @@
+# Example Prometheus alerting rules; see monitoring.md. They assume a scrape job named "stillpoint".
+# Adjust the thresholds to your workload and backup schedule.
+groups:
+  - name: stillpoint
+    rules:
+      - alert: StillpointDown
+        expr: up{job="stillpoint"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Prometheus cannot scrape {{ $labels.instance }}."
+
+      - alert: StillpointHealthCheckFailed
+        expr: stillpoint_health_status == 2
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The check '{{ $labels.check }}' fails on {{ $labels.instance }}. Run health:check."
+
+      - alert: StillpointHealthCheckWarning
+        expr: stillpoint_health_status == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The check '{{ $labels.check }}' warns on {{ $labels.instance }}. Run health:check."
+
+      - alert: StillpointBackendDown
+        expr: stillpoint_backend_up == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.backend_instance }} has a problem on {{ $labels.instance }}. Run backend:diag."
+
+      - alert: StillpointServerErrors
+        expr: >-
+          sum by (instance) (rate(stillpoint_request_errors_total{status=~"5.."}[5m]))
+          / sum by (instance) (rate(stillpoint_requests_total[5m])) > 0.01
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Over 1% of the requests to {{ $labels.instance }} get status 500 or 503."
+
+      - alert: StillpointSlowRequests
+        expr: >-
+          histogram_quantile(0.99, sum by (backend_instance, le)
+          (rate(stillpoint_request_duration_seconds_bucket{operation=~"(Get|Put|Update|Delete)Item"}[5m]))) > 0.25
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The p99 latency of item requests on {{ $labels.backend_instance }} is over 250 ms."
+
+      - alert: StillpointBackendSaturated
+        expr: avg_over_time(stillpoint_backend_calls_in_flight[5m]) / stillpoint_backend_calls_limit > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.backend_instance }} is near its concurrency limit on {{ $labels.instance }}."
+
+      - alert: StillpointDropBlocked
+        expr: stillpoint_poller_oldest_drop_age_seconds > 3600
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A deleted table has not been dropped for an hour. poller:status shows the lock holder."
+
+      - alert: StillpointJobStuck
+        expr: max by (kind) (stillpoint_jobs_with_problems) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "A job of kind {{ $labels.kind }} keeps failing. Run job:list."
+
+      - alert: StillpointSwapLeftOpen
+        expr: max by (account, table) (stillpoint_swap_age_seconds) > 7 * 86400
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The swap of {{ $labels.table }} has been open for a week. Run swap:status."
+
+      - alert: StillpointStreamLagging
+        expr: max by (account, table) (stillpoint_stream_lag_seconds) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Changes to {{ $labels.table }} take over a minute to reach its stream."
+
+      - alert: StillpointRecoveryLagging
+        expr: max by (account, table) (stillpoint_pitr_lag_seconds) > 300
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The latest restorable time of {{ $labels.table }} is over 5 minutes old."
+
+      - alert: StillpointBackupTooOld
+        expr: min by (account, table) (stillpoint_backup_age_seconds) > 26 * 3600
+        for: 15m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.table }} has had no successful backup for 26 hours."
+
+      - alert: StillpointMetricsMissing
+        expr: stillpoint_metric_source_up == 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot read the metrics of {{ $labels.source }}, so their alerts cannot fire."

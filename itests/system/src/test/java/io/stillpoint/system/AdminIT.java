@@ -1,0 +1,291 @@
+package io.stillpoint.system;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.ConditionalCheckFailedException;
+
+/** Tests the admin listener over HTTP. {@code ConsoleIT} tests its pages in a browser. */
+@Tag("OPS-6")
+@Tag("OPS-7")
+class AdminIT {
+  private static final String AUTHORIZATION = "Authorization";
+  private static final String SWAP =
+      """
+      {"account":"000000000000","tables":["Moved"],"target":"other"}""";
+  private static final List<String> DATA_PATHS =
+      List.of(
+          "/metrics",
+          "/api/requests",
+          "/api/backends",
+          "/api/tables",
+          "/api/swaps",
+          "/api/jobs",
+          "/api/poller",
+          "/api/health",
+          "/api/metrics");
+  private static final StringBuffer LOG = new StringBuffer();
+  private static final AppenderBase<ILoggingEvent> APPENDER =
+      new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+          LOG.append(event.getFormattedMessage() + "\n");
+        }
+      };
+  private static final List<Logger> LOGGERS =
+      Stream.of("io.stillpoint.console", "io.stillpoint.slow", "stillpoint.audit")
+          .map(name -> (Logger) LoggerFactory.getLogger(name))
+          .toList();
+
+  @TempDir static Path data;
+  private static FelixServer server;
+  private static DynamoDbClient sdk;
+  private static AdminClient admin;
+
+  @BeforeAll
+  static void start() {
+    server =
+        FelixServer.start(
+            data,
+            "local",
+            Map.of(
+                "io.stillpoint.sqlite-local.cfg", FelixServer.localConfig("path=data/local.db"),
+                "io.stillpoint.sqlite-other.cfg", List.of("instance=other", "path=data/other.db"),
+                // Other test servers could take a default port while this listener restarts.
+                "io.stillpoint.admin.cfg", List.of("port=0"),
+                "stillpoint.cfg", List.of("place.Counted=other", "slowRequestMillis=1")));
+    server.awaitServing("other");
+    sdk = SharedServer.client(server.endpoint());
+    admin = new AdminClient(server);
+    APPENDER.start();
+    for (Logger logger : LOGGERS) {
+      logger.setLevel(Level.INFO);
+      logger.addAppender(APPENDER);
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    for (Logger logger : LOGGERS) {
+      logger.setLevel(null);
+      logger.detachAppender(APPENDER);
+    }
+    sdk.close();
+    server.close();
+  }
+
+  private static void assertContains(CharSequence text, String expected) {
+    assertTrue(text.toString().contains(expected), () -> "no '" + expected + "' in:\n" + text);
+  }
+
+  private static HttpResponse<String> signIn(String token) {
+    return admin.post("/api/sign-in", "{\"token\":\"" + token + "\"}");
+  }
+
+  private static String bearer(HttpResponse<String> signIn) {
+    return "Bearer " + AdminClient.parse(signIn.body()).get("secret").asText();
+  }
+
+  private static void configure(String... lines) throws IOException {
+    Files.move(
+        Files.write(data.resolve("next"), List.of(lines)),
+        data.resolve("etc/io.stillpoint.admin.cfg"),
+        StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  @Test
+  void countsRequestsByOperationInstanceAndError() throws Exception {
+    TestTable table = TestTable.withHashKey(sdk, "Counted");
+    table.put(TestTable.key("a"));
+    assertThrows(
+        ConditionalCheckFailedException.class,
+        () ->
+            sdk.putItem(
+                put ->
+                    put.tableName("Counted")
+                        .item(TestTable.key("a"))
+                        .conditionExpression("attribute_not_exists(pk)")));
+    new RawClient(server.endpoint()).send("Invented", "{}");
+    String metrics = admin.get("/metrics").body();
+    assertContains(
+        metrics, "stillpoint_requests_total{backend_instance=\"other\",operation=\"PutItem\"} 2.0");
+    assertContains(
+        metrics,
+        "_seconds_bucket{backend_instance=\"other\",operation=\"PutItem\",le=\"+Inf\"} 2\n");
+    assertContains(
+        metrics,
+        "error=\"ConditionalCheckFailedException\",operation=\"PutItem\",status=\"400\"} 1.0");
+    assertContains(metrics, "jvm_memory_used_bytes");
+    assertFalse(metrics.contains("Invented"), "a client cannot create series");
+  }
+
+  @Test
+  void logsSlowRequestsWithoutItemData() {
+    TestTable.withHashKey(sdk, "Slow")
+        .put(TestTable.with(TestTable.key("private-key"), "v", TestTable.s("x".repeat(390_000))));
+    assertContains(LOG, "Slow request: operation=PutItem");
+    assertContains(LOG, "status=200 account=000000000000 tables=Slow instance=local");
+    assertEquals(-1, LOG.indexOf("private-key"));
+  }
+
+  @Test
+  void isLiveButNotReadyWithoutMetadataStore() {
+    List<String> probes = List.of("/health/ready", server.endpoint().toString());
+    probes.forEach(probe -> assertEquals(200, admin.get(probe).statusCode(), probe));
+    admin.shell("backend:stop", "sqlite", "--yes");
+    try {
+      probes.forEach(probe -> assertEquals(503, admin.get(probe).statusCode(), probe));
+      assertEquals(200, admin.get("/health/live").statusCode());
+      Waits.until(
+          "the metrics show the outage",
+          () ->
+              admin
+                  .get("/metrics")
+                  .body()
+                  .contains("stillpoint_backend_up{backend_instance=\"local\"} 0.0"));
+    } finally {
+      admin.shell("backend:start", "sqlite");
+    }
+    probes.forEach(
+        probe -> Waits.until(probe + " is ready", () -> admin.get(probe).statusCode() == 200));
+  }
+
+  @Test
+  void rejectsForgedRequests() {
+    String session = bearer(signIn(admin.newToken()));
+    for (String action : List.of("dry-run", "start", "abort", "back", "finish")) {
+      String path = "/api/swaps/" + action;
+      assertEquals(401, admin.post(path, SWAP).statusCode());
+      assertEquals(
+          401, admin.post(path, SWAP, AUTHORIZATION, "Bearer " + admin.newToken()).statusCode());
+      assertEquals(
+          403,
+          admin
+              .post(path, SWAP, AUTHORIZATION, session, "Origin", "http://127.0.0.1:1")
+              .statusCode());
+      assertEquals(
+          415,
+          admin
+              .post(path, SWAP, AUTHORIZATION, session, "Content-Type", "text/plain")
+              .statusCode());
+      assertEquals(400, admin.post(path, "{", AUTHORIZATION, session).statusCode());
+    }
+    DATA_PATHS.forEach(
+        path ->
+            assertEquals(
+                path.equals("/metrics") ? 401 : 403,
+                admin.rawStatus(path, "attacker.example"),
+                path));
+    assertEquals(404, admin.rawStatus("/../web/app.js", "localhost"));
+    assertContains(
+        admin.get("/").headers().firstValue("Content-Security-Policy").orElseThrow(),
+        "default-src 'none'; script-src 'self';");
+  }
+
+  @Test
+  void servesLibrariesFromWebJars() {
+    assertEquals(200, admin.get("/webjars/preact/preact.module.js").statusCode());
+    assertEquals(200, admin.get("/webjars/uplot/uPlot.esm.js").statusCode());
+  }
+
+  @Test
+  void endsSessionsOnSignOutAndRevocation() {
+    String token = admin.newToken();
+    String first = bearer(signIn(token));
+    assertEquals(401, signIn(token).statusCode(), "a token works once");
+    assertEquals(200, admin.post("/api/sign-out", "", AUTHORIZATION, first).statusCode());
+    assertEquals(401, admin.post("/api/swaps/start", SWAP, AUTHORIZATION, first).statusCode());
+    String second = bearer(signIn(admin.newToken()));
+    admin.shell("console:revoke");
+    assertEquals(401, admin.post("/api/swaps/start", SWAP, AUTHORIZATION, second).statusCode());
+  }
+
+  @Test
+  void auditsEachSwapAction() {
+    TestTable.withHashKey(sdk, "Moved");
+    String session = bearer(signIn(admin.newToken()));
+    assertEquals(200, admin.post("/api/swaps/dry-run", SWAP, AUTHORIZATION, session).statusCode());
+    for (String action : List.of("start", "back", "finish")) {
+      assertEquals(
+          200, admin.post("/api/swaps/" + action, SWAP, AUTHORIZATION, session).statusCode());
+      Waits.until(
+          "the swap settles",
+          () -> admin.shell("swap:status", "Moved", "--json").contains("\"settled\":true"));
+    }
+    assertEquals(409, admin.post("/api/swaps/abort", SWAP, AUTHORIZATION, session).statusCode());
+    for (String command :
+        List.of(
+            "backend:swap Moved --to other --dry-run",
+            "backend:swap Moved --to other",
+            "swap:back Moved",
+            "swap:finish Moved")) {
+      assertContains(
+          LOG,
+          command
+              + " --account 000000000000 | done | by the server in the web console from 127.0.0.1");
+    }
+    assertContains(LOG, "swap:abort Moved --account 000000000000 | refused: ");
+  }
+
+  @Test
+  void requiresSignInWhenReachableFromOtherMachines() throws Exception {
+    String secret = "planted-secret";
+    configure(
+        "port=0",
+        "hosts=console.example",
+        "metricsToken=file:" + Files.writeString(data.resolve("token"), secret));
+    try {
+      Waits.until("the host is known", () -> admin.rawStatus("/", "console.example") == 200);
+      String token = admin.newToken();
+      String session = bearer(signIn(token));
+      StringBuilder shown = new StringBuilder();
+      for (String path : DATA_PATHS) {
+        assertEquals(401, admin.get(path).statusCode(), path);
+        assertEquals(401, admin.get(path, AUTHORIZATION, "Bearer wrong").statusCode(), path);
+        assertEquals(
+            path.equals("/metrics") ? 200 : 401,
+            admin.get(path, AUTHORIZATION, "Bearer " + secret).statusCode(),
+            path);
+        HttpResponse<String> response = admin.get(path, AUTHORIZATION, session);
+        assertEquals(200, response.statusCode(), path);
+        shown.append(response.body());
+      }
+      assertEquals("{\"status\":\"UP\",\"checks\":[]}", admin.get("/health/ready").body());
+
+      configure("metricsToken=" + secret);
+      Waits.until("the literal secret is rejected", () -> LOG.indexOf("must be a reference") >= 0);
+      configure("port=" + server.endpoint().getPort());
+      Waits.until("the busy port is rejected", () -> LOG.indexOf("Cannot bind") >= 0);
+      assertEquals(
+          401, admin.rawStatus("/api/tables", "console.example"), "the last good settings stay");
+      for (String hidden : List.of(secret, token, session.substring("Bearer ".length()))) {
+        assertFalse((shown.toString() + LOG).contains(hidden));
+      }
+    } finally {
+      configure("port=0");
+      Waits.until(
+          "reading is open again", () -> admin.rawStatus("/api/poller", "localhost") == 200);
+    }
+  }
+}
