@@ -9,6 +9,7 @@ import io.stillpoint.format.table.IndexDefinition.Kind;
 import io.stillpoint.format.table.Projection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -386,5 +387,23 @@ class BatchAndTransactionTest {
             "TransactGetItems",
             "{'TransactItems':[{'Get':{'TableName':'tab','Key':{'h':{'N':'7'}}}},"
                 + "{'Get':{'TableName':'tab','Key':{'h':{'N':'8'}}}}]}"));
+  }
+
+  @Test
+  void repeatsAttributesToGetForUnprocessedKeys() {
+    server.create("large", false);
+    List<String> keys = new ArrayList<>();
+    for (int i = 0; i < 43; i++) {
+      keys.add("{'h':{'S':'%d'}}".formatted(i));
+      server.ok(
+          "PutItem",
+          "{'TableName':'large','Item':{'h':{'S':'%d'},'v':{'S':'%s'}}}"
+              .formatted(i, "x".repeat(400_000)));
+    }
+    String response =
+        server.ok(
+            "BatchGetItem",
+            "{'RequestItems':{'large':{'AttributesToGet':['h'],'Keys':" + keys + "}}}");
+    assertTrue(response.endsWith("{'h':{'S':'42'}}],'AttributesToGet':['h']}}}"), response);
   }
 }
