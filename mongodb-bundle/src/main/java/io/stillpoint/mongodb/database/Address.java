@@ -4,18 +4,11 @@ import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoCredential;
 import io.stillpoint.support.config.SecretReference;
+import io.stillpoint.support.tls.TrustedRoots;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Locates a MongoDB database and says how to log in to it.
@@ -91,28 +84,9 @@ public record Address(
           MongoCredential.createCredential(user, authDatabase, password.resolve().toCharArray()));
     }
     if (!tlsRootCertificate.isEmpty()) {
-      SSLContext context = tlsContext();
+      SSLContext context = TrustedRoots.context(tlsRootCertificate);
       settings.applyToSslSettings(tls -> tls.enabled(true).context(context));
     }
     return settings;
-  }
-
-  private SSLContext tlsContext() throws IOException {
-    try (InputStream file = Files.newInputStream(Path.of(tlsRootCertificate))) {
-      KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());
-      roots.load(null, null);
-      for (Certificate root : CertificateFactory.getInstance("X.509").generateCertificates(file)) {
-        roots.setCertificateEntry("root" + roots.size(), root);
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(roots);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
-    } catch (IOException | GeneralSecurityException e) {
-      throw new IOException(
-          "tlsRootCertificate " + tlsRootCertificate + " is not a readable PEM file", e);
-    }
   }
 }

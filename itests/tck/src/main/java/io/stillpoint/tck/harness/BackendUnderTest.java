@@ -1,11 +1,14 @@
 package io.stillpoint.tck.harness;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A test database on which the TCK opens backend instances. The vendor implements this interface.
@@ -36,6 +39,19 @@ public interface BackendUnderTest extends AutoCloseable {
   /** Returns whether the backend supports {@link StorageEngine#lock}. */
   default boolean locksKeys() {
     return false;
+  }
+
+  /**
+   * Returns the weakenings of the contract that the backend needs. {@code WeakeningContract}
+   * verifies them.
+   */
+  default Set<Weakening> weakenings() {
+    return Set.of();
+  }
+
+  /** Returns the order in which a scan visits partition keys. Override this for token order. */
+  default Comparator<Bytes> partitionOrder() {
+    return Comparator.naturalOrder();
   }
 
   /** Returns whether committed data survives closing and reopening the instance. */

@@ -232,7 +232,7 @@ public abstract class CommitContract extends ContractTest {
         table.at(),
         put(A, Expectation.any(), "item"),
         Change.put(table.id(), Spaces.TOKENS, A, Expectation.absent(), text("token")),
-        Change.put(table.id(), Spaces.FIRST_INDEX, A, Expectation.absent(), text("index")));
+        Change.put(table.id(), Spaces.FIRST_INDEX, A, Expectation.any(), text("index")));
     assertEquals("item", value(table.at(), A));
     assertEquals("token", read(table.at(), Spaces.TOKENS, A).value().utf8());
     assertEquals("index", read(table.at(), Spaces.FIRST_INDEX, A).value().utf8());
@@ -276,7 +276,7 @@ public abstract class CommitContract extends ContractTest {
     apply(
         table.at(),
         Change.put(table.id(), Spaces.ITEMS, item, Expectation.absent(), value),
-        Change.put(table.id(), Spaces.FIRST_INDEX, index, Expectation.absent(), value));
+        Change.put(table.id(), Spaces.FIRST_INDEX, index, Expectation.any(), value).ownedBy(item));
     assertEquals(value, read(table.at(), Spaces.ITEMS, item).value());
     assertEquals(value, read(table.at(), Spaces.FIRST_INDEX, index).value());
   }

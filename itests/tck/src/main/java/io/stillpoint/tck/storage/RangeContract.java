@@ -28,6 +28,7 @@ import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.LargeEntries;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -51,11 +52,15 @@ public abstract class RangeContract extends ContractTest {
 
   private final long seed = Long.getLong("stillpoint.seed", System.nanoTime());
   private final Random random = new Random(seed);
-  private final TreeMap<EntryKey, Entry> model = new TreeMap<>();
+  private TreeMap<EntryKey, Entry> model;
   private StoredTable table;
 
   @BeforeEach
   void fillTable() {
+    model =
+        new TreeMap<>(
+            Comparator.comparing(EntryKey::partition, backendUnderTest().partitionOrder())
+                .thenComparing(EntryKey::sort));
     table = createTable("Ranges");
     WriteId id = WriteId.fresh();
     for (int i = 0; i < 400; i++) {

@@ -27,6 +27,7 @@ import io.stillpoint.tck.storage.LifecycleContract;
 import io.stillpoint.tck.storage.LockContract;
 import io.stillpoint.tck.storage.RangeContract;
 import io.stillpoint.tck.storage.ReadContract;
+import io.stillpoint.tck.storage.WeakeningContract;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +74,9 @@ class MongoContractTest implements BackendSource {
 
   @Nested
   class Reads extends ReadContract {}
+
+  @Nested
+  class Weakenings extends WeakeningContract {}
 
   @Nested
   class Descriptions extends DescriptionContract {}

@@ -12,6 +12,7 @@ import io.stillpoint.tck.storage.LifecycleContract;
 import io.stillpoint.tck.storage.LockContract;
 import io.stillpoint.tck.storage.RangeContract;
 import io.stillpoint.tck.storage.ReadContract;
+import io.stillpoint.tck.storage.WeakeningContract;
 import java.io.IOException;
 import org.junit.jupiter.api.Nested;
 
@@ -42,6 +43,9 @@ class PostgresContractTest implements BackendSource {
 
   @Nested
   class Reads extends ReadContract {}
+
+  @Nested
+  class Weakenings extends WeakeningContract {}
 
   @Nested
   class IntentRows extends IntentsContract {}

@@ -1,0 +1,111 @@
+package io.stillpoint.cassandra;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.cassandra.layout.Schema;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Checks that a cluster can keep the backend's guarantees, and creates the keyspace and its fixed
+ * tables.
+ */
+record KeyspaceSetup(Database database, Settings settings) {
+  /**
+   * Runs the checks before it changes anything.
+   *
+   * @throws UnsupportedException if an operator must change the configuration or the cluster
+   */
+  void run(Deadline deadline) {
+    List<Node> nodes = localNodes();
+    String partitioner = query("SELECT partitioner FROM system.local", null, deadline).getString(0);
+    if (!partitioner.endsWith(".Murmur3Partitioner")) {
+      throw new UnsupportedException(
+          "The cluster uses " + partitioner + ". Use a cluster with Murmur3Partitioner.");
+    }
+    if (!settings.allowPeriodicCommitLog()) {
+      nodes.stream()
+          .filter(node -> node.getOpenConnections() > 0)
+          .forEach(node -> requireDurableCommitLog(node, deadline));
+    }
+    prepareKeyspace(deadline);
+    Schema.createFixedTables(database, deadline);
+  }
+
+  private List<Node> localNodes() {
+    String datacenter = settings.address().localDatacenter();
+    Map<String, List<Node>> nodes =
+        database.nodes().stream()
+            .collect(Collectors.groupingBy(node -> String.valueOf(node.getDatacenter())));
+    List<Node> local = nodes.get(datacenter);
+    if (local == null) {
+      throw new UnsupportedException(
+          "The cluster has no datacenter '%s'. Set localDatacenter to one of %s."
+              .formatted(datacenter, new TreeSet<>(nodes.keySet())));
+    }
+    if (local.size() < settings.replicationFactor()) {
+      throw new UnsupportedException(
+          "replicationFactor=%s needs as many nodes, but datacenter '%s' has %s. Add nodes or lower replicationFactor."
+              .formatted(settings.replicationFactor(), datacenter, local.size()));
+    }
+    return local;
+  }
+
+  private void requireDurableCommitLog(Node node, Deadline deadline) {
+    String mode =
+        query(
+                "SELECT value FROM system_views.settings WHERE name = 'commitlog_sync'",
+                node,
+                deadline)
+            .getString(0);
+    if (!mode.equals("batch") && !mode.equals("group")) {
+      throw new UnsupportedException(
+          "Node "
+              + node.getEndPoint()
+              + " has commitlog_sync: "
+              + mode
+              + ", which can lose acknowledged writes in a power failure."
+              + " Use batch or group in cassandra.yaml, or accept the risk with allowPeriodicCommitLog=true.");
+    }
+  }
+
+  private void prepareKeyspace(Deadline deadline) {
+    String datacenter = settings.address().localDatacenter();
+    Row keyspace =
+        query(
+            "SELECT replication, durable_writes FROM system_schema.keyspaces WHERE keyspace_name = '"
+                + database.keyspace()
+                + "'",
+            null,
+            deadline);
+    if (keyspace == null) {
+      database.changeSchema(
+          "CREATE KEYSPACE IF NOT EXISTS \"%s\" WITH replication = {'class': 'NetworkTopologyStrategy', '%s': %s}"
+              .formatted(
+                  database.keyspace(), datacenter.replace("'", "''"), settings.replicationFactor()),
+          deadline);
+      return;
+    }
+    Map<String, String> replication = keyspace.getMap(0, String.class, String.class);
+    String replicas =
+        replication.getOrDefault(datacenter, replication.getOrDefault("replication_factor", "0"));
+    if (!replicas.equals(Integer.toString(settings.replicationFactor()))) {
+      throw new UnsupportedException(
+          "The keyspace has %s replicas in '%s', but replicationFactor=%s. Change the setting, or alter and repair the keyspace."
+              .formatted(replicas, datacenter, settings.replicationFactor()));
+    }
+    if (!keyspace.getBoolean(1)) {
+      throw new UnsupportedException(
+          "The keyspace bypasses the commit log. Alter it to set durable_writes = true.");
+    }
+  }
+
+  private Row query(String text, Node node, Deadline deadline) {
+    return database.executeText(text, node, deadline).one();
+  }
+}

@@ -1,0 +1,115 @@
+package io.stillpoint.cassandra.catalog;
+
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.cassandra.cql.Cql;
+import io.stillpoint.cassandra.cql.CqlErrors;
+import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.cassandra.layout.RowRange;
+import io.stillpoint.cassandra.layout.Space;
+import io.stillpoint.support.drop.DropAttempt;
+import io.stillpoint.support.drop.DropQueue;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Removes the data of deleted tables and indexes. The catalog keeps a space until its data is gone,
+ * so any server can resume. Space IDs are not reused, so a late delete cannot reach another table's
+ * rows. Thread-safe.
+ */
+public record PendingDrops(Database database, CatalogRows rows, Catalog catalog, TablePool pool)
+    implements DropQueue {
+  private static final int PAGE_PARTITIONS = 500;
+
+  /**
+   * Above this estimated number of partitions, dropping the CQL table is cheaper than emptying it.
+   */
+  private static final int LARGE_SPACE = 10_000;
+
+  private static final Cql LIST =
+      Cql.plain(
+          "list partitions",
+          "SELECT token(k) FROM %s"
+              + RowRange.Tokens.WHERE
+              + " PER PARTITION LIMIT 1 LIMIT "
+              + PAGE_PARTITIONS
+              + " ALLOW FILTERING");
+  private static final Cql DELETE = Cql.plain("delete partition", "DELETE FROM %s WHERE k = ?");
+
+  @Override
+  public List<PendingDrop> pendingDrops(Deadline deadline) {
+    return rows.tables(deadline).stream()
+        .filter(record -> !record.removedSpaces().isEmpty())
+        .map(
+            record ->
+                new PendingDrop(record.table().id(), record.dropAt() - System.currentTimeMillis()))
+        .toList();
+  }
+
+  @Override
+  public DropAttempt tryDrop(TableId table, Deadline deadline) {
+    while (true) {
+      TableRecord record = catalog.find(table, deadline);
+      if (record == null || record.removedSpaces().isEmpty()) {
+        return DropAttempt.COMPLETE;
+      }
+      if (record.dropAt() > System.currentTimeMillis()) {
+        return DropAttempt.INCOMPLETE;
+      }
+      record.removedSpaces().forEach(space -> drop(space, deadline));
+      catalog.completeDrop(record, deadline);
+    }
+  }
+
+  private void drop(Space space, Deadline deadline) {
+    Deque<RowRange.Tokens> remaining = new ArrayDeque<>(List.of(RowRange.Tokens.of(space, null)));
+    while (!remaining.isEmpty()) {
+      if (pool.isRetired(space.cqlTable(), deadline)) {
+        database.changeSchema(
+            "DROP TABLE IF EXISTS " + database.qualified(space.cqlTable()), deadline);
+        return;
+      }
+      RowRange.Tokens range = remaining.pop();
+      try {
+        remaining.addAll(deletePage(range, deadline));
+      } catch (TransientException e) {
+        if (!CqlErrors.isRangeTooWide(e) || range.halves().isEmpty()) {
+          throw e;
+        }
+        range.halves().forEach(remaining::push);
+      }
+    }
+  }
+
+  /** Deletes the first partitions of a range and returns what remains of it. */
+  private List<RowRange.Tokens> deletePage(RowRange.Tokens range, Deadline deadline) {
+    Space space = range.space();
+    List<Long> tokens = new ArrayList<>();
+    if (range.first() == range.last()) {
+      tokens.add(range.first());
+    } else {
+      database
+          .execute(LIST.on(space.cqlTable(), range.first(), range.last(), space.id()), deadline)
+          .currentPage()
+          .forEach(row -> tokens.add(row.getLong(0)));
+    }
+    database.executeAll(
+        tokens.stream()
+            .map(token -> DELETE.on(space.cqlTable(), space.partition(token).key()))
+            .toList(),
+        deadline);
+    long reached = tokens.size() < PAGE_PARTITIONS ? range.last() : tokens.get(PAGE_PARTITIONS - 1);
+    if (reached == range.last()) {
+      return List.of();
+    }
+    double share =
+        RowRange.Tokens.shareBefore(reached) - RowRange.Tokens.shareBefore(tokens.get(0));
+    if (share * LARGE_SPACE < PAGE_PARTITIONS) {
+      pool.tryRetire(space, deadline);
+    }
+    return List.of(new RowRange.Tokens(space, reached + 1, range.last()));
+  }
+}

@@ -1,0 +1,140 @@
+package io.stillpoint.cassandra.commit;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.cassandra.catalog.Definitions;
+import io.stillpoint.cassandra.catalog.TablePool;
+import io.stillpoint.cassandra.catalog.TableRecord;
+import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.cassandra.cql.KeyedLocks;
+import io.stillpoint.cassandra.layout.Partition;
+import io.stillpoint.cassandra.layout.RowKey;
+import io.stillpoint.cassandra.layout.StoredRow;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Provides atomic writes across partitions, committed reads and the revision fence. Methods block.
+ * Thread-safe.
+ */
+public final class CommitProtocol implements AutoCloseable {
+  private final Database database;
+  private final Definitions definitions;
+  private final CommitRows commits;
+  private final Decider decider;
+  private final Finisher finisher;
+  private final LockResolver resolver;
+  private final CommitRecovery recovery;
+  private final KeyedLocks<Partition> partitions = new KeyedLocks<>();
+
+  public CommitProtocol(Database database, Definitions definitions, TablePool pool) {
+    this.database = database;
+    this.definitions = definitions;
+    commits = new CommitRows(database);
+    decider = new Decider(commits);
+    finisher = new Finisher(database, pool);
+    resolver = new LockResolver(database, commits, finisher);
+    recovery = new CommitRecovery(commits, finisher, decider);
+  }
+
+  /**
+   * Locks rows, reads some of them, and commits the intents if a condition holds. If it does not
+   * hold, the caller must check the revisions before it relies on the rows.
+   *
+   * @param intents sorted by row, with one for each row
+   * @param wanted the rows of the intents that the condition or the caller needs
+   * @return at least the wanted rows, as of one instant and without the intents' changes
+   * @throws io.stillpoint.cassandra.catalog.StaleTableException if a revision is not current
+   * @throws TransientException if the intents were not committed and never will be
+   * @throws io.stillpoint.api.error.OutcomeUnknownException if they may have been
+   */
+  public Map<RowKey, StoredRow> commitIf(
+      List<TableRevision> tables,
+      List<Intent> intents,
+      Set<RowKey> wanted,
+      Predicate<Map<RowKey, StoredRow>> condition,
+      Deadline deadline) {
+    List<Partition> touched =
+        intents.stream().map(intent -> intent.row().partition()).distinct().toList();
+    return partitions.withLocks(
+        touched,
+        deadline,
+        () ->
+            database.retrying(
+                deadline, () -> attemptUntilDecided(tables, intents, wanted, condition, deadline)));
+  }
+
+  private Map<RowKey, StoredRow> attemptUntilDecided(
+      List<TableRevision> tables,
+      List<Intent> intents,
+      Set<RowKey> wanted,
+      Predicate<Map<RowKey, StoredRow>> condition,
+      Deadline deadline) {
+    boolean inOrder = intents.size() == 1;
+    while (true) {
+      database.requireRunning(deadline);
+      BatchId batch = decider.epoch(deadline).begin(tables, definitions, deadline);
+      try (Attempt attempt = new Attempt(finisher, batch, intents, deadline)) {
+        if (inOrder) {
+          attempt.lock(resolver);
+        } else if (!attempt.tryLock()) {
+          inOrder = true;
+          continue;
+        }
+        Optional<Map<RowKey, StoredRow>> rows = attempt.read(wanted);
+        if (rows.isPresent()
+            && (!condition.test(rows.get()) || attempt.commit(decider, rows.get()))) {
+          return rows.get();
+        }
+      }
+    }
+  }
+
+  /** Turns a row that was read at QUORUM into the result of a linearizable read. */
+  public StoredRow resolve(StoredRow row, Deadline deadline) {
+    return resolver.resolve(row, deadline);
+  }
+
+  /**
+   * Aborts all undecided batches and finishes the committed ones of a table whose record is
+   * pending.
+   */
+  public void fence(TableRecord pending, Deadline deadline) {
+    List<CommitRow> servers = commits.list(deadline);
+    for (CommitRow row : servers) {
+      commits.raise(row.server(), row.epoch(), deadline);
+      decider.raised(row.server(), row.epoch());
+    }
+    for (CommitRow before : servers) {
+      CommitRow row = commits.read(before.server(), deadline);
+      if (row != null) {
+        row.batches()
+            .forEach(
+                (batch, locked) -> {
+                  if (locked.stream().anyMatch(pending::owns)) {
+                    finisher.recover(batch, locked, deadline);
+                  }
+                });
+      }
+    }
+    definitions.forget(pending.table().id());
+  }
+
+  /** Registers this server or shows that it is alive. Call about once a second. */
+  public void heartbeat(Deadline deadline) {
+    decider.heartbeat(deadline);
+  }
+
+  /** Finishes abandoned batches. Call after each heartbeat, from one thread. */
+  public void recover(Deadline deadline) {
+    recovery.runPass(deadline);
+  }
+
+  @Override
+  public void close() {
+    decider.close();
+  }
+}

@@ -1,0 +1,120 @@
+package io.stillpoint.cassandra.commit;
+
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.Row;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.cassandra.catalog.TablePool;
+import io.stillpoint.cassandra.cql.Cql;
+import io.stillpoint.cassandra.cql.CqlErrors;
+import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.cassandra.cql.Request;
+import io.stillpoint.cassandra.layout.Partition;
+import io.stillpoint.cassandra.layout.RowKey;
+import io.stillpoint.cassandra.layout.StoredRow;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Applies and publishes committed batches, and releases the locks of aborted ones. Any number of
+ * servers may do so at once. Thread-safe.
+ */
+record Finisher(Database database, TablePool pool) {
+  private static final Cql READ_INTENT =
+      Cql.plain("read intent", "SELECT " + StoredRow.COLUMNS + ", intent FROM %s" + RowKey.WHERE);
+
+  /**
+   * Finishes a committed batch. No row is published before all derived writes are applied.
+   *
+   * @param locked the locked state of at least the rows that have derived writes
+   */
+  void finish(
+      BatchId batch, List<Intent> intents, Map<RowKey, StoredRow> locked, Deadline deadline) {
+    apply(intents, locked, deadline);
+    publish(batch, intents, deadline);
+  }
+
+  /** Finishes a committed batch from its stored intents. */
+  void recover(BatchId batch, List<RowKey> rows, Deadline deadline) {
+    try {
+      finishStored(batch, rows, deadline);
+    } catch (TransientException e) {
+      if (!CqlErrors.isInvalid(e)) {
+        throw e;
+      }
+      // A finished batch can stay listed after the CQL table of a deleted table was dropped.
+      finishStored(
+          batch,
+          rows.stream()
+              .filter(row -> !pool.isRetired(row.partition().cqlTable(), deadline))
+              .toList(),
+          deadline);
+    }
+  }
+
+  private void finishStored(BatchId batch, List<RowKey> rows, Deadline deadline) {
+    Iterator<AsyncResultSet> replies =
+        database
+            .executeAll(rows.stream().map(row -> row.bind(READ_INTENT)).toList(), deadline)
+            .iterator();
+    List<Intent> intents = new ArrayList<>();
+    Map<RowKey, StoredRow> locked = new HashMap<>();
+    for (RowKey key : rows) {
+      Row row = replies.next().one();
+      StoredRow stored = StoredRow.of(key, row);
+      if (batch.encode().equals(stored.lock())) {
+        intents.add(Intent.decode(key, Cql.blob(row, StoredRow.NEXT_COLUMN)));
+        locked.put(key, stored);
+      }
+    }
+    finish(batch, intents, locked, deadline);
+  }
+
+  /** Releases the locks of a batch that can no longer commit. The rows must be sorted. */
+  void release(BatchId batch, List<RowKey> rows, Deadline deadline) {
+    publish(batch, rows.stream().map(Intent::check).toList(), deadline);
+  }
+
+  /**
+   * Writes each partition atomically, so that an entry that moves within an index partition is seen
+   * exactly once.
+   */
+  private void apply(List<Intent> intents, Map<RowKey, StoredRow> locked, Deadline deadline) {
+    Map<Long, Map<Partition, List<Request>>> phases = new TreeMap<>();
+    for (Intent intent : intents) {
+      for (DerivedWrite write : intent.derived()) {
+        phases
+            .computeIfAbsent(write.phase(), key -> new HashMap<>())
+            .computeIfAbsent(write.row().partition(), key -> new ArrayList<>())
+            .add(write.request(locked.get(intent.row()).writeTime()));
+      }
+    }
+    for (Map<Partition, List<Request>> phase : phases.values()) {
+      List<Request> writes = phase.values().stream().map(Request::batch).toList();
+      database.retrying(deadline, () -> database.executeAll(writes, deadline));
+    }
+  }
+
+  private void publish(BatchId batch, List<Intent> intents, Deadline deadline) {
+    List<LockGroup> groups = LockGroup.of(batch, intents);
+    for (LockGroup refused :
+        database.retrying(
+            deadline,
+            () -> LockGroup.execute(database, groups, LockGroup::publishRequest, deadline))) {
+      if (refused.intents().size() > 1) {
+        // Another caller may have unlocked only some rows of the group.
+        Map<RowKey, StoredRow> rows = StoredRow.readAll(database, refused.rows(), true, deadline);
+        publish(
+            batch,
+            refused.intents().stream()
+                .filter(intent -> refused.lock().equals(rows.get(intent.row()).lock()))
+                .toList(),
+            deadline);
+      }
+    }
+  }
+}

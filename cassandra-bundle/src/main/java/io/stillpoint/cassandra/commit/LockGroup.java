@@ -1,0 +1,106 @@
+package io.stillpoint.cassandra.commit;
+
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.cassandra.cql.Cql;
+import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.cassandra.cql.Request;
+import io.stillpoint.cassandra.layout.Partition;
+import io.stillpoint.cassandra.layout.RowKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** The intents for one partition that one lightweight transaction locks or unlocks. */
+record LockGroup(Bytes lock, List<Intent> intents) {
+  private static final int MAX_ROWS = 100;
+  private static final long MAX_BYTES = 1 << 20;
+
+  private static final String IF_HELD = RowKey.WHERE + " IF lock = ?";
+  private static final Cql LOCK =
+      Cql.lwt(
+          "lock", "UPDATE %s SET lock = ?, intent = ?" + RowKey.WHERE + " IF lock IN (null, 0x)");
+
+  /** Writes empty blobs because nulls are tombstones, which would count against every scan. */
+  private static final Cql PUT =
+      Cql.lwt("publish", "UPDATE %s SET entry = ?, lock = 0x, intent = 0x" + IF_HELD);
+
+  private static final Cql DELETE = Cql.lwt("publish", "DELETE FROM %s" + IF_HELD);
+  private static final Cql RELEASE = Cql.lwt("release", "DELETE lock, intent FROM %s" + IF_HELD);
+
+  /** Groups intents that are sorted by row. */
+  static List<LockGroup> of(BatchId batch, List<Intent> intents) {
+    Bytes lock = batch.encode();
+    List<LockGroup> groups = new ArrayList<>();
+    LockGroup group = null;
+    long bytes = 0;
+    for (Intent intent : intents) {
+      if (group == null
+          || !group.partition().equals(intent.row().partition())
+          || group.intents.size() == MAX_ROWS
+          || bytes >= MAX_BYTES) {
+        group = new LockGroup(lock, new ArrayList<>());
+        groups.add(group);
+        bytes = 0;
+      }
+      group.intents.add(intent);
+      bytes += intent.bytes();
+    }
+    return groups;
+  }
+
+  /**
+   * Executes a request for each group, and returns the groups whose condition failed. Groups run
+   * concurrently unless they share a partition.
+   */
+  static List<LockGroup> execute(
+      Database database,
+      List<LockGroup> groups,
+      Function<LockGroup, Request> request,
+      Deadline deadline) {
+    List<LockGroup> refused = new ArrayList<>();
+    for (int from = 0, to = 1; to <= groups.size(); to++) {
+      if (to == groups.size()
+          || groups.get(to).partition().equals(groups.get(to - 1).partition())) {
+        for (AsyncResultSet reply :
+            database.executeAll(
+                groups.subList(from, to).stream().map(request).toList(), deadline)) {
+          if (!reply.wasApplied()) {
+            refused.add(groups.get(from));
+          }
+          from++;
+        }
+      }
+    }
+    return refused;
+  }
+
+  private Partition partition() {
+    return intents.get(0).row().partition();
+  }
+
+  List<RowKey> rows() {
+    return intents.stream().map(Intent::row).toList();
+  }
+
+  Request lockRequest() {
+    return Request.batch(
+        intents.stream()
+            .map(intent -> intent.row().bind(LOCK, List.of(lock, intent.encode()), List.of()))
+            .toList());
+  }
+
+  /** Returns the request that carries out the intents and unlocks their rows. */
+  Request publishRequest() {
+    return Request.batch(intents.stream().map(this::publish).toList());
+  }
+
+  private Request publish(Intent intent) {
+    return switch (intent.kind()) {
+      case PUT -> intent.row().bind(PUT, List.of(intent.cell()), List.of(lock));
+      case DELETE -> intent.row().bind(DELETE, List.of(), List.of(lock));
+      case CHECK -> intent.row().bind(RELEASE, List.of(), List.of(lock));
+    };
+  }
+}

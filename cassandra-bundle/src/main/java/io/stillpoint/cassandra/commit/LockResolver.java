@@ -1,0 +1,83 @@
+package io.stillpoint.cassandra.commit;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.cassandra.layout.RowKey;
+import io.stillpoint.cassandra.layout.StoredRow;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Handles the locks that readers and writers encounter. It waits briefly before it acts, because a
+ * live owner unlocks sooner than a competing helper would. Thread-safe.
+ */
+record LockResolver(Database database, CommitRows commits, Finisher finisher) {
+  private static final Duration FIRST_WAIT = Duration.ofMillis(5);
+  private static final Duration COMMITTED_WAIT = Duration.ofMillis(200);
+
+  /** How long an undecided batch may block a writer before the writer aborts it. */
+  private static final Duration UNDECIDED_WAIT = Duration.ofMillis(1_500);
+
+  /**
+   * Returns a row whose entry was the committed one at some time since the read of {@code seen}
+   * began. Any lock that it still has was undecided at that time.
+   */
+  StoredRow resolve(StoredRow seen, Deadline deadline) {
+    if (seen.lock() == null) {
+      return seen;
+    }
+    StoredRow current = awaitChange(seen, FIRST_WAIT, deadline);
+    if (!hasSameLock(seen, current)) {
+      return current;
+    }
+    settle(seen, deadline);
+    return read(seen.key(), deadline);
+  }
+
+  /** Returns once the row no longer has the lock that it had when it was read. */
+  void awaitUnlocked(StoredRow seen, Deadline deadline) {
+    if (hasSameLock(seen, resolve(seen, deadline))
+        && hasSameLock(seen, awaitChange(seen, UNDECIDED_WAIT, deadline))) {
+      BatchId batch = BatchId.decode(seen.lock());
+      commits.raise(batch.server(), batch.epoch(), deadline);
+      settle(seen, deadline);
+    }
+  }
+
+  /** Finishes the lock's batch if it has committed, or releases the lock if it no longer can. */
+  private void settle(StoredRow seen, Deadline deadline) {
+    BatchId batch = BatchId.decode(seen.lock());
+    CommitRow owner = commits.peek(batch.server(), deadline);
+    boolean epochEnded = owner == null || owner.epoch() > batch.epoch();
+    if (epochEnded) {
+      owner = commits.read(batch.server(), deadline);
+    }
+    List<RowKey> committed = owner == null ? null : owner.batches().get(batch);
+    if (committed != null) {
+      if (hasSameLock(seen, awaitChange(seen, COMMITTED_WAIT, deadline))) {
+        finisher.recover(batch, committed, deadline);
+      }
+    } else if (epochEnded) {
+      finisher.release(batch, List.of(seen.key()), deadline);
+    }
+  }
+
+  private StoredRow awaitChange(StoredRow seen, Duration timeout, Deadline deadline) {
+    Deadline limit = Deadline.after(timeout);
+    for (int polls = 0; ; polls++) {
+      database.backOff(polls, deadline);
+      StoredRow current = read(seen.key(), deadline);
+      if (!hasSameLock(seen, current) || limit.hasPassed()) {
+        return current;
+      }
+    }
+  }
+
+  private static boolean hasSameLock(StoredRow seen, StoredRow current) {
+    return seen.lock() != null && seen.lock().equals(current.lock());
+  }
+
+  private StoredRow read(RowKey key, Deadline deadline) {
+    return StoredRow.of(key, database.execute(key.bind(StoredRow.SELECT), deadline).one());
+  }
+}

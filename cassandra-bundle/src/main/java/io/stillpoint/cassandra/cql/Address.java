@@ -1,0 +1,77 @@
+package io.stillpoint.cassandra.cql;
+
+import io.stillpoint.support.config.InstanceSettings;
+import io.stillpoint.support.config.SecretReference;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Locates a keyspace and says how to log in to its cluster.
+ *
+ * @param contactPoints {@code HOST:PORT} pairs, separated by commas; the port defaults to 9042
+ * @param user the role name, or empty to connect without authentication
+ * @param tls whether to use TLS with the JVM's trusted certificates
+ * @param tlsRootCertificate the path of a PEM file of trusted certificates, which also enables TLS;
+ *     or empty
+ */
+public record Address(
+    String contactPoints,
+    String localDatacenter,
+    String keyspace,
+    String user,
+    SecretReference password,
+    boolean tls,
+    String tlsRootCertificate) {
+  private static final int DEFAULT_PORT = 9042;
+  private static final Pattern CONTACT_POINT =
+      Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+])(?::(\\d{1,5}))?");
+
+  /**
+   * Validates the address without network access.
+   *
+   * @throws IllegalArgumentException if a value is invalid
+   */
+  public Address {
+    parse(contactPoints);
+    if (localDatacenter.isEmpty()) {
+      throw new IllegalArgumentException(
+          "localDatacenter is missing: use the name that nodetool status shows");
+    }
+    if (!keyspace.matches("(?!system)[a-z][a-z0-9_]{0,47}")) {
+      throw new IllegalArgumentException(
+          "keyspace='"
+              + keyspace
+              + "': use up to 48 lowercase letters, digits and '_', starting with a letter and not with 'system'");
+    }
+    if (user.isEmpty() != password.equals(SecretReference.NONE)) {
+      throw new IllegalArgumentException("set both user and password, or neither");
+    }
+  }
+
+  /** Returns the contact points whose names resolve. Blocks. */
+  List<InetSocketAddress> resolve() {
+    return parse(contactPoints).stream()
+        .map(point -> new InetSocketAddress(point.getHostString(), point.getPort()))
+        .filter(point -> !point.isUnresolved())
+        .toList();
+  }
+
+  private static List<InetSocketAddress> parse(String contactPoints) {
+    List<InetSocketAddress> points = new ArrayList<>();
+    for (String point : contactPoints.split(",", -1)) {
+      Matcher parts = CONTACT_POINT.matcher(point.strip());
+      if (!parts.matches()) {
+        // The value is not quoted, because it could be a URI with a password.
+        throw new IllegalArgumentException(
+            "contactPoints is missing or malformed: use HOST:PORT,HOST:PORT");
+      }
+      int port = parts.group(2) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(2));
+      InstanceSettings.requireRange("contactPoints", port, 1, 65_535, "as the port");
+      points.add(InetSocketAddress.createUnresolved(parts.group(1), port));
+    }
+    return points;
+  }
+}

@@ -1,0 +1,285 @@
+package io.stillpoint.cassandra.cql;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.BatchStatement;
+import com.datastax.oss.driver.api.core.cql.BatchType;
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.cql.Statement;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.support.concurrent.Backoff;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/**
+ * Executes requests on one keyspace. Thread-safe.
+ *
+ * <p>Every failure is a {@link TransientException}, but <em>a failed write may have been applied or
+ * may still be</em>. A caller whose write is a commit point must determine the outcome or report it
+ * as unknown.
+ */
+public final class Database implements AutoCloseable {
+  /** The number of requests that one call keeps in flight. */
+  private static final int WINDOW = 32;
+
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(1), Duration.ofMillis(32));
+  private static final Duration MIN_DRIVER_TIMEOUT = Duration.ofMillis(100);
+
+  private record StatementKey(Cql statement, String table) {}
+
+  private final String threadName;
+  private final String keyspace;
+  private final CqlSession session;
+  private final Interceptor interceptor;
+  private final Map<StatementKey, CompletableFuture<PreparedStatement>> prepared =
+      new ConcurrentHashMap<>();
+  private final Set<CompletableFuture<?>> inFlight = ConcurrentHashMap.newKeySet();
+  private final LongAdder requests = new LongAdder();
+  private final LongAdder transactions = new LongAdder();
+  private volatile boolean aborted;
+
+  /**
+   * Connects to the cluster. Blocks. The caller must close the connection.
+   *
+   * @throws IOException if the password or the certificates cannot be read
+   */
+  public Database(String instance, Address address, Interceptor interceptor) throws IOException {
+    this.interceptor = interceptor;
+    threadName = "stillpoint-cassandra-" + instance;
+    keyspace = address.keyspace();
+    session = Sessions.open(threadName, address);
+  }
+
+  /** Returns the prefix for the names of this instance's threads. */
+  public String threadName() {
+    return threadName;
+  }
+
+  public String keyspace() {
+    return keyspace;
+  }
+
+  public String qualified(String table) {
+    return "\"" + keyspace + "\"." + table;
+  }
+
+  public Collection<Node> nodes() {
+    return session.getMetadata().getNodes().values();
+  }
+
+  /**
+   * Sends a request without blocking. The reply arrives on a driver thread, which must not be
+   * blocked.
+   */
+  public CompletableFuture<AsyncResultSet> send(Request request, Deadline deadline) {
+    return track(
+        deadline, () -> interceptor.intercept(request, () -> prepareAndSend(request, deadline)));
+  }
+
+  private <T> CompletableFuture<T> track(Deadline deadline, Supplier<CompletionStage<T>> start) {
+    CompletableFuture<T> reply = new CompletableFuture<>();
+    inFlight.add(reply);
+    try {
+      requireRunning(deadline);
+      start
+          .get()
+          .whenComplete(
+              (result, failure) -> {
+                inFlight.remove(reply);
+                if (failure == null) {
+                  reply.complete(result);
+                } else {
+                  reply.completeExceptionally(CqlErrors.translate(failure));
+                }
+              });
+    } catch (RuntimeException e) {
+      inFlight.remove(reply);
+      reply.completeExceptionally(CqlErrors.translate(e));
+    }
+    return reply;
+  }
+
+  private CompletableFuture<AsyncResultSet> prepareAndSend(Request request, Deadline deadline) {
+    boolean conditional = request.statement().conditional();
+    requests.increment();
+    if (conditional) {
+      transactions.increment();
+    }
+    Duration timeout = driverTimeout(deadline);
+    return toStatement(request)
+        .thenCompose(
+            statement ->
+                session.executeAsync(
+                    statement
+                        .setConsistencyLevel(request.consistency())
+                        .setIdempotent(!conditional)
+                        .setTimeout(timeout)));
+  }
+
+  private static Duration driverTimeout(Deadline deadline) {
+    return MIN_DRIVER_TIMEOUT.plusNanos(Math.max(0, deadline.remainingNanos()));
+  }
+
+  private CompletableFuture<? extends Statement<?>> toStatement(Request request) {
+    if (request.parts().size() == 1) {
+      return bind(request.table(), request.parts().get(0));
+    }
+    List<CompletableFuture<BoundStatement>> parts =
+        request.parts().stream().map(part -> bind(request.table(), part)).toList();
+    return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            unused ->
+                BatchStatement.newInstance(BatchType.UNLOGGED)
+                    .addAll(parts.stream().map(CompletableFuture::join).toList()));
+  }
+
+  private CompletableFuture<BoundStatement> bind(String table, Request.Part part) {
+    StatementKey key = new StatementKey(part.statement(), table);
+    CompletableFuture<PreparedStatement> statement = prepared.get(key);
+    if (statement == null || statement.isCompletedExceptionally()) {
+      statement =
+          session
+              .prepareAsync(part.statement().text().replace("%s", qualified(table)))
+              .toCompletableFuture();
+      prepared.put(key, statement);
+    }
+    Object[] values = part.values().toArray();
+    for (int i = 0; i < values.length; i++) {
+      if (values[i] instanceof Bytes bytes) {
+        values[i] = ByteBuffer.wrap(bytes.array());
+      }
+    }
+    return statement.thenApply(ready -> ready.bind(values));
+  }
+
+  /** Sends a request and waits for the reply. */
+  public AsyncResultSet execute(Request request, Deadline deadline) {
+    return await(send(request, deadline), deadline);
+  }
+
+  /**
+   * Executes requests concurrently and returns their replies in order. After a failure it sends no
+   * more, and waits for those in flight before it throws.
+   */
+  public List<AsyncResultSet> executeAll(List<Request> all, Deadline deadline) {
+    List<CompletableFuture<AsyncResultSet>> sent = new ArrayList<>();
+    try {
+      for (Request request : all) {
+        if (sent.size() >= WINDOW) {
+          await(sent.get(sent.size() - WINDOW), deadline);
+        }
+        sent.add(send(request, deadline));
+      }
+    } finally {
+      await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new)), deadline);
+    }
+    return sent.stream().map(CompletableFuture::join).toList();
+  }
+
+  /** Executes an unprepared statement on a node, or on any node if that is null. */
+  public AsyncResultSet executeText(String text, Node node, Deadline deadline) {
+    SimpleStatement statement =
+        SimpleStatement.newInstance(text).setNode(node).setTimeout(driverTimeout(deadline));
+    return await(track(deadline, () -> session.executeAsync(statement)), deadline);
+  }
+
+  /** Executes a DDL statement and waits until all live nodes agree on the schema. */
+  public void changeSchema(String text, Deadline deadline) {
+    executeText(text, null, deadline);
+    if (!await(track(deadline, session::checkSchemaAgreementAsync), deadline)) {
+      throw new TransientException(
+          "The Cassandra nodes disagree on the schema. Check nodetool describecluster.");
+    }
+  }
+
+  /** Repeats an idempotent action after {@linkplain CqlErrors#isRetryable retryable} failures. */
+  public <T> T retrying(Deadline deadline, Supplier<T> action) {
+    for (int retries = 0; ; retries++) {
+      try {
+        return action.get();
+      } catch (TransientException e) {
+        if (!CqlErrors.isRetryable(e) || deadline.hasPassed()) {
+          throw e;
+        }
+      }
+      backOff(retries, deadline);
+    }
+  }
+
+  /** Sleeps for a few milliseconds before a retry, and throws if the call must end instead. */
+  public void backOff(int earlierRetries, Deadline deadline) {
+    long nanos = BACKOFF.delay(earlierRetries).toNanos();
+    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos));
+    requireRunning(deadline);
+  }
+
+  /** Throws if the deadline has passed, the instance was aborted or the thread was interrupted. */
+  public void requireRunning(Deadline deadline) {
+    if (aborted || Thread.currentThread().isInterrupted()) {
+      throw stopped();
+    }
+    if (deadline.hasPassed()) {
+      throw CqlErrors.translate(new TimeoutException());
+    }
+  }
+
+  private static TransientException stopped() {
+    return new TransientException(
+        "The call was interrupted, or the Cassandra instance was stopped.");
+  }
+
+  /** Waits for a future until the deadline. */
+  public static <T> T await(CompletableFuture<T> future, Deadline deadline) {
+    try {
+      return future.get(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      throw CqlErrors.translate(e.getCause());
+    } catch (TimeoutException e) {
+      throw CqlErrors.translate(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw stopped();
+    }
+  }
+
+  public List<Gauge> gauges() {
+    return List.of(
+        new Gauge("cql_requests", requests.sum(), "Requests sent to Cassandra"),
+        new Gauge("cql_lwts", transactions.sum(), "Lightweight transactions sent to Cassandra"));
+  }
+
+  /** Fails all current and future requests. Does not block. */
+  public void abort() {
+    aborted = true;
+    inFlight.forEach(reply -> reply.completeExceptionally(stopped()));
+  }
+
+  @Override
+  public void close() {
+    abort();
+    session.forceCloseAsync();
+    session.close();
+  }
+}

@@ -1,0 +1,2 @@
+/** Connects to Cassandra and executes statements with deadlines. */
+package io.stillpoint.cassandra.cql;

@@ -1,0 +1,72 @@
+package io.stillpoint.cassandra.layout;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.cassandra.cql.Database;
+import java.util.UUID;
+
+/** Names and creates the CQL tables of a keyspace. */
+public final class Schema {
+  public static final String CATALOG = "catalog";
+  public static final String COMMITS = "commits";
+
+  private static final String QUEUES = "queues";
+  private static final String TOKENS = "request_tokens";
+  private static final String AUXILIARY = "auxiliary";
+  private static final String ENTRY_COLUMNS =
+      "k blob, space bigint, key blob, entry blob, lock blob, intent blob, PRIMARY KEY (k, space, key)";
+
+  private Schema() {}
+
+  /** Returns whether a space gets a CQL table from the pool instead of a fixed one. */
+  public static boolean isPooled(int space) {
+    return space == Spaces.ITEMS || Spaces.isIndex(space);
+  }
+
+  /** Returns the CQL table that all tables share for a space that is not pooled. */
+  public static String fixedTable(int space) {
+    if (Spaces.isQueue(space)) {
+      return QUEUES;
+    }
+    return space == Spaces.TOKENS ? TOKENS : AUXILIARY;
+  }
+
+  /** Creates the fixed tables that are missing. */
+  public static void createFixedTables(Database database, Deadline deadline) {
+    create(
+        database,
+        CATALOG,
+        "k int, kind text, name text, value blob, PRIMARY KEY (k, kind, name)",
+        "",
+        deadline);
+    create(
+        database,
+        COMMITS,
+        "server uuid PRIMARY KEY, epoch bigint, version bigint, batches blob",
+        "",
+        deadline);
+    // Both tables delete every row soon. A revived row is a duplicate delivery or an expired token.
+    create(database, QUEUES, ENTRY_COLUMNS, " AND gc_grace_seconds = 0", deadline);
+    create(database, TOKENS, ENTRY_COLUMNS, " AND gc_grace_seconds = 600", deadline);
+    createEntryTable(database, AUXILIARY, deadline);
+  }
+
+  /** Creates a table for entries unless it exists. */
+  public static void createEntryTable(Database database, String table, Deadline deadline) {
+    create(database, table, ENTRY_COLUMNS, "", deadline);
+  }
+
+  /**
+   * Derives the table's ID from its name, so that servers that create it concurrently cannot split
+   * the schema.
+   */
+  private static void create(
+      Database database, String table, String columns, String options, Deadline deadline) {
+    String name = database.qualified(table);
+    UUID id = UUID.nameUUIDFromBytes(Bytes.utf8(name).array());
+    database.changeSchema(
+        "CREATE TABLE IF NOT EXISTS " + name + " (" + columns + ") WITH ID = " + id + options,
+        deadline);
+  }
+}

@@ -1,0 +1,74 @@
+package io.stillpoint.cassandra.layout;
+
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.Row;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.cassandra.cql.Cql;
+import io.stillpoint.cassandra.cql.Database;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+
+/**
+ * A row as it was read.
+ *
+ * @param cell the published entry in the form of {@link #encode}, or null if there is none
+ * @param lock identifies the batch that has locked the row, or null if it is not locked
+ * @param writeTime Cassandra's timestamp, in microseconds, of the lock or else of the entry
+ */
+public record StoredRow(RowKey key, Bytes cell, Bytes lock, long writeTime) {
+  /**
+   * The columns that {@link #of} expects first. Read repair copies only selected columns, so no
+   * query may select the lock without the entry.
+   */
+  public static final String COLUMNS = "entry, lock, WRITETIME(entry), WRITETIME(lock)";
+
+  /** The position of the first column after {@link #COLUMNS}. */
+  public static final int NEXT_COLUMN = 4;
+
+  public static final Cql SELECT =
+      Cql.plain("read", "SELECT " + COLUMNS + " FROM %s" + RowKey.WHERE);
+
+  /** Decodes a row, which is null if it does not exist. */
+  public static StoredRow of(RowKey key, Row row) {
+    if (row == null) {
+      return new StoredRow(key, null, null, 0);
+    }
+    Bytes lock = Cql.blob(row, 1);
+    return new StoredRow(key, Cql.blob(row, 0), lock, row.getLong(lock == null ? 2 : 3));
+  }
+
+  /** Reads rows concurrently, without resolving their locks. The result has every key. */
+  public static Map<RowKey, StoredRow> readAll(
+      Database database, Collection<RowKey> keys, boolean consistent, Deadline deadline) {
+    Iterator<AsyncResultSet> replies =
+        database
+            .executeAll(
+                keys.stream().map(key -> key.bind(SELECT).consistent(consistent)).toList(),
+                deadline)
+            .iterator();
+    Map<RowKey, StoredRow> rows = new HashMap<>();
+    keys.forEach(key -> rows.put(key, of(key, replies.next().one())));
+    return rows;
+  }
+
+  /** Encodes an entry as one cell, so that replicas cannot pair a value with another write's ID. */
+  public static Bytes encode(WriteId writeId, Bytes value) {
+    return writeId.bytes().concat(value);
+  }
+
+  /** Returns the published entry, or null if there is none. */
+  public Entry entry() {
+    return cell == null
+        ? null
+        : new Entry(
+            EntryKey.split(key.key()),
+            WriteId.of(cell.slice(0, WriteId.LENGTH).array()),
+            cell.slice(WriteId.LENGTH, cell.length()));
+  }
+}

@@ -1,0 +1,352 @@
+package io.stillpoint.cassandra.storage;
+
+import io.stillpoint.api.backend.Limits;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.DeferredDrop;
+import io.stillpoint.api.storage.Diagnostics;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.api.storage.LoadedItem;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.cassandra.catalog.Catalog;
+import io.stillpoint.cassandra.catalog.CatalogRows;
+import io.stillpoint.cassandra.catalog.Definitions;
+import io.stillpoint.cassandra.catalog.PendingDrops;
+import io.stillpoint.cassandra.catalog.StaleTableException;
+import io.stillpoint.cassandra.catalog.TablePool;
+import io.stillpoint.cassandra.catalog.TableRecord;
+import io.stillpoint.cassandra.commit.CommitProtocol;
+import io.stillpoint.cassandra.cql.CqlErrors;
+import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.cassandra.layout.RowKey;
+import io.stillpoint.cassandra.layout.StoredRow;
+import io.stillpoint.support.drop.DropPoller;
+import io.stillpoint.support.drop.WakeReason;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Implements the storage contract for one connection to a keyspace. Thread-safe. */
+public final class CassandraStorage implements StorageEngine, AutoCloseable {
+  /**
+   * Admits a transaction of 100 items with all their derived entries. One row may hold a whole
+   * batch as its intent, and Cassandra's stock limit on a write is 16 MiB.
+   */
+  public static final Limits LIMITS = new Limits(6_000, 14L << 20, 0, 0, 0, 0);
+
+  private static final Logger LOG = LoggerFactory.getLogger(CassandraStorage.class);
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(10);
+
+  /**
+   * The time that a delete spends dropping data before it leaves the rest to the poller (DROP-10).
+   */
+  private static final Duration SYNCHRONOUS_DROP = Duration.ofSeconds(1);
+
+  private final Database database;
+  private final Duration dropDelay;
+  private final DropPoller poller;
+  private final Definitions definitions;
+  private final CommitProtocol protocol;
+  private final Catalog catalog;
+  private final PendingDrops drops;
+  private final BatchWriter writer;
+  private final PointReader points;
+  private final RangeReader ranges;
+
+  /** Creates the storage. The caller must close it before the database. */
+  public CassandraStorage(
+      Database database, int cqlTables, Duration controlPlaneDelay, DropPoller poller) {
+    this.database = database;
+    this.poller = poller;
+    dropDelay =
+        controlPlaneDelay.compareTo(SYNCHRONOUS_DROP) < 0 ? Duration.ZERO : controlPlaneDelay;
+    CatalogRows rows = new CatalogRows(database);
+    TablePool pool = new TablePool(database, rows, cqlTables);
+    definitions = new Definitions(rows);
+    protocol = new CommitProtocol(database, definitions, pool);
+    catalog = new Catalog(database, rows, pool, protocol::fence);
+    drops = new PendingDrops(database, rows, catalog, pool);
+    writer = new BatchWriter(database, protocol);
+    points = new PointReader(database, protocol);
+    ranges = new RangeReader(database, protocol);
+  }
+
+  /** Registers this server and starts the drop poller. */
+  public void start(Deadline deadline) {
+    protocol.heartbeat(deadline);
+    poller.start(drops);
+  }
+
+  /**
+   * Does the periodic work of the commit protocol. Call about once a second, from one thread.
+   *
+   * @throws TransientException if this server cannot commit because nodes are down
+   */
+  public void poll() {
+    boolean alive = false;
+    try {
+      protocol.heartbeat(Deadline.after(POLL_TIMEOUT));
+      alive = true;
+      protocol.recover(Deadline.after(POLL_TIMEOUT));
+    } catch (TransientException e) {
+      if (!alive && !CqlErrors.isRetryable(e)) {
+        throw e;
+      }
+      LOG.debug("Postponed commit recovery: {}", e.getMessage());
+    }
+  }
+
+  @Override
+  public String join(String cluster, Deadline deadline) {
+    return catalog.join(cluster, deadline);
+  }
+
+  @Override
+  public StoredTable create(NewTable table, Deadline deadline) {
+    return catalog.create(table, deadline);
+  }
+
+  @Override
+  public Optional<StoredTable> describe(TableId table, Deadline deadline) {
+    return Optional.ofNullable(catalog.find(table, deadline)).map(TableRecord::table);
+  }
+
+  @Override
+  public List<StoredTable> tables(Deadline deadline) {
+    return catalog.tables(deadline);
+  }
+
+  @Override
+  public StoredTable alter(
+      TableId table,
+      long expectedRevision,
+      Bytes document,
+      Set<Integer> spaces,
+      Deadline deadline) {
+    try {
+      return catalog.change(
+          table, old -> old.altered(expectedRevision, document, spaces), Duration.ZERO, deadline);
+    } finally {
+      poller.wake(WakeReason.TABLE_CHANGED);
+    }
+  }
+
+  @Override
+  public Optional<StoredTable> delete(TableRevision table, Deadline deadline) {
+    try {
+      StoredTable deleting =
+          catalog.change(table.table(), old -> old.deleting(table.revision()), dropDelay, deadline);
+      return tryDrop(table.table(), deadline) ? Optional.empty() : Optional.of(deleting);
+    } finally {
+      poller.wake(WakeReason.TABLE_DELETED);
+    }
+  }
+
+  private boolean tryDrop(TableId table, Deadline deadline) {
+    try {
+      return drops
+          .tryDrop(
+              table,
+              deadline.remainingNanos() < SYNCHRONOUS_DROP.toNanos()
+                  ? deadline
+                  : Deadline.after(SYNCHRONOUS_DROP))
+          .isComplete();
+    } catch (TransientException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public List<Entry> read(
+      List<TableRevision> revisions, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    return consistent && keys.size() > 1
+        ? verified(revisions, deadline, tables -> points.readAtomically(tables, keys, deadline))
+        : readEach(revisions, keys, consistent, deadline);
+  }
+
+  @Override
+  public List<Entry> readEach(
+      List<TableRevision> revisions, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    return verified(
+        revisions, deadline, tables -> points.readEach(tables, keys, consistent, deadline));
+  }
+
+  /** Starts only eventually consistent reads of one key, because resolving a lock blocks. */
+  @Override
+  public Optional<CompletionStage<List<Entry>>> beginRead(
+      List<TableRevision> revisions, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    TableRecord table =
+        consistent || keys.size() != 1 || revisions.size() != 1
+            ? null
+            : definitions.cached(revisions.get(0));
+    if (table == null) {
+      return Optional.empty();
+    }
+    RowKey key = table.space(keys.get(0).space()).row(keys.get(0).key());
+    CompletableFuture<List<Entry>> read =
+        database
+            .send(key.bind(StoredRow.SELECT).consistent(false), deadline)
+            .thenApply(reply -> Collections.singletonList(StoredRow.of(key, reply.one()).entry()));
+    // An absent entry or a failure may be due to the table's deletion, so both need a fresh check.
+    return Optional.of(
+        read.handle(
+                (entries, failure) ->
+                    failure == null
+                        && entries.get(0) != null
+                        && definitions.isRecent(revisions.get(0)))
+            .thenCompose(
+                trusted ->
+                    trusted
+                        ? read
+                        : definitions
+                            .beginVerify(revisions.get(0), deadline)
+                            .thenCompose(unused -> read)));
+  }
+
+  @Override
+  public Page range(RangeRequest request, Deadline deadline) {
+    return verified(
+        List.of(request.table()),
+        deadline,
+        tables ->
+            ranges.read(tables.space(request.table().table(), request.space()), request, deadline));
+  }
+
+  @Override
+  public SpaceSize measure(TableRevision table, int space, Deadline deadline) {
+    return verified(
+        List.of(table),
+        deadline,
+        tables -> ranges.measure(tables.space(table.table(), space), deadline));
+  }
+
+  @Override
+  public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
+    return CommitOutcome.of(
+        () -> {
+          batch.requireWithin(LIMITS.maxBatchEntries(), LIMITS.maxBatchBytes());
+          try {
+            CommitOutcome outcome =
+                withTables(
+                    batch.tables(), deadline, tables -> writer.commit(tables, batch, deadline));
+            if (outcome instanceof CommitOutcome.Mismatch) {
+              verify(batch.tables(), deadline);
+            }
+            return outcome;
+          } catch (StaleTableException e) {
+            return e.outcome();
+          }
+        });
+  }
+
+  @Override
+  public void load(TableRevision table, int space, List<Entry> entries, Deadline deadline) {
+    loadInto(
+        table,
+        space,
+        entries.stream().map(entry -> new LoadedItem(entry, Map.of())).toList(),
+        deadline);
+  }
+
+  @Override
+  public void loadItems(TableRevision table, List<LoadedItem> items, Deadline deadline) {
+    loadInto(table, Spaces.ITEMS, items, deadline);
+  }
+
+  private void loadInto(TableRevision table, int space, List<LoadedItem> items, Deadline deadline) {
+    try {
+      withTables(
+          List.of(table),
+          deadline,
+          tables -> {
+            writer.load(tables, space, items, deadline);
+            return null;
+          });
+    } catch (StaleTableException e) {
+      throw e.outcome().exception();
+    }
+  }
+
+  /** Runs a read and then checks the revisions, which proves that they were current throughout. */
+  private <T> T verified(
+      List<TableRevision> revisions, Deadline deadline, Function<Tables, T> read) {
+    try {
+      T result = withTables(revisions, deadline, read);
+      verify(revisions, deadline);
+      return result;
+    } catch (StaleTableException e) {
+      throw e.outcome().exception();
+    }
+  }
+
+  private <T> T withTables(
+      List<TableRevision> revisions, Deadline deadline, Function<Tables, T> call) {
+    try {
+      return call.apply(Tables.resolve(definitions, revisions, deadline));
+    } catch (TransientException e) {
+      if (CqlErrors.isInvalid(e)) {
+        // Another server may have deleted the table and dropped its CQL table.
+        verify(revisions, deadline);
+      }
+      throw e;
+    }
+  }
+
+  private void verify(List<TableRevision> revisions, Deadline deadline) {
+    revisions.forEach(revision -> definitions.verify(revision, deadline));
+  }
+
+  @Override
+  public Limits limits() {
+    return LIMITS;
+  }
+
+  @Override
+  public Diagnostics diagnostics() {
+    return new Diagnostics() {
+      @Override
+      public List<Gauge> gauges() {
+        return Stream.concat(database.gauges().stream(), poller.state().gauges().stream()).toList();
+      }
+
+      @Override
+      public List<DeferredDrop> deferredDrops() {
+        return poller.state().deferred();
+      }
+    };
+  }
+
+  @Override
+  public void abort() {
+    poller.stop();
+    database.abort();
+  }
+
+  @Override
+  public void close() {
+    abort();
+    protocol.close();
+  }
+}

@@ -1,0 +1,78 @@
+package io.stillpoint.cassandra.storage;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.cassandra.commit.CommitProtocol;
+import io.stillpoint.cassandra.commit.Intent;
+import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.cassandra.layout.RowKey;
+import io.stillpoint.cassandra.layout.StoredRow;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads entries by key. The caller checks the revisions afterward. Thread-safe. */
+record PointReader(Database database, CommitProtocol protocol) {
+  /** Reads each entry as of its own instant. */
+  List<Entry> readEach(Tables tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    List<RowKey> rows = keys.stream().map(tables::row).toList();
+    return entries(rows, read(rows, consistent, deadline));
+  }
+
+  /** Reads all entries except derived ones as of one instant, locking them only if necessary. */
+  List<Entry> readAtomically(Tables tables, List<ReadKey> keys, Deadline deadline) {
+    List<RowKey> rows = keys.stream().map(tables::row).toList();
+    List<RowKey> primary =
+        keys.stream()
+            .filter(key -> !Spaces.isDerived(key.space()))
+            .map(tables::row)
+            .distinct()
+            .sorted()
+            .toList();
+    Map<RowKey, StoredRow> found = read(rows, true, deadline);
+    if (primary.size() > 1 && !areUnchanged(primary, found, deadline)) {
+      found.putAll(
+          protocol.commitIf(
+              tables.revisions(),
+              primary.stream().map(Intent::check).toList(),
+              Set.copyOf(primary),
+              locked -> false,
+              deadline));
+    }
+    return entries(rows, found);
+  }
+
+  /**
+   * Reads the rows again. A write ID proves that an entry did not change in between, but an absent
+   * entry may have come and gone. One absent entry is read first, and so defines the instant.
+   */
+  private boolean areUnchanged(
+      List<RowKey> rows, Map<RowKey, StoredRow> before, Deadline deadline) {
+    Map<Boolean, List<RowKey>> absent =
+        rows.stream().collect(Collectors.partitioningBy(row -> before.get(row).cell() == null));
+    return absent.get(true).size() <= 1
+        && stillMatch(absent.get(true), before, deadline)
+        && stillMatch(absent.get(false), before, deadline);
+  }
+
+  private boolean stillMatch(List<RowKey> rows, Map<RowKey, StoredRow> before, Deadline deadline) {
+    return read(rows, true, deadline).values().stream()
+        .allMatch(row -> Objects.equals(row.cell(), before.get(row.key()).cell()));
+  }
+
+  private Map<RowKey, StoredRow> read(List<RowKey> rows, boolean consistent, Deadline deadline) {
+    Map<RowKey, StoredRow> found = StoredRow.readAll(database, rows, consistent, deadline);
+    if (consistent) {
+      found.replaceAll((key, row) -> protocol.resolve(row, deadline));
+    }
+    return found;
+  }
+
+  private static List<Entry> entries(List<RowKey> rows, Map<RowKey, StoredRow> found) {
+    return rows.stream().map(row -> found.get(row).entry()).toList();
+  }
+}

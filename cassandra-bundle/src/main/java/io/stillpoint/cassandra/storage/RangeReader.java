@@ -1,0 +1,80 @@
+package io.stillpoint.cassandra.storage;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.cassandra.commit.CommitProtocol;
+import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.cassandra.layout.Partition;
+import io.stillpoint.cassandra.layout.RowRange;
+import io.stillpoint.cassandra.layout.Schema;
+import io.stillpoint.cassandra.layout.Space;
+import io.stillpoint.cassandra.layout.StoredRow;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reads pages of committed entries, which need not be from one instant. The caller checks the
+ * revision afterward. Thread-safe.
+ */
+record RangeReader(Database database, CommitProtocol protocol) {
+  // A space is measured exactly unless its sample reaches the partition count and one of the other
+  // limits.
+  private static final int SAMPLE_PARTITIONS = 500;
+  private static final int SAMPLE_ENTRIES = 10_000;
+  private static final long SAMPLE_BYTES = 16 << 20;
+
+  Page read(Space space, RangeRequest request, Deadline deadline) {
+    RowScanner scanner =
+        new RowScanner(database, space, request.range(), request.consistent(), deadline);
+    List<Entry> entries = new ArrayList<>();
+    long bytes = 0;
+    while (entries.size() < request.maxEntries() && bytes < request.maxBytes()) {
+      StoredRow row = scanner.next(request.maxEntries() - entries.size());
+      if (row == null) {
+        break;
+      }
+      Entry entry = (request.consistent() ? protocol.resolve(row, deadline) : row).entry();
+      if (entry != null) {
+        Bytes value = request.fetch().of(entry.value());
+        entries.add(new Entry(entry.key(), entry.writeId(), value));
+        bytes +=
+            (long) entry.key().partition().length() + entry.key().sort().length() + value.length();
+      }
+    }
+    return new Page(entries, scanner.mayHaveMore());
+  }
+
+  /** Counts a small space, and extrapolates a large one from the start of the ring. */
+  SpaceSize measure(Space space, Deadline deadline) {
+    RowScanner scanner =
+        new RowScanner(database, space, new KeyRange.OfSpace(null, null), false, deadline);
+    Partition partition = null;
+    long partitions = 0;
+    long entries = 0;
+    long bytes = 0;
+    for (StoredRow row = scanner.next(SAMPLE_ENTRIES);
+        row != null;
+        row = scanner.next(SAMPLE_ENTRIES)) {
+      if (!row.key().partition().equals(partition)) {
+        partition = row.key().partition();
+        if (++partitions > SAMPLE_PARTITIONS
+            && (entries >= SAMPLE_ENTRIES || bytes >= SAMPLE_BYTES)) {
+          double share = RowRange.Tokens.shareBefore(partition.token());
+          return new SpaceSize(
+              Math.round((double) entries / share), Math.round((double) bytes / share));
+        }
+      }
+      if (row.cell() != null) {
+        entries++;
+        bytes += Schema.isPooled(space.number()) ? EntryHeader.sizeIn(row.entry().value()) : 0;
+      }
+    }
+    return new SpaceSize(entries, bytes);
+  }
+}
