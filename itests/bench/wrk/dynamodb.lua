@@ -23,6 +23,13 @@ local operations = {
       return '{"TableName":"bench","Key":{"pk":{"S":"' .. partition .. '"},"sk":{"S":"' .. sort .. '"}}}'
     end,
   },
+  select = {
+    target = "ExecuteStatement",
+    body = function(partition, sort)
+      return '{"Statement":"SELECT * FROM bench WHERE pk = ? AND sk = ?","Parameters":[{"S":"' .. partition
+          .. '"},{"S":"' .. sort .. '"}]}'
+    end,
+  },
   query = {
     target = "Query",
     body = function(partition)

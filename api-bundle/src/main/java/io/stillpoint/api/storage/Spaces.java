@@ -10,7 +10,7 @@ public final class Spaces {
   /** Items, by primary key. */
   public static final int ITEMS = 0;
 
-  /** Reserved for time-to-live entries. */
+  /** Reserved and empty. Expiry times are stored in an index space. */
   public static final int TTL = 1;
 
   /** Keys written during a swap that have yet to be replicated. */

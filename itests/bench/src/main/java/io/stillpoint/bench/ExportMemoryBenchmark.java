@@ -52,17 +52,19 @@ record ExportMemoryBenchmark(Report report, TableLoader loader) {
 
   static void runOnPostgres(Report report) throws Exception {
     try (PostgresServer postgres = new PostgresServer()) {
-      TableLoader loader =
-          (folder, items, order) -> {
-            postgres.configureAsHome(folder);
-            BulkLoader.createTable(folder);
-            try (PostgresInstance instance = postgres.open(StepListener.NONE)) {
-              StorageEngine storage = instance.storage();
-              BulkLoader.load(storage, BulkLoader.table(storage), items, order);
-            }
-          };
-      new ExportMemoryBenchmark(report, loader).run();
+      new ExportMemoryBenchmark(report, loader(postgres)).run();
     }
+  }
+
+  static TableLoader loader(PostgresServer postgres) {
+    return (folder, items, order) -> {
+      postgres.configureAsHome(folder);
+      BulkLoader.createTable(folder);
+      try (PostgresInstance instance = postgres.open(StepListener.NONE)) {
+        StorageEngine storage = instance.storage();
+        BulkLoader.load(storage, BulkLoader.table(storage), items, order);
+      }
+    };
   }
 
   static void runOnMongo(Report report) throws Exception {

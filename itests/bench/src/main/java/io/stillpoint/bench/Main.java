@@ -41,6 +41,9 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("floor", report -> new RequestBenchmark("put", report).runFloor());
     benchmarks.put("snapshot", SnapshotBenchmark::runOnSqlite);
     benchmarks.put("export", ExportMemoryBenchmark::runOnSqlite);
+    benchmarks.put("partiql", PartiqlBenchmark::run);
+    benchmarks.put("ttl", ExpiryBenchmark::runOnSqlite);
+    benchmarks.put("postgres-ttl", ExpiryBenchmark::runOnPostgres);
     benchmarks.put("paced", PacedExportBenchmark::run);
     benchmarks.put("postgres-snapshot", SnapshotBenchmark::runOnPostgres);
     benchmarks.put("postgres-requests", PostgresRequestBenchmark::run);
