@@ -15,7 +15,7 @@ export class Chart extends Component {
     const { series, format, minScale } = this.props;
     const axis = { stroke: () => cssValue('--muted'), font: `11px ${cssValue('font-family')}`, ticks: { show: false } };
     const clock = (seconds) => new Date(seconds * 1000).toISOString().slice(11, 19);
-    const latest = (plot, index) => plot.data[index].at(-1);
+    const pointAt = (hovered) => this.props.points.at(hovered ?? -1) ?? this.props.points.at(-1);
     this.plot = new uPlot({
       width: this.base.clientWidth,
       height: HEIGHT,
@@ -34,14 +34,14 @@ export class Chart extends Component {
         },
       ],
       series: [
-        { label: 'UTC', value: (plot, seconds) => clock(seconds ?? latest(plot, 0)) },
-        ...series.map(({ label, color }) => ({
+        { label: 'UTC', value: (plot, value, index, hovered) => clock(pointAt(hovered).millis / 1000) },
+        ...series.map(({ key, label, color }) => ({
           label,
           width: 2,
           points: { show: false },
           stroke: () => cssValue(color),
           fill: () => `${cssValue(color)}14`,
-          value: (plot, value, index, hovered) => format(hovered == null ? latest(plot, index) : value),
+          value: (plot, value, index, hovered) => format(pointAt(hovered)[key]),
         })),
       ],
     }, this.columns(), this.base.firstChild);
@@ -61,7 +61,12 @@ export class Chart extends Component {
   columns() {
     const { points, series } = this.props;
     const times = points.map((point) => point.millis / 1000);
-    return [times, ...series.map(({ key }) => points.map((point) => point[key] ?? null))];
+    // A series that is always zero is not drawn, so that a red line always means errors.
+    const values = ({ key }) => {
+      const drawn = points.some((point) => point[key] > 0);
+      return points.map((point) => (drawn ? (point[key] ?? null) : null));
+    };
+    return [times, ...series.map(values)];
   }
 
   render({ label, points }) {

@@ -4,8 +4,11 @@ import { badge, card, el, notice, table, withData } from './ui.js';
 
 const SEVERITIES = ['FAILED', 'WARNING', 'OK'];
 
-const worstFirst = (results) =>
-  [...results].sort((a, b) => SEVERITIES.indexOf(a.status) - SEVERITIES.indexOf(b.status));
+/** Checks whose failure makes others fail too. */
+const ROOT_CAUSES = ['engine', 'instances'];
+
+const rank = (result) => 2 * SEVERITIES.indexOf(result.status) + (ROOT_CAUSES.includes(result.check) ? 0 : 1);
+const worstFirst = (results) => [...results].sort((a, b) => rank(a) - rank(b));
 const problems = () => worstFirst(resources.health.data ?? []).filter((result) => !result.ok);
 const toneOf = (result) => (result.status === 'FAILED' ? 'bad' : 'warn');
 

@@ -25,7 +25,7 @@ function swapProgress(swap) {
   return [
     bar('progressbar', 'Cut over', 1, 'good'),
     caption(
-      `Writes paused for ${format.duration(swap.pauseMillis / 1000)}`,
+      `Cutover paused writes for ${format.duration(swap.pauseMillis / 1000)}`,
       swap.changedKeys != null && `${format.plural(swap.changedKeys, 'key')} changed since`),
   ];
 }

@@ -27,8 +27,12 @@ const LATENCY = {
 };
 
 const tile = (label, value, tone = 'plain') => el(`.tile.${tone}`, el('span', label), el('strong', value));
-const chart = (options, unit) =>
-  card(options.label, unit, withData('requests', () => h(Chart, { ...options, points: traffic.points })));
+
+function chart(options, unit) {
+  // A canvas does not follow the style sheet, so a new color scheme needs a new chart.
+  const key = matchMedia('(prefers-color-scheme: dark)').matches;
+  return card(options.label, unit, withData('requests', () => h(Chart, { ...options, key, points: traffic.points })));
+}
 
 function operations({ counts }) {
   if (counts.length === 0) return empty('No requests yet', 'Point an AWS SDK or the AWS CLI at the endpoint.');

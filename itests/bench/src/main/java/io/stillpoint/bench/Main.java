@@ -34,6 +34,7 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("lease", LeaseBenchmark::run);
     benchmarks.put("start", StartupBenchmark::runServer);
     benchmarks.put("shell", StartupBenchmark::runShell);
+    benchmarks.put("console", report -> new ConsoleBenchmark(report).run());
     benchmarks.put("get", report -> new RequestBenchmark("get", report).run());
     benchmarks.put("signed", SignedRequestBenchmark::run);
     benchmarks.put("query", report -> new RequestBenchmark("query", report).run());

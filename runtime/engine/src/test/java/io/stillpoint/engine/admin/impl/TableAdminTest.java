@@ -84,6 +84,39 @@ class TableAdminTest {
     }
   }
 
+  @Test
+  void listsManyTablesWithoutReadingEach() {
+    Thread caller = Thread.currentThread();
+    AtomicInteger reads = new AtomicInteger();
+    try (TestBackend home =
+            TestBackend.inMemory()
+                .before(
+                    "describe",
+                    deadline -> reads.addAndGet(Thread.currentThread() == caller ? 1 : 0));
+        TestBackend far = TestBackend.inMemory();
+        TestEngine engine = TestEngine.on(home)) {
+      engine.addAndAwait("far", far);
+      engine.create(CREATE);
+      for (int i = 0; i < 100; i++) {
+        engine.create(CREATE.replace("FarAway", "Near" + i));
+      }
+      engine.backends.services().removeStorage(far.storage());
+      Tables tables =
+          new TableAdmin(
+              engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
+      TestEngine.await(
+          "the tables are active and measured",
+          () ->
+              tables.list().stream()
+                      .filter(table -> table.status().equals("ACTIVE") && table.items().isPresent())
+                      .count()
+                  == 100);
+      reads.set(0);
+      assertEquals("UNAVAILABLE", tables.list().get(0).status());
+      assertEquals(0, reads.get());
+    }
+  }
+
   /** The unresponsive instance uses up the whole deadline of each call. */
   @Test
   void unresponsiveInstanceDoesNotAffectOtherTables() {
