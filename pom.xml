@@ -27,6 +27,7 @@
     <module>runtime/plugins</module>
     <module>runtime/engine</module>
     <module>runtime/http</module>
+    <module>runtime/s3</module>
     <module>console</module>
     <!-- Assembles the distribution, so it follows all bundles. -->
     <module>runtime/launcher</module>
@@ -91,6 +92,8 @@
     <embedded.mongo.version>4.21.0</embedded.mongo.version>
     <cassandra.driver.version>4.19.4</cassandra.driver.version>
     <cassandra.server.version>5.0.9</cassandra.server.version>
+    <aircompressor.version>2.0.3</aircompressor.version>
+    <fastcsv.version>4.1.0</fastcsv.version>
     <awssdk.version>2.57.8</awssdk.version>
     <awssdk.v1.version>1.12.797</awssdk.v1.version>
     <pax.exam.version>4.14.0</pax.exam.version>
@@ -138,6 +141,11 @@
         <artifactId>stillpoint-sqlite</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-s3</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.stillpoint</groupId>
@@ -503,6 +511,16 @@
         <groupId>org.ops4j.pax.exam</groupId>
         <artifactId>pax-exam-link-assembly</artifactId>
         <version>${pax.exam.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.airlift</groupId>
+        <artifactId>aircompressor</artifactId>
+        <version>${aircompressor.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>

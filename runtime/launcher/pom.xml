@@ -273,6 +273,17 @@
       </exclusions>
     </dependency>
 
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-s3</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- The TCK, for the shell's contract:run. -->
     <dependency>
       <groupId>io.stillpoint</groupId>
@@ -404,6 +415,11 @@
                   <groupId>io.stillpoint</groupId>
                   <artifactId>stillpoint-http</artifactId>
                   <outputDirectory>${distribution}/bundles/4-entrances</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.stillpoint</groupId>
+                  <artifactId>stillpoint-s3</artifactId>
+                  <outputDirectory>${distribution}/lib/optional</outputDirectory>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.stillpoint</groupId>

@@ -1,5 +1,14 @@
 package io.stillpoint.console;
 
+import io.stillpoint.console.backup.BackupCreate;
+import io.stillpoint.console.backup.JobList;
+import io.stillpoint.console.backup.BackupVerify;
+import io.stillpoint.console.backup.BackupDelete;
+import io.stillpoint.console.backup.BackupSync;
+import io.stillpoint.console.backup.JobCancel;
+import io.stillpoint.console.backup.TableImport;
+import io.stillpoint.console.backup.BackupRestore;
+import io.stillpoint.console.backup.BackupList;
 import io.stillpoint.console.backend.BackendCopy;
 import io.stillpoint.console.backend.BackendDiag;
 import io.stillpoint.console.backend.BackendInfo;
@@ -67,13 +76,13 @@ public final class GogoCommands {
           BackendStop.class,
           BackendSwap.class,
           BackendUninstall.class,
-          BackendUpdate.class,
+          BackendUpdate.class, BackupCreate.class, BackupDelete.class, BackupList.class, BackupRestore.class, BackupSync.class, BackupVerify.class,
           Complete.class,
           ConsoleRevoke.class,
           ConsoleToken.class,
           ContractRun.class,
           HealthCheckCommand.class,
-          Help.class,
+          Help.class, JobCancel.class, JobList.class,
           KeyCreate.class,
           KeyList.class,
           KeyRevoke.class,
@@ -87,7 +96,7 @@ public final class GogoCommands {
           SwapBack.class,
           SwapFinish.class,
           SwapStatus.class,
-          TableDescribe.class,
+          TableDescribe.class, TableImport.class,
           TableList.class,
           TableOrphans.class,
           TableReclaim.class);

@@ -1,11 +1,5 @@
 package io.stillpoint.system;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -21,6 +15,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 /** Enforces the rules of docs/internals/architecture.md on the main classes of every module. */
 class ArchitectureTest {
@@ -32,7 +31,7 @@ class ArchitectureTest {
       List.of(
           "dispatch admin",
           "dynamodb auth",
-          "swap stream recovery lifecycle backfill ttl snapshot",
+          "swap backup backup stream recovery lifecycle backfill ttl snapshot",
           "read write transfer job changelog",
           "catalog index",
           "backend",
@@ -97,7 +96,7 @@ class ArchitectureTest {
     "plugins, api support engine.admin",
     "http, api support engine.request",
     "console, api support engine.admin plugins",
-    "launcher, support plugins"
+    "s3, api support engine.store", "launcher, support plugins"
   })
   void moduleUsesOnlyItsDeclaredDependencies(String module, String allowed) {
     noClasses()

@@ -40,7 +40,7 @@ import java.util.function.Supplier;
 
 /** Wires the executors, operations and dispatcher together. Does not depend on OSGi. */
 final class EngineAssembly implements AutoCloseable {
-  private final Dispatcher dispatcher;
+  private final Dispatcher dispatcher; private final OperationRegistry operationRegistry;
   private final TokenSweeper tokenSweeper;
 
   /**
@@ -91,11 +91,11 @@ final class EngineAssembly implements AutoCloseable {
         "BatchExecuteStatement", new BatchExecuteStatementOperation(engine, access, statements));
     operations.put(
         "ExecuteTransaction", new ExecuteTransactionOperation(engine, access, statements));
-    dispatcher =
+    operationRegistry = new OperationRegistry(operations); dispatcher =
         new Dispatcher(
             authenticator,
             recorder,
-            new OperationRegistry(operations),
+            operationRegistry,
             backends,
             access,
             home,
@@ -104,7 +104,9 @@ final class EngineAssembly implements AutoCloseable {
             responseBudget);
   }
 
-  RequestHandler handler() {
+  OperationRegistry operations() { return operationRegistry; }
+
+RequestHandler handler() {
     return dispatcher;
   }
 

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dispatch;
 
+import io.stillpoint.engine.dynamodb.backup.BackupOperations;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.RequestCounts;
@@ -90,7 +91,10 @@ public final class EngineService implements RequestHandler, RequestStatistics {
             this::sweep, SWEEP_INTERVAL_SECONDS, SWEEP_INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
-  @Override
+  /** Adds the backup, import and export operations. The framework calls this before any request; an embedded engine may omit it. */
+@Reference public void addBackups(BackupOperations backups) { engine.operations().addAll(backups.operations()); }
+
+@Override
   public void handle(Request request, Consumer<Response> reply) {
     engine.handler().handle(request, reply);
   }

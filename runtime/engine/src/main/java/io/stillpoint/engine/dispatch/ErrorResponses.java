@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dispatch;
 
+import io.stillpoint.engine.store.BackupException;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.OutcomeUnknownException;
@@ -37,7 +38,8 @@ final class ErrorResponses {
     if (failure instanceof ServiceException service) {
       return service;
     }
-    if (failure instanceof StorageException storage) {
+    if (failure instanceof BackupException backup) { return error(backup.isRetryable() ? ErrorType.SERVICE_UNAVAILABLE : ErrorType.VALIDATION, backup.getMessage()); }
+if (failure instanceof StorageException storage) {
       return translateStorage(request, storage);
     }
     LOG.error("Request {} ({}) failed", request.id(), request.operation(), failure);

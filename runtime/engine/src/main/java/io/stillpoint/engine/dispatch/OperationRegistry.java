@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dispatch;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
@@ -21,8 +22,9 @@ final class OperationRegistry {
         throw new IllegalArgumentException(name + " has no access rule in ApiOperation");
       }
     }
-    this.operations = Map.copyOf(operations);
-  }
+    this.operations = new ConcurrentHashMap<>(operations); }
+
+void addAll(Map<String, Operation> more) { operations.putAll(more); }
 
   /**
    * Returns the operation with the given name.

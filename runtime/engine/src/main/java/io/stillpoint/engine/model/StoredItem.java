@@ -31,7 +31,10 @@ public final class StoredItem {
     return item;
   }
 
-  /** Wraps an entry of the items space without parsing it. Returns null for a null entry. */
+  /** Wraps attributes together with their canonical JSON. */
+public static StoredItem of(Map<String, AttributeValue> attributes, Bytes json) { StoredItem item = of(attributes); item.json = json; return item; }
+
+/** Wraps an entry of the items space without parsing it. Returns null for a null entry. */
   public static StoredItem of(Entry entry) {
     if (entry == null) {
       return null;

@@ -23,7 +23,7 @@ public record Placement(String pattern, String instance) {
     Objects.requireNonNull(instance, "instance");
   }
 
-  boolean matches(String table) {
+  public boolean matches(String table) {
     return TableNames.matches(pattern, table);
   }
 

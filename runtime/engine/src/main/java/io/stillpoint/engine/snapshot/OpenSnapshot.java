@@ -1,5 +1,7 @@
 package io.stillpoint.engine.snapshot;
 
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.SnapshotEngine;
@@ -44,7 +46,7 @@ public final class OpenSnapshot implements AutoCloseable {
 
   /** Returns the next item, or null at the end; see {@link EntryCursor#next}. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-  Entry next() {
+  public Entry next() {
     Entry entry;
     try {
       entry = cursor.next();
@@ -83,7 +85,13 @@ public final class OpenSnapshot implements AutoCloseable {
     return keyOrdered;
   }
 
-  public String marker() {
+  /** Returns the definition as of the snapshot. */
+public TableDefinition definition() { return TableSnapshots.definition(snapshot.table()); }
+
+/** Returns whether this is a {@link LogicalCopy}, which is not of one instant. */
+public boolean isLogical() { return snapshot instanceof LogicalCopy; }
+
+public String marker() {
     return snapshot.marker().kind() + " " + snapshot.marker().text();
   }
 

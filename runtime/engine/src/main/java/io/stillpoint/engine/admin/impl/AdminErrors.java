@@ -1,5 +1,6 @@
 package io.stillpoint.engine.admin.impl;
 
+import io.stillpoint.engine.store.BackupException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
@@ -28,7 +29,7 @@ final class AdminErrors {
               + statusCommand
               + ". Cause: "
               + e.getMessage());
-    } catch (StorageException | ServiceException e) {
+    } catch (StorageException | ServiceException | BackupException e) {
       throw new AdminException(e.getMessage());
     }
   }

@@ -1,5 +1,9 @@
 package io.stillpoint.engine.admin.impl;
 
+import io.stillpoint.api.error.TransientException;
+import org.osgi.framework.BundleContext;
+import io.stillpoint.engine.snapshot.PartialFiles;
+import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.UnsupportedException;
@@ -55,8 +59,7 @@ import org.osgi.service.component.annotations.Reference;
  * a snapshot service is unregistered, its snapshots are expired in the background, so that readers
  * learn the reason before the instance is aborted.
  */
-@Component(service = Snapshots.class)
-public final class SnapshotAdmin implements Snapshots {
+@Component(service = {Snapshots.class, SnapshotSource.class}) public final class SnapshotAdmin implements Snapshots, SnapshotSource {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
 
@@ -65,7 +68,7 @@ public final class SnapshotAdmin implements Snapshots {
   private final SnapshotDirectory directory;
   private final TableLocator locator;
   private final Map<Long, Listed> open = new ConcurrentSkipListMap<>();
-  private final AtomicLong ids = new AtomicLong();
+  private final AtomicLong ids = new AtomicLong(); private volatile PartialFiles partialFiles = new PartialFiles(null);
 
   /** Each export holds the read lock, which lets shutdown wait for all of them. */
   private final ReadWriteLock exporting = new ReentrantReadWriteLock();
@@ -98,7 +101,12 @@ public final class SnapshotAdmin implements Snapshots {
     directory.onRemoved(this::expireSnapshotsOf);
   }
 
-  private void expireSnapshotsOf(SnapshotEngine removed) {
+  @Activate void deletePartialFiles(BundleContext context) {
+String data = context.getProperty("stillpoint.data");
+partialFiles = new PartialFiles(data == null ? null : Path.of(data, "data", "partial-files"));
+partialFiles.cleanUp(); }
+
+private void expireSnapshotsOf(SnapshotEngine removed) {
     List<OpenSnapshot> affected =
         open.values().stream()
             .map(Listed::snapshot)
@@ -158,7 +166,19 @@ public final class SnapshotAdmin implements Snapshots {
     if (!request.logical()) {
       return open(request.account(), request.table(), purpose, request.anyOrder());
     }
-    LocatedTable table = servingCopy(registration(request.account(), request.table()));
+    return openLogical(request.account(), request.table(), purpose); }
+
+@Override public OpenSnapshot openForBackup(String account, String table, String purpose) {
+try { return open(account, table, purpose, false); }
+catch (UnsupportedException e) { return openLogical(account, table, purpose); }
+catch (MissingServiceException e) {
+// Services register one by one. An instance with permits is about to offer snapshots.
+try (Lease<StorageEngine> lease = backends.lease(servingCopy(registration(account, table)).instance())) {
+if (lease.service().limits().permits() > 0) { throw new TransientException(e.getMessage(), e); } }
+return openLogical(account, table, purpose); } }
+
+private OpenSnapshot openLogical(String account, String name, String purpose) {
+LocatedTable table = servingCopy(registration(account, name));
     return track(
         null, new LogicalCopy(backends, table), table.instance(), "logical " + purpose, true);
   }
@@ -234,7 +254,9 @@ public final class SnapshotAdmin implements Snapshots {
   }
 
   @Override
-  public ExportSummary export(ExportRequest request, Predicate<ExportSummary> progress) {
+  public ExportSummary export(ExportRequest request, Predicate<ExportSummary> progress) { return partialFiles.whileWriting(request.file(), () -> runExport(request, progress)); }
+
+private ExportSummary runExport(ExportRequest request, Predicate<ExportSummary> progress) {
     String table = request.table();
     Path file = request.file();
     if (file != null) {
@@ -264,7 +286,9 @@ public final class SnapshotAdmin implements Snapshots {
   }
 
   @Override
-  public long copy(String instance, Path file, LongConsumer progress) {
+  public long copy(String instance, Path file, LongConsumer progress) { return partialFiles.whileWriting(file, () -> runCopy(instance, file, progress)); }
+
+private long runCopy(String instance, Path file, LongConsumer progress) {
     requireNewFile(file);
     try {
       return directory.copies(instance).copyTo(file, progress);

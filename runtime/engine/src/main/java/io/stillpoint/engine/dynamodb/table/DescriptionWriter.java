@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dynamodb.table;
 
+import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.catalog.TableInfo;
@@ -76,7 +77,7 @@ final class DescriptionWriter {
     out.name("TableClassSummary").object();
     time("LastUpdateDateTime", HistoryRules.of(definition).tableClass());
     out.member("TableClass", definition.tableClass()).endObject();
-    out.member("DeletionProtectionEnabled", definition.deletionProtection());
+    definition.setting(RestoreSummary.SETTING).ifPresent(this::restoreSummary); out.member("DeletionProtectionEnabled", definition.deletionProtection());
     out.endObject();
   }
 
@@ -178,7 +179,12 @@ final class DescriptionWriter {
     out.endObject();
   }
 
-  private void projection(Projection projection) {
+  private void restoreSummary(RestoreSummary summary) {
+out.name("RestoreSummary").object().member("SourceBackupArn", summary.backupArn().isEmpty() ? null : summary.backupArn());
+out.member("SourceTableArn", summary.tableArn()).time("RestoreDateTime", summary.time());
+out.member("RestoreInProgress", table.status() == TableStatus.CREATING).endObject(); }
+
+private void projection(Projection projection) {
     out.name("Projection").object();
     out.member("ProjectionType", projection.type().name());
     if (projection.type() == Projection.Type.INCLUDE) {

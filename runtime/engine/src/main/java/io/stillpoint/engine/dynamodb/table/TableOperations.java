@@ -1,5 +1,8 @@
 package io.stillpoint.engine.dynamodb.table;
 
+import io.stillpoint.engine.backup.JobRecords;
+import io.stillpoint.engine.json.JsonFields;
+import io.stillpoint.engine.json.Json;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
@@ -95,25 +98,39 @@ public final class TableOperations {
   /** Creates a table and describes it with the status CREATING. */
   public Bytes createTable(String account, CreateTable request, Deadline deadline) {
     String name = request.table().name();
-    String instance = settings.current().instanceFor(name);
-    checkPlacement(name, instance, deadline);
+    String instance = place(name, null, deadline);
     TableDefinition definition =
         StreamRules.create(define(account, request, transitionDueAt(instance)), request.stream());
     definition = TagOperations.withTags(definition, request.tags());
-    definition = EncryptionRules.apply(definition, request.encryption(), settings.current());
+    
     StoredTable stored = control.lifecycle().create(definition, instance, deadline);
     TableInfo created =
         new TableInfo(definition, TableStatus.CREATING, stored.revision(), instance);
     return description("TableDescription", awaitIfInstant(created, deadline), UNKNOWN_SIZES);
   }
 
-  private TableDefinition define(String account, CreateTable request, Instant due) {
+  /** Returns the validated instance for a new table: the requested one or, if that is null, the configured one. */
+public String place(String table, String requested, Deadline deadline) {
+String instance = requested == null ? settings.current().instanceFor(table) : requested;
+checkPlacement(table, instance, deadline);
+return instance; }
+
+/** Returns the TableDescription of a definition, without sizes. */
+public Json.Obj describe(TableDefinition table) {
+return JsonFields.parse(description("Table", new TableInfo(table, table.status(), 0, ""), UNKNOWN_SIZES)).child("Table").object(); }
+
+/**
+ * Defines a new table with the status CREATING.
+ *
+ * @param due when it becomes ACTIVE; null if a restore or import will activate it
+ */
+public TableDefinition define(String account, CreateTable request, Instant due) {
     List<IndexDefinition> indexes = new ArrayList<>();
     int space = Spaces.FIRST_INDEX;
     for (NewIndex index : request.indexes()) {
       indexes.add(TableUpdate.define(index, space++, request.billingMode().name()));
     }
-    return new TableDefinition(
+    TableDefinition definition = new TableDefinition(
         TableId.random(),
         account,
         request.table().name(),
@@ -126,7 +143,7 @@ public final class TableOperations {
         request.deletionProtection(),
         indexes,
         space,
-        due);
+        due); return EncryptionRules.apply(definition, request.encryption(), settings.current());
   }
 
   /**
@@ -275,14 +292,15 @@ public final class TableOperations {
 
   private Bytes delete(TableInfo table, Deadline deadline) {
     switch (table.status()) {
-      case CREATING -> throw TableErrors.inUse(table.name(), "created");
-      case UPDATING -> throw TableErrors.inUse(table.name(), "updated");
-      case DELETING -> {
+      case CREATING -> {
+// A partly restored table whose job is gone would never become ACTIVE, so it may be deleted.
+if (table.definition().dueAt() != null || new JobRecords(registry).isBeingLoaded(table.definition().id())) { throw TableErrors.inUse(table.name(), "created"); } }
+case UPDATING -> throw TableErrors.inUse(table.name(), "updated"); case DELETING -> {
         return description(
             "TableDescription", table, control.sizes().of(table).orElse(UNKNOWN_SIZES));
       }
       case ACTIVE -> {
-        // Continue with the checks below.
+        if (new JobRecords(registry).isBeingRead(table.definition().id())) { throw TableErrors.inUse(table.name(), "backed up or exported"); }
       }
     }
     requireNoSwap(table);

@@ -1,0 +1,2 @@
+/** Shell commands for backups, imports and their jobs. */
+package io.stillpoint.console.backup;

@@ -1,0 +1,16 @@
+package io.stillpoint.format.table;
+
+import java.util.Map;
+import java.time.Instant;
+import io.stillpoint.format.item.AttributeValue;
+/**
+ * Records the origin of a restored table, as in DynamoDB's RestoreSummary.
+ *
+ * @param backupArn empty for a point-in-time restore
+ * @param time the time of the restored data
+ */
+public record RestoreSummary(String backupArn, String tableArn, Instant time) {
+public static final TableSetting<RestoreSummary> SETTING = new TableSetting<>("restore",
+ summary -> Map.of("backupArn", AttributeValue.s(summary.backupArn()), "tableArn", AttributeValue.s(summary.tableArn()), "time", AttributeValue.n(summary.time().toEpochMilli())),
+ fields -> new RestoreSummary(fields.text("backupArn"), fields.text("tableArn"), Instant.ofEpochMilli(fields.number("time"))));
+}
