@@ -1,14 +1,5 @@
 package io.stillpoint.console;
 
-import io.stillpoint.console.backup.BackupCreate;
-import io.stillpoint.console.backup.JobList;
-import io.stillpoint.console.backup.BackupVerify;
-import io.stillpoint.console.backup.BackupDelete;
-import io.stillpoint.console.backup.BackupSync;
-import io.stillpoint.console.backup.JobCancel;
-import io.stillpoint.console.backup.TableImport;
-import io.stillpoint.console.backup.BackupRestore;
-import io.stillpoint.console.backup.BackupList;
 import io.stillpoint.console.backend.BackendCopy;
 import io.stillpoint.console.backend.BackendDiag;
 import io.stillpoint.console.backend.BackendInfo;
@@ -20,6 +11,15 @@ import io.stillpoint.console.backend.BackendStart;
 import io.stillpoint.console.backend.BackendStop;
 import io.stillpoint.console.backend.BackendUninstall;
 import io.stillpoint.console.backend.BackendUpdate;
+import io.stillpoint.console.backup.BackupCreate;
+import io.stillpoint.console.backup.BackupDelete;
+import io.stillpoint.console.backup.BackupList;
+import io.stillpoint.console.backup.BackupRestore;
+import io.stillpoint.console.backup.BackupSync;
+import io.stillpoint.console.backup.BackupVerify;
+import io.stillpoint.console.backup.JobCancel;
+import io.stillpoint.console.backup.JobList;
+import io.stillpoint.console.backup.TableImport;
 import io.stillpoint.console.command.Complete;
 import io.stillpoint.console.command.Help;
 import io.stillpoint.console.command.Shell;
@@ -76,13 +76,21 @@ public final class GogoCommands {
           BackendStop.class,
           BackendSwap.class,
           BackendUninstall.class,
-          BackendUpdate.class, BackupCreate.class, BackupDelete.class, BackupList.class, BackupRestore.class, BackupSync.class, BackupVerify.class,
+          BackendUpdate.class,
+          BackupCreate.class,
+          BackupDelete.class,
+          BackupList.class,
+          BackupRestore.class,
+          BackupSync.class,
+          BackupVerify.class,
           Complete.class,
           ConsoleRevoke.class,
           ConsoleToken.class,
           ContractRun.class,
           HealthCheckCommand.class,
-          Help.class, JobCancel.class, JobList.class,
+          Help.class,
+          JobCancel.class,
+          JobList.class,
           KeyCreate.class,
           KeyList.class,
           KeyRevoke.class,
@@ -96,7 +104,8 @@ public final class GogoCommands {
           SwapBack.class,
           SwapFinish.class,
           SwapStatus.class,
-          TableDescribe.class, TableImport.class,
+          TableDescribe.class,
+          TableImport.class,
           TableList.class,
           TableOrphans.class,
           TableReclaim.class);

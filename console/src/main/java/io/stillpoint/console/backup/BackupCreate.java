@@ -1,22 +1,41 @@
 package io.stillpoint.console.backup;
-import io.stillpoint.engine.admin.JobSummary;
-import io.stillpoint.engine.admin.Backups;
 
 import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.engine.admin.Backups;
+import io.stillpoint.engine.admin.JobSummary;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Mixin;
-import io.stillpoint.console.command.Shell;
+
 /** Backs up a table. */
-@Command(name = "backup:create", header = "Backs up a table to the backup store.", footer = {"  backup:create Music", "  backup:create Music --name before-upgrade --rate 5000"})
+@Command(
+    name = "backup:create",
+    header = "Backs up a table to the backup store.",
+    footer = {"  backup:create Music", "  backup:create Music --name before-upgrade --rate 5000"})
 public final class BackupCreate extends JobCommand {
-@Parameters(paramLabel = "TABLE", description = "The table to back up.") String table;
-@Option(names = "--name", paramLabel = "NAME", description = "The backup's name (default: the table's name).") String name;
-@Option(names = "--rate", paramLabel = "N", description = "Read at most N items per second.") long rate;
-@Mixin AccountOption account;
+  @Parameters(paramLabel = "TABLE", description = "The table to back up.")
+  String table;
 
-@Override String start(Backups backups) { return backups.create(account.id(), table, name == null ? table : name, rate); }
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "The backup's name (default: the table's name).")
+  String name;
 
-@Override String describe(Backups backups, JobSummary job) { return BackupList.format(backups.list().stream().filter(backup -> backup.id().equals(job.id())).toList()); }
+  @Option(names = "--rate", paramLabel = "N", description = "Read at most N items per second.")
+  long rate;
+
+  @Mixin AccountOption account;
+
+  @Override
+  String start(Backups backups) {
+    return backups.create(account.id(), table, name == null ? table : name, rate);
+  }
+
+  @Override
+  String describe(Backups backups, JobSummary job) {
+    return BackupList.format(
+        backups.list().stream().filter(backup -> backup.id().equals(job.id())).toList());
+  }
 }

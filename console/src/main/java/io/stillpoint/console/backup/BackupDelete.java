@@ -1,16 +1,23 @@
 package io.stillpoint.console.backup;
-import io.stillpoint.engine.admin.Backups;
 
-import io.stillpoint.console.command.ShellCommand;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Mixin;
 import io.stillpoint.console.command.Shell;
-/** Deletes a backup. */
-@Command(name = "backup:delete", header = "Deletes a backup and its files.", footer = "  backup:delete before-upgrade")
-public final class BackupDelete extends ShellCommand {
-@Parameters(paramLabel = "BACKUP", description = "The backup's ID, ARN or unique name.") String backup;
+import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.engine.admin.Backups;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
-@Override protected String execute(Shell shell) { shell.service(Backups.class).delete(backup); return "Deleting backup '" + backup + "'."; }
+/** Deletes a backup. */
+@Command(
+    name = "backup:delete",
+    header = "Deletes a backup and its files.",
+    footer = "  backup:delete before-upgrade")
+public final class BackupDelete extends ShellCommand {
+  @Parameters(paramLabel = "BACKUP", description = "The backup's ID, ARN or unique name.")
+  String backup;
+
+  @Override
+  protected String execute(Shell shell) {
+    shell.service(Backups.class).delete(backup);
+    return "Deleting backup '" + backup + "'.";
+  }
 }

@@ -1,30 +1,55 @@
 package io.stillpoint.console.backup;
-import io.stillpoint.engine.admin.Backups;
 
-import io.stillpoint.console.output.TextTable;
-import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.command.ReadOnlyCommand;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.BackupSummary;
+import io.stillpoint.engine.admin.Backups;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Mixin;
-import io.stillpoint.console.command.Shell;
-import io.stillpoint.engine.admin.BackupSummary;
+import picocli.CommandLine.Parameters;
+
 /** Lists backups. */
-@Command(name = "backup:list", header = "Lists the backups of all accounts, oldest first.", description = "A snapshot is of one instant. A logical copy may contain only part of a transaction.", footer = {"  backup:list", "  backup:list Music --json"})
+@Command(
+    name = "backup:list",
+    header = "Lists the backups of all accounts, oldest first.",
+    description =
+        "A snapshot is of one instant. A logical copy may contain only part of a transaction.",
+    footer = {"  backup:list", "  backup:list Music --json"})
 public final class BackupList extends ReadOnlyCommand {
-@Parameters(arity = "0..1", paramLabel = "TABLE", description = "Show only this table's backups.") String table;
-@Mixin OutputFormat output;
+  @Parameters(arity = "0..1", paramLabel = "TABLE", description = "Show only this table's backups.")
+  String table;
 
-@Override protected String execute(Shell shell) {
- return output.render(shell.service(Backups.class).list().stream().filter(backup -> table == null || backup.table().equals(table)).toList(), BackupList::format);
-}
+  @Mixin OutputFormat output;
 
-static String format(List<BackupSummary> backups) {
- TextTable text = new TextTable("ID", "NAME", "ACCOUNT", "TABLE", "STATE", "TIME", "CONSISTENCY", "#ITEMS", "#SIZE");
- for (BackupSummary row : backups) { text.row(row.id(), row.name(), row.account(), row.table(), Formats.words(row.state()), Formats.time(row.time()), Formats.words(row.consistency()), Formats.count(row.items()), Formats.bytes(row.bytes())); }
- return backups.isEmpty() ? "No backups." : text.toString();
-}
+  @Override
+  protected String execute(Shell shell) {
+    return output.render(
+        shell.service(Backups.class).list().stream()
+            .filter(backup -> table == null || backup.table().equals(table))
+            .toList(),
+        BackupList::format);
+  }
+
+  static String format(List<BackupSummary> backups) {
+    TextTable text =
+        new TextTable(
+            "ID", "NAME", "ACCOUNT", "TABLE", "STATE", "TIME", "CONSISTENCY", "#ITEMS", "#SIZE");
+    for (BackupSummary row : backups) {
+      text.row(
+          row.id(),
+          row.name(),
+          row.account(),
+          row.table(),
+          Formats.words(row.state()),
+          Formats.time(row.time()),
+          Formats.words(row.consistency()),
+          Formats.count(row.items()),
+          Formats.bytes(row.bytes()));
+    }
+    return backups.isEmpty() ? "No backups." : text.toString();
+  }
 }

@@ -1,34 +1,62 @@
 package io.stillpoint.console.backup;
+
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.ProgressReporter;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.engine.admin.Backups;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
-import io.stillpoint.engine.admin.Backups;
-
-import io.stillpoint.console.command.ShellCommand;
-import io.stillpoint.console.output.OutputFormat;
-import io.stillpoint.console.output.Formats;
-import io.stillpoint.console.command.ProgressReporter;
-import io.stillpoint.console.command.CommandException;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Mixin;
-import io.stillpoint.console.command.Shell;
+import picocli.CommandLine.Option;
+
 /** Base class of commands that start a job and follow it. The job continues if the shell closes. */
 abstract class JobCommand extends ShellCommand {
-@Option(names = "--no-wait", description = "Return as soon as the job has started.") boolean noWait;
-@Mixin OutputFormat output;
+  @Option(names = "--no-wait", description = "Return as soon as the job has started.")
+  boolean noWait;
 
-/** Starts the job and returns its ID. */
-abstract String start(Backups backups);
+  @Mixin OutputFormat output;
 
-/** Describes the result of the completed job. */
-String describe(Backups backups, JobSummary job) { return "Table '" + job.table() + "' is ACTIVE: " + JobList.formatProgress(job) + "."; }
+  /** Starts the job and returns its ID. */
+  abstract String start(Backups backups);
 
-@Override protected final String execute(Shell shell) {
- Backups backups = shell.service(Backups.class);
- String id = start(backups);
- JobSummary job = shell.service(Jobs.class).await(id, running -> !noWait && ProgressReporter.printToSession(("Job " + id + " " + Formats.words(running.state()) + ": " + JobList.formatProgress(running) + ". " + running.problem()).strip()));
- if (job.finished() && !job.state().equals("COMPLETED")) { throw CommandException.failed("The " + job.kind() + " of '" + job.table() + "' did not complete: " + job.problem()); }
- return output.render(job, result -> result.finished() ? describe(backups, result) : "Job " + id + " is running; see job:list.");
-}
+  /** Describes the result of the completed job. */
+  String describe(Backups backups, JobSummary job) {
+    return "Table '" + job.table() + "' is ACTIVE: " + JobList.formatProgress(job) + ".";
+  }
+
+  @Override
+  protected final String execute(Shell shell) {
+    Backups backups = shell.service(Backups.class);
+    String id = start(backups);
+    JobSummary job =
+        shell
+            .service(Jobs.class)
+            .await(
+                id,
+                running ->
+                    !noWait
+                        && ProgressReporter.printToSession(
+                            ("Job "
+                                    + id
+                                    + " "
+                                    + Formats.words(running.state())
+                                    + ": "
+                                    + JobList.formatProgress(running)
+                                    + ". "
+                                    + running.problem())
+                                .strip()));
+    if (job.finished() && !job.state().equals("COMPLETED")) {
+      throw CommandException.failed(
+          "The " + job.kind() + " of '" + job.table() + "' did not complete: " + job.problem());
+    }
+    return output.render(
+        job,
+        result ->
+            result.finished()
+                ? describe(backups, result)
+                : "Job " + id + " is running; see job:list.");
+  }
 }

@@ -1,56 +1,115 @@
 package io.stillpoint.console.backup;
-import io.stillpoint.engine.admin.Backups;
 
-import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.AccountOption;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.InputStream;
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.engine.admin.Backups;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Mixin;
-import io.stillpoint.console.command.Shell;
+
 /** Imports local files into a new table. */
-@Command(name = "table:import", header = "Creates a table from local DynamoDB JSON or CSV files.", description = "Files named *.gz or *.zst are decompressed. An invalid line fails the whole import.", footer = {"  table:import Music /tmp/music.jsonl --key Artist:S,Title:S", "  table:import Music /tmp/export --definition /tmp/music-table.json"})
+@Command(
+    name = "table:import",
+    header = "Creates a table from local DynamoDB JSON or CSV files.",
+    description =
+        "Files named *.gz or *.zst are decompressed. An invalid line fails the whole import.",
+    footer = {
+      "  table:import Music /tmp/music.jsonl --key Artist:S,Title:S",
+      "  table:import Music /tmp/export --definition /tmp/music-table.json"
+    })
 public final class TableImport extends JobCommand {
-private static final String ATTRIBUTE = "[^\"\\\\,]+:[SNB]";
-private static final int MAX_DEFINITION_BYTES = 1 << 20;
+  private static final String ATTRIBUTE = "[^\"\\\\,]+:[SNB]";
+  private static final int MAX_DEFINITION_BYTES = 1 << 20;
 
-@Parameters(index = "0", paramLabel = "NEW_TABLE", description = "The table to create.") String table;
-@Parameters(index = "1", paramLabel = "PATH", description = "The absolute path of a file, a folder of files or an export.") Path path;
-@Option(names = "--key", paramLabel = "KEY", description = "The partition key and optional sort key, as NAME:TYPE,NAME:TYPE.") String key;
-@Option(names = "--definition", paramLabel = "FILE", description = "A DescribeTable response or CreateTable request with the keys and indexes.") Path definition;
-@Option(names = "--csv", description = "Read CSV with a header line instead of DynamoDB JSON.") boolean csv;
-@Option(names = "--delimiter", paramLabel = "CHAR", description = "The CSV delimiter (default: a comma).") Character delimiter = ',';
-@Option(names = "--on", paramLabel = "INSTANCE", description = "The instance for the table (default: as for CreateTable).") String instance;
-@Mixin AccountOption account;
+  @Parameters(index = "0", paramLabel = "NEW_TABLE", description = "The table to create.")
+  String table;
 
-@Override String start(Backups backups) {
- if ((key == null) == (definition == null)) { throw usageError("Specify either --key or --definition."); }
- return backups.importTable(new Backups.ImportRequest(account.id(), table, path, key == null ? readDefinition() : defineFromKey(), csv ? delimiter : null, instance));
-}
+  @Parameters(
+      index = "1",
+      paramLabel = "PATH",
+      description = "The absolute path of a file, a folder of files or an export.")
+  Path path;
 
-private String readDefinition() {
- if (!definition.isAbsolute()) { throw usageError("--definition needs an absolute path, because the server reads the file."); }
- try (InputStream in = Files.newInputStream(definition)) { return new String(in.readNBytes(MAX_DEFINITION_BYTES), StandardCharsets.UTF_8); }
- catch (IOException e) { throw CommandException.failed(definition + " cannot be read: " + e); }
-}
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      description = "The partition key and optional sort key, as NAME:TYPE,NAME:TYPE.")
+  String key;
 
-private String defineFromKey() {
- if (!key.matches(ATTRIBUTE + "(," + ATTRIBUTE + ")?")) { throw usageError("--key must look like id:S or id:S,time:N. The types are S, N and B."); }
- List<String> attributes = new ArrayList<>();
- List<String> schema = new ArrayList<>();
- for (String attribute : key.split(",", -1)) {
-  int colon = attribute.lastIndexOf(':');
-  String name = attribute.substring(0, colon);
-  attributes.add("{\"AttributeName\":\"%s\",\"AttributeType\":\"%s\"}".formatted(name, attribute.substring(colon + 1)));
-  schema.add("{\"AttributeName\":\"%s\",\"KeyType\":\"%s\"}".formatted(name, schema.isEmpty() ? "HASH" : "RANGE"));
- }
- return "{\"BillingMode\":\"PAY_PER_REQUEST\",\"AttributeDefinitions\":%s,\"KeySchema\":%s}".formatted(attributes, schema);
-}
+  @Option(
+      names = "--definition",
+      paramLabel = "FILE",
+      description = "A DescribeTable response or CreateTable request with the keys and indexes.")
+  Path definition;
+
+  @Option(names = "--csv", description = "Read CSV with a header line instead of DynamoDB JSON.")
+  boolean csv;
+
+  @Option(
+      names = "--delimiter",
+      paramLabel = "CHAR",
+      description = "The CSV delimiter (default: a comma).")
+  Character delimiter = ',';
+
+  @Option(
+      names = "--on",
+      paramLabel = "INSTANCE",
+      description = "The instance for the table (default: as for CreateTable).")
+  String instance;
+
+  @Mixin AccountOption account;
+
+  @Override
+  String start(Backups backups) {
+    if ((key == null) == (definition == null)) {
+      throw usageError("Specify either --key or --definition.");
+    }
+    return backups.importTable(
+        new Backups.ImportRequest(
+            account.id(),
+            table,
+            path,
+            key == null ? readDefinition() : defineFromKey(),
+            csv ? delimiter : null,
+            instance));
+  }
+
+  private String readDefinition() {
+    if (!definition.isAbsolute()) {
+      throw usageError("--definition needs an absolute path, because the server reads the file.");
+    }
+    try (InputStream in = Files.newInputStream(definition)) {
+      return new String(in.readNBytes(MAX_DEFINITION_BYTES), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw CommandException.failed(definition + " cannot be read: " + e);
+    }
+  }
+
+  private String defineFromKey() {
+    if (!key.matches(ATTRIBUTE + "(," + ATTRIBUTE + ")?")) {
+      throw usageError("--key must look like id:S or id:S,time:N. The types are S, N and B.");
+    }
+    List<String> attributes = new ArrayList<>();
+    List<String> schema = new ArrayList<>();
+    for (String attribute : key.split(",", -1)) {
+      int colon = attribute.lastIndexOf(':');
+      String name = attribute.substring(0, colon);
+      attributes.add(
+          "{\"AttributeName\":\"%s\",\"AttributeType\":\"%s\"}"
+              .formatted(name, attribute.substring(colon + 1)));
+      schema.add(
+          "{\"AttributeName\":\"%s\",\"KeyType\":\"%s\"}"
+              .formatted(name, schema.isEmpty() ? "HASH" : "RANGE"));
+    }
+    return "{\"BillingMode\":\"PAY_PER_REQUEST\",\"AttributeDefinitions\":%s,\"KeySchema\":%s}"
+        .formatted(attributes, schema);
+  }
 }

@@ -1,10 +1,10 @@
 package io.stillpoint.console.command;
-import io.stillpoint.engine.admin.JobSummary;
-import io.stillpoint.engine.admin.Jobs;
-import io.stillpoint.engine.admin.Backups;
 
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Backends;
+import io.stillpoint.engine.admin.Backups;
+import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.admin.Tables;
@@ -95,9 +95,14 @@ public final class Complete extends ReadOnlyCommand {
         case "INSTANCE" ->
             shell.service(Backends.class).list().stream().map(BackendSummary::instance).toList();
         case "BACKEND" -> shell.service(BackendBundles.class).backends();
-        case "BACKUP" -> shell.service(Backups.class).list().stream().map(backup -> backup.id()).toList();
-case "JOB" -> shell.service(Jobs.class).list().stream().filter(job -> !job.finished()).map(JobSummary::id).toList();
-case "GROUP" -> shell.service(Swaps.class).groups();
+        case "BACKUP" ->
+            shell.service(Backups.class).list().stream().map(backup -> backup.id()).toList();
+        case "JOB" ->
+            shell.service(Jobs.class).list().stream()
+                .filter(job -> !job.finished())
+                .map(JobSummary::id)
+                .toList();
+        case "GROUP" -> shell.service(Swaps.class).groups();
         case "ID" ->
             shell.service(Snapshots.class).list().stream()
                 .map(snapshot -> Long.toString(snapshot.id()))

@@ -1,5 +1,11 @@
 package io.stillpoint.system;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -15,11 +21,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 /** Enforces the rules of docs/internals/architecture.md on the main classes of every module. */
 class ArchitectureTest {
@@ -31,11 +32,11 @@ class ArchitectureTest {
       List.of(
           "dispatch admin",
           "dynamodb auth",
-          "swap backup backup stream recovery lifecycle backfill ttl snapshot",
+          "swap backup stream recovery lifecycle backfill ttl snapshot",
           "read write transfer job changelog",
           "catalog index",
           "backend",
-          "partiql expression model validation json request error memory settings");
+          "partiql expression model validation json request error memory settings store");
 
   private static JavaClasses main;
 
@@ -96,7 +97,8 @@ class ArchitectureTest {
     "plugins, api support engine.admin",
     "http, api support engine.request",
     "console, api support engine.admin plugins",
-    "s3, api support engine.store", "launcher, support plugins"
+    "s3, api support engine.store",
+    "launcher, support plugins"
   })
   void moduleUsesOnlyItsDeclaredDependencies(String module, String allowed) {
     noClasses()

@@ -1,54 +1,78 @@
 package io.stillpoint.s3;
-import io.stillpoint.engine.store.S3Connector;
+
 import io.stillpoint.engine.store.BackupException;
 import io.stillpoint.engine.store.BackupStore;
-
+import io.stillpoint.engine.store.S3Connector;
 import io.stillpoint.support.config.SecretReference;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
-import java.time.Duration;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
 /** Keeps one AWS SDK client per address. */
 @Component(service = S3Connector.class)
 public final class SdkConnector implements S3Connector, AutoCloseable {
-private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
-/** Limits a call with all its retries. Shorter than the lease of a backup job. */
-private static final Duration CALL_TIMEOUT = Duration.ofSeconds(40);
+  /** Limits a call with all its retries. Shorter than the lease of a backup job. */
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(40);
 
-private final Map<Address, S3Client> clients = new ConcurrentHashMap<>();
+  private final Map<Address, S3Client> clients = new ConcurrentHashMap<>();
 
-@Override public BackupStore connect(Address address) {
- return new S3Store(clients.computeIfAbsent(address, SdkConnector::createClient), address.bucket(), address.prefix());
-}
+  @Override
+  public BackupStore connect(Address address) {
+    return new S3Store(
+        clients.computeIfAbsent(address, SdkConnector::createClient),
+        address.bucket(),
+        address.prefix());
+  }
 
-private static S3Client createClient(Address address) {
- S3ClientBuilder builder = S3Client.builder().region(Region.of(address.region()))
-  .httpClientBuilder(UrlConnectionHttpClient.builder().connectionTimeout(CONNECT_TIMEOUT).socketTimeout(READ_TIMEOUT))
-  .overrideConfiguration(settings -> settings.apiCallTimeout(CALL_TIMEOUT))
-  // Many compatible servers lack trailing checksums. Uploads carry Content-MD5 instead.
-  .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED).responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-  .serviceConfiguration(settings -> settings.chunkedEncodingEnabled(false));
- if (address.endpoint() != null) { builder.endpointOverride(address.endpoint()).forcePathStyle(true); }
- if (!address.accessKey().isEmpty()) { builder.credentialsProvider(() -> credentials(address)); }
- return builder.build();
-}
+  private static S3Client createClient(Address address) {
+    S3ClientBuilder builder =
+        S3Client.builder()
+            .region(Region.of(address.region()))
+            .httpClientBuilder(
+                UrlConnectionHttpClient.builder()
+                    .connectionTimeout(CONNECT_TIMEOUT)
+                    .socketTimeout(READ_TIMEOUT))
+            .overrideConfiguration(settings -> settings.apiCallTimeout(CALL_TIMEOUT))
+            // Many compatible servers lack trailing checksums. Uploads carry Content-MD5 instead.
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .serviceConfiguration(settings -> settings.chunkedEncodingEnabled(false));
+    if (address.endpoint() != null) {
+      builder.endpointOverride(address.endpoint()).forcePathStyle(true);
+    }
+    if (!address.accessKey().isEmpty()) {
+      builder.credentialsProvider(() -> credentials(address));
+    }
+    return builder.build();
+  }
 
-private static AwsCredentials credentials(Address address) {
- try { return AwsBasicCredentials.create(address.accessKey(), SecretReference.parse("secretKey", address.secretKey()).resolve()); }
- catch (IOException e) { throw new BackupException("Cannot sign in to bucket " + address.bucket() + ": " + e.getMessage(), false, e); }
-}
+  private static AwsCredentials credentials(Address address) {
+    try {
+      return AwsBasicCredentials.create(
+          address.accessKey(), SecretReference.parse("secretKey", address.secretKey()).resolve());
+    } catch (IOException e) {
+      throw new BackupException(
+          "Cannot sign in to bucket " + address.bucket() + ": " + e.getMessage(), false, e);
+    }
+  }
 
-@Deactivate @Override public void close() { clients.values().forEach(S3Client::close); }
+  @Deactivate
+  @Override
+  public void close() {
+    clients.values().forEach(S3Client::close);
+  }
 }

@@ -2,19 +2,26 @@ package io.stillpoint.engine.admin;
 
 import java.util.List;
 import java.util.function.Predicate;
-/** Reports and cancels the backups, restores, imports and exports of all servers. Methods block and throw {@link AdminException}. Thread-safe. */
-@org.osgi.annotation.versioning.ProviderType
-public interface Jobs {
-/** Returns the unfinished jobs and those that finished in the last day, oldest first. */
-List<JobSummary> list();
 
 /**
- * Waits for a job to finish, and returns its latest state.
- *
- * @param keepWaiting called about once a second; returns false to stop waiting
+ * Reports and cancels the backups, restores, imports and exports of all servers. Methods block and
+ * throw {@link AdminException}. Thread-safe.
  */
-JobSummary await(String id, Predicate<JobSummary> keepWaiting);
+@org.osgi.annotation.versioning.ProviderType
+public interface Jobs {
+  /** Returns the unfinished jobs and those that finished in the last day, oldest first. */
+  List<JobSummary> list();
 
-/** Asks a job to stop and remove its partial work. A job that has passed its commit point completes instead. */
-void cancel(String id);
+  /**
+   * Waits for a job to finish, and returns its latest state.
+   *
+   * @param keepWaiting called about once a second; returns false to stop waiting
+   */
+  JobSummary await(String id, Predicate<JobSummary> keepWaiting);
+
+  /**
+   * Asks a job to stop and remove its partial work. A job that has passed its commit point
+   * completes instead.
+   */
+  void cancel(String id);
 }

@@ -1,45 +1,73 @@
 package io.stillpoint.engine.backup;
 
-import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.engine.backend.InstanceProperties;
-import io.stillpoint.engine.snapshot.SnapshotSource;
-import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.store.BackupStore;
-import io.stillpoint.engine.lifecycle.ControlPlane;
-import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.transfer.TableData;
-import io.stillpoint.engine.backup.config.BackupStores;
-import io.stillpoint.engine.catalog.TableInfo;
-import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backup.config.BackupStores;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.lifecycle.ControlPlane;
+import io.stillpoint.engine.snapshot.SnapshotSource;
+import io.stillpoint.engine.store.BackupStore;
+import io.stillpoint.engine.transfer.TableData;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.Optional;
 import java.util.function.Consumer;
-import io.stillpoint.api.storage.Deadline;
+
 /**
  * The services that backup jobs use.
  *
  * @param onStep called after each step, so that tests can simulate a crash
  */
-public record BackupContext(BackendDirectory backends, NameRegistry registry, TableDirectory tables, ControlPlane control, SnapshotSource snapshots, BackupStores stores, Consumer<BackupStep> onStep) {
-JobRecords jobs() { return new JobRecords(registry); }
+public record BackupContext(
+    BackendDirectory backends,
+    NameRegistry registry,
+    TableDirectory tables,
+    ControlPlane control,
+    SnapshotSource snapshots,
+    BackupStores stores,
+    Consumer<BackupStep> onStep) {
+  JobRecords jobs() {
+    return new JobRecords(registry);
+  }
 
-BackupCatalog catalog() { return new BackupCatalog(registry, stores); }
+  BackupCatalog catalog() {
+    return new BackupCatalog(registry, stores);
+  }
 
-/** Returns the bucket or backup store that a job names. */
-BackupStore store(BackupJob job) {
- String bucket = job.get(BackupJob.Parameter.BUCKET);
- return bucket == null ? stores.store(job.get(BackupJob.Parameter.STORE)) : stores.bucket(job.table().account(), bucket);
-}
+  /** Returns the bucket or backup store that a job names. */
+  BackupStore store(BackupJob job) {
+    String bucket = job.get(BackupJob.Parameter.BUCKET);
+    return bucket == null
+        ? stores.store(job.get(BackupJob.Parameter.STORE))
+        : stores.bucket(job.table().account(), bucket);
+  }
 
-/** Finds a table, unless it is being deleted or another table has taken its name. */
-Optional<LocatedTable> locate(TableDefinition table) {
- Deadline deadline = TableData.defaultDeadline();
- return registry.find(table.account(), table.name(), deadline).filter(row -> row.table().equals(table.id())).flatMap(row -> tables.locator().locate(row, deadline)).filter(LocatedTable::isLive);
-}
+  /** Finds a table, unless it is being deleted or another table has taken its name. */
+  Optional<LocatedTable> locate(TableDefinition table) {
+    Deadline deadline = TableData.defaultDeadline();
+    return registry
+        .find(table.account(), table.name(), deadline)
+        .filter(row -> row.table().equals(table.id()))
+        .flatMap(row -> tables.locator().locate(row, deadline))
+        .filter(LocatedTable::isLive);
+  }
 
-InstanceProperties properties(String instance) { try (Lease<StorageEngine> lease = backends.lease(instance)) { return lease.properties(); } }
+  InstanceProperties properties(String instance) {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      return lease.properties();
+    }
+  }
 
-static TableInfo toInfo(LocatedTable table) { return new TableInfo(table.definition(), table.definition().status(), table.stored().revision(), table.instance()); }
+  static TableInfo toInfo(LocatedTable table) {
+    return new TableInfo(
+        table.definition(),
+        table.definition().status(),
+        table.stored().revision(),
+        table.instance());
+  }
 }

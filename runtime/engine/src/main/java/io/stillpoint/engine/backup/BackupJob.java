@@ -1,18 +1,19 @@
 package io.stillpoint.engine.backup;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.backup.files.BackupInfo;
-import io.stillpoint.format.table.TableDocument;
-import io.stillpoint.format.table.TableDefinition;
-import java.security.SecureRandom;
 import io.stillpoint.engine.json.JsonFields;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import java.security.SecureRandom;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Map;
 import java.util.HashMap;
 import java.util.Locale;
-import java.time.Instant;
+import java.util.Map;
 import java.util.stream.Collectors;
-import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.json.JsonWriter;
+
 /**
  * The stored record of a backup, restore, import, export or backup deletion.
  *
@@ -20,97 +21,171 @@ import io.stillpoint.engine.json.JsonWriter;
  * @param table the table that is read or created
  * @param revision the revision of the record in the metadata store, or 0 before it is stored
  */
-public record BackupJob(String id, Kind kind, TableDefinition table, Map<Parameter, String> parameters, JobStatus status, long revision) {
-private static final SecureRandom RANDOM = new SecureRandom();
+public record BackupJob(
+    String id,
+    Kind kind,
+    TableDefinition table,
+    Map<Parameter, String> parameters,
+    JobStatus status,
+    long revision) {
+  private static final SecureRandom RANDOM = new SecureRandom();
 
-/** What a job does. The constant names are stored. */
-public enum Kind { BACKUP, EXPORT, RESTORE, IMPORT, DELETE;
- public String label() { return name().toLowerCase(Locale.ROOT); } }
+  /** What a job does. The constant names are stored. */
+  public enum Kind {
+    BACKUP,
+    EXPORT,
+    RESTORE,
+    IMPORT,
+    DELETE;
 
-/** The inputs of a job. The constant names are stored. */
-public enum Parameter {
- /** The region in the job's ARN. */
- REGION,
- /** The name of a backup. */
- NAME,
- /** The schedule that requested a backup. */
- SCHEDULE,
- /** The location of the backup store at the time of the request. */
- STORE,
- /** The folder of the backup that is restored or deleted. */
- FOLDER,
- /** The kind of a registered item source, a colon and its argument. */
- SOURCE,
- /** The time, in ISO 8601 format, of the data that an export takes from its SOURCE. */
- TIME,
- /** The bucket of an import or export. */
- BUCKET,
- /** The key prefix within the bucket. */
- PREFIX,
- /** The local file or directory of an import. */
- PATH,
- /** The encoded format of an import. */
- FORMAT,
- /** The limit in items per second, if it differs from the configured one. */
- RATE,
- /** The client's idempotency token. */
- TOKEN,
- /** The digest of the request that carried the token. */
- DIGEST }
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
 
-public BackupJob { parameters = Map.copyOf(parameters); }
+  /** The inputs of a job. The constant names are stored. */
+  public enum Parameter {
+    /** The region in the job's ARN. */
+    REGION,
+    /** The name of a backup. */
+    NAME,
+    /** The schedule that requested a backup. */
+    SCHEDULE,
+    /** The location of the backup store at the time of the request. */
+    STORE,
+    /** The folder of the backup that is restored or deleted. */
+    FOLDER,
+    /** The kind of a registered item source, a colon and its argument. */
+    SOURCE,
+    /** The time, in ISO 8601 format, of the data that an export takes from its SOURCE. */
+    TIME,
+    /** The bucket of an import or export. */
+    BUCKET,
+    /** The key prefix within the bucket. */
+    PREFIX,
+    /** The local file or directory of an import. */
+    PATH,
+    /** The encoded format of an import. */
+    FORMAT,
+    /** The limit in items per second, if it differs from the configured one. */
+    RATE,
+    /** The client's idempotency token. */
+    TOKEN,
+    /** The digest of the request that carried the token. */
+    DIGEST
+  }
 
-/** Creates a record that is not stored yet. */
-public static BackupJob create(Kind kind, TableDefinition table) { return create(kind, table, Instant.now(), RANDOM.nextInt()); }
+  public BackupJob {
+    parameters = Map.copyOf(parameters);
+  }
 
-static BackupJob create(Kind kind, TableDefinition table, Instant requested, int suffix) {
- return new BackupJob(String.format(Locale.ROOT, "%014d-%08x", requested.toEpochMilli(), suffix), kind, table, Map.of(), JobStatus.queued(), 0);
-}
+  /** Creates a record that is not stored yet. */
+  public static BackupJob create(Kind kind, TableDefinition table) {
+    return create(kind, table, Instant.now(), RANDOM.nextInt());
+  }
 
-/** Returns a copy with a parameter. A null value changes nothing. */
-public BackupJob with(Parameter name, String value) {
- Map<Parameter, String> changed = new HashMap<>(parameters);
- if (value != null) { changed.put(name, value); }
- return new BackupJob(id, kind, table, changed, status, revision);
-}
+  static BackupJob create(Kind kind, TableDefinition table, Instant requested, int suffix) {
+    return new BackupJob(
+        String.format(Locale.ROOT, "%014d-%08x", requested.toEpochMilli(), suffix),
+        kind,
+        table,
+        Map.of(),
+        JobStatus.queued(),
+        0);
+  }
 
-BackupJob with(JobStatus newStatus, long newRevision) { return new BackupJob(id, kind, table, parameters, newStatus, newRevision); }
+  /** Returns a copy with a parameter. A null value changes nothing. */
+  public BackupJob with(Parameter name, String value) {
+    Map<Parameter, String> changed = new HashMap<>(parameters);
+    if (value != null) {
+      changed.put(name, value);
+    }
+    return new BackupJob(id, kind, table, changed, status, revision);
+  }
 
-/** Returns a parameter, or null if it is absent. */
-public String get(Parameter name) { return parameters.get(name); }
+  BackupJob with(JobStatus newStatus, long newRevision) {
+    return new BackupJob(id, kind, table, parameters, newStatus, newRevision);
+  }
 
-public Instant requested() { return Instant.ofEpochMilli(Long.parseLong(id.substring(0, id.indexOf('-')))); }
+  /** Returns a parameter, or null if it is absent. */
+  public String get(Parameter name) {
+    return parameters.get(name);
+  }
 
-public String tableArn() { return "arn:aws:dynamodb:" + get(Parameter.REGION) + ":" + table.account() + ":table/" + table.name(); }
+  public Instant requested() {
+    return Instant.ofEpochMilli(Long.parseLong(id.substring(0, id.indexOf('-'))));
+  }
 
-public String arn() { return tableArn() + "/" + kind.label() + "/" + id; }
+  public String tableArn() {
+    return "arn:aws:dynamodb:"
+        + get(Parameter.REGION)
+        + ":"
+        + table.account()
+        + ":table/"
+        + table.name();
+  }
 
-/** Returns the folder of the backup or export that the job works on, or null if there is none. */
-public String folder() {
- String prefix = parameters.getOrDefault(Parameter.PREFIX, "");
- return switch (kind) {
-  case BACKUP -> BackupInfo.folder(table.account(), table.name(), id);
-  case EXPORT -> prefix + (prefix.isEmpty() || prefix.endsWith("/") ? "" : "/") + "AWSDynamoDB/" + id + "/";
-  case RESTORE, IMPORT, DELETE -> get(Parameter.FOLDER);
- };
-}
+  public String arn() {
+    return tableArn() + "/" + kind.label() + "/" + id;
+  }
 
-/** Describes this job's backup or export. The origin is null until it is complete. */
-BackupInfo describe(TableDefinition definition, BackupInfo.Origin origin, long items, long bytes) {
- // The ID of a scheduled job holds its due time, which may be well before its start.
-Instant created = origin != null && get(Parameter.SCHEDULE) != null ? origin.time().truncatedTo(ChronoUnit.MILLIS) : requested(); return new BackupInfo(arn(), parameters.getOrDefault(Parameter.NAME, ""), parameters.getOrDefault(Parameter.SCHEDULE, ""), created, definition, origin, items, bytes);
-}
+  /** Returns the folder of the backup or export that the job works on, or null if there is none. */
+  public String folder() {
+    String prefix = parameters.getOrDefault(Parameter.PREFIX, "");
+    return switch (kind) {
+      case BACKUP -> BackupInfo.folder(table.account(), table.name(), id);
+      case EXPORT ->
+          prefix
+              + (prefix.isEmpty() || prefix.endsWith("/") ? "" : "/")
+              + "AWSDynamoDB/"
+              + id
+              + "/";
+      case RESTORE, IMPORT, DELETE -> get(Parameter.FOLDER);
+    };
+  }
 
-Bytes encode() {
- JsonWriter out = new JsonWriter().object().member("id", id).member("kind", kind.name()).member("table", TableDocument.encode(table).utf8()).name("parameters").object();
- parameters.forEach((name, value) -> out.member(name.name(), value));
- return status.write(out.endObject()).endObject().toBytes();
-}
+  /** Describes this job's backup or export. The origin is null until it is complete. */
+  BackupInfo describe(
+      TableDefinition definition, BackupInfo.Origin origin, long items, long bytes) {
+    // The ID of a scheduled job holds its due time, which may be well before its start.
+    Instant created =
+        origin != null && get(Parameter.SCHEDULE) != null
+            ? origin.time().truncatedTo(ChronoUnit.MILLIS)
+            : requested();
+    return new BackupInfo(
+        arn(),
+        parameters.getOrDefault(Parameter.NAME, ""),
+        parameters.getOrDefault(Parameter.SCHEDULE, ""),
+        created,
+        definition,
+        origin,
+        items,
+        bytes);
+  }
 
-static BackupJob decode(Bytes json, long revision) {
- JsonFields in = JsonFields.parse(json);
- JsonFields parameters = in.child("parameters");
- return new BackupJob(in.text("id"), Kind.valueOf(in.text("kind")), TableDocument.decode(Bytes.utf8(in.text("table"))),
- parameters.object().members().keySet().stream().collect(Collectors.toMap(Parameter::valueOf, parameters::text)), JobStatus.read(in), revision);
-}
+  Bytes encode() {
+    JsonWriter out =
+        new JsonWriter()
+            .object()
+            .member("id", id)
+            .member("kind", kind.name())
+            .member("table", TableDocument.encode(table).utf8())
+            .name("parameters")
+            .object();
+    parameters.forEach((name, value) -> out.member(name.name(), value));
+    return status.write(out.endObject()).endObject().toBytes();
+  }
+
+  static BackupJob decode(Bytes json, long revision) {
+    JsonFields in = JsonFields.parse(json);
+    JsonFields parameters = in.child("parameters");
+    return new BackupJob(
+        in.text("id"),
+        Kind.valueOf(in.text("kind")),
+        TableDocument.decode(Bytes.utf8(in.text("table"))),
+        parameters.object().members().keySet().stream()
+            .collect(Collectors.toMap(Parameter::valueOf, parameters::text)),
+        JobStatus.read(in),
+        revision);
+  }
 }

@@ -1,111 +1,169 @@
 package io.stillpoint.engine.backup;
 
-import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.store.BackupException;
-import java.util.concurrent.ExecutorService;
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.OutcomeUnknownException;
-import io.stillpoint.engine.job.JobHandler;
-import io.stillpoint.api.error.TransientException;
-import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.engine.backup.JobStatus.State;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.job.JobHandler.Step;
+import io.stillpoint.engine.store.BackupException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.job.JobHandler.Step;
-import io.stillpoint.engine.backup.JobStatus.State;
+
 /**
- * Runs one attempt of a {@link BackupJob}, and handles takeover, retries, failure and cancellation for every kind.
+ * Runs one attempt of a {@link BackupJob}, and handles takeover, retries, failure and cancellation
+ * for every kind.
  *
- * <p>An attempt starts by updating the job's record. All its later updates expect its own last revision, so they fail after a takeover or cancellation.
+ * <p>An attempt starts by updating the job's record. All its later updates expect its own last
+ * revision, so they fail after a takeover or cancellation.
  */
 abstract class BackupJobHandler implements JobHandler {
-static final Duration STEP_DURATION = Duration.ofSeconds(1);
-static final Step CONTINUE = new Step.More(Bytes.EMPTY);
+  static final Duration STEP_DURATION = Duration.ofSeconds(1);
+  static final Step CONTINUE = new Step.More(Bytes.EMPTY);
 
-private static final Logger LOG = LoggerFactory.getLogger(BackupJobHandler.class);
-private static final Duration WAIT_INTERVAL = Duration.ofMillis(250);
+  private static final Logger LOG = LoggerFactory.getLogger(BackupJobHandler.class);
+  private static final Duration WAIT_INTERVAL = Duration.ofMillis(250);
 
-/** With the runner's backoff, a job outlasts an outage of about ten minutes. */
-private static final int MAX_ATTEMPTS = 60;
+  /** With the runner's backoff, a job outlasts an outage of about ten minutes. */
+  private static final int MAX_ATTEMPTS = 60;
 
-final BackupContext context;
-private final ExecutorService helpers;
-private BackupJob job;
-private boolean started;
+  final BackupContext context;
+  private final ExecutorService helpers;
+  private BackupJob job;
+  private boolean started;
 
-/** Creates a handler. The helper pool is shut down before the server interrupts running steps. */
-BackupJobHandler(BackupContext context, ExecutorService helpers, BackupJob job) { this.context = context; this.helpers = helpers; this.job = job; }
+  /** Creates a handler. The helper pool is shut down before the server interrupts running steps. */
+  BackupJobHandler(BackupContext context, ExecutorService helpers, BackupJob job) {
+    this.context = context;
+    this.helpers = helpers;
+    this.job = job;
+  }
 
-/** Does about {@link #STEP_DURATION} of work. */
-abstract Step advance();
+  /** Does about {@link #STEP_DURATION} of work. */
+  abstract Step advance();
 
-/** Removes the partial work of a stopping job. Returns false, and removes nothing, if the work is already complete. */
-abstract boolean rollBack();
+  /**
+   * Removes the partial work of a stopping job. Returns false, and removes nothing, if the work is
+   * already complete.
+   */
+  abstract boolean rollBack();
 
-/** Removes metadata that a finished job no longer needs. */
-void onFinished() {}
+  /** Removes metadata that a finished job no longer needs. */
+  void onFinished() {}
 
-@Override public final Step step() {
- BackupJob stored = context.jobs().find(job.id()).orElseThrow();
- if (stored.status().isFinished()) { onFinished(); return new Step.Done(Bytes.EMPTY); }
- boolean stopping = stored.status().state() == State.STOPPING;
- if (!started || stopping) {
-  job = context.jobs().save(stored, stored.status().withNextAttempt());
-  started = true;
- } else if (stored.revision() != job.revision()) { throw new TransientException("Another server has taken over the job."); }
- try { return stopping ? stop() : advance(); }
- catch (RuntimeException | LinkageError | OutOfMemoryError e) { close(); return handleFailure(e, stopping); }
-}
+  @Override
+  public final Step step() {
+    BackupJob stored = context.jobs().find(job.id()).orElseThrow();
+    if (stored.status().isFinished()) {
+      onFinished();
+      return new Step.Done(Bytes.EMPTY);
+    }
+    boolean stopping = stored.status().state() == State.STOPPING;
+    if (!started || stopping) {
+      job = context.jobs().save(stored, stored.status().withNextAttempt());
+      started = true;
+    } else if (stored.revision() != job.revision()) {
+      throw new TransientException("Another server has taken over the job.");
+    }
+    try {
+      return stopping ? stop() : advance();
+    } catch (RuntimeException | LinkageError | OutOfMemoryError e) {
+      close();
+      return handleFailure(e, stopping);
+    }
+  }
 
-private Step stop() {
- close();
- return rollBack() ? end(status().problem().equals(JobStatus.CANCELED) ? State.CANCELED : State.FAILED, status().problem()) : complete();
-}
+  private Step stop() {
+    close();
+    return rollBack()
+        ? end(
+            status().problem().equals(JobStatus.CANCELED) ? State.CANCELED : State.FAILED,
+            status().problem())
+        : complete();
+  }
 
-private Step handleFailure(Throwable failure, boolean stopping) {
- if (helpers.isShutdown()) { throw new TransientException("The server is stopping.", failure); }
- String reason = failure.getMessage();
- if (!(failure instanceof BackupException || failure instanceof StorageException || failure instanceof ServiceException)) {
-  LOG.error("Job {} failed unexpectedly", job.id(), failure);
-  reason = failure.toString();
- }
- if (isRetryable(failure) && status().attempts() < MAX_ATTEMPTS) {
-  if (!stopping) { save(status().withState(State.RUNNING, reason)); }
-  throw new TransientException(reason, failure);
- }
- if (stopping) { return end(State.FAILED, status().problem() + " Partial work may remain: " + reason); }
- save(status().withState(State.STOPPING, reason));
- return CONTINUE;
-}
+  private Step handleFailure(Throwable failure, boolean stopping) {
+    if (helpers.isShutdown()) {
+      throw new TransientException("The server is stopping.", failure);
+    }
+    String reason = failure.getMessage();
+    if (!(failure instanceof BackupException
+        || failure instanceof StorageException
+        || failure instanceof ServiceException)) {
+      LOG.error("Job {} failed unexpectedly", job.id(), failure);
+      reason = failure.toString();
+    }
+    if (isRetryable(failure) && status().attempts() < MAX_ATTEMPTS) {
+      if (!stopping) {
+        save(status().withState(State.RUNNING, reason));
+      }
+      throw new TransientException(reason, failure);
+    }
+    if (stopping) {
+      return end(State.FAILED, status().problem() + " Partial work may remain: " + reason);
+    }
+    save(status().withState(State.STOPPING, reason));
+    return CONTINUE;
+  }
 
-/** An expired snapshot is not retried, because the next one would expire too. */
-private static boolean isRetryable(Throwable failure) {
- return failure instanceof TransientException || failure instanceof OutcomeUnknownException || failure instanceof StaleRevisionException
- || (failure instanceof ServiceException service && service.type().status() >= 500) || (failure instanceof BackupException backup && backup.isRetryable());
-}
+  /** An expired snapshot is not retried, because the next one would expire too. */
+  private static boolean isRetryable(Throwable failure) {
+    return failure instanceof TransientException
+        || failure instanceof OutcomeUnknownException
+        || failure instanceof StaleRevisionException
+        || (failure instanceof ServiceException service && service.type().status() >= 500)
+        || (failure instanceof BackupException backup && backup.isRetryable());
+  }
 
-final Step complete() { close(); return end(State.COMPLETED, ""); }
+  final Step complete() {
+    close();
+    return end(State.COMPLETED, "");
+  }
 
-private Step end(State state, String problem) {
- save(status().withState(state, problem));
- LOG.atLevel(state == State.FAILED ? org.slf4j.event.Level.WARN : org.slf4j.event.Level.INFO).log("The {} job {} for table '{}' is {}. {}", job.kind().label(), job.id(), job.table().name(), state, problem);
- return CONTINUE;
-}
+  private Step end(State state, String problem) {
+    save(status().withState(state, problem));
+    LOG.atLevel(state == State.FAILED ? org.slf4j.event.Level.WARN : org.slf4j.event.Level.INFO)
+        .log(
+            "The {} job {} for table '{}' is {}. {}",
+            job.kind().label(),
+            job.id(),
+            job.table().name(),
+            state,
+            problem);
+    return CONTINUE;
+  }
 
-/** Pauses the job and shows the reason in {@code job:list}. */
-final Step waitFor(String reason) {
- if (!status().problem().equals(reason)) { save(status().withActivity(JobStatus.Activity.begin(JobStatus.Phase.WAITING, 0)).withState(State.RUNNING, reason)); }
- return new Step.Blocked(Bytes.EMPTY, WAIT_INTERVAL);
-}
+  /** Pauses the job and shows the reason in {@code job:list}. */
+  final Step waitFor(String reason) {
+    if (!status().problem().equals(reason)) {
+      save(
+          status()
+              .withActivity(JobStatus.Activity.begin(JobStatus.Phase.WAITING, 0))
+              .withState(State.RUNNING, reason));
+    }
+    return new Step.Blocked(Bytes.EMPTY, WAIT_INTERVAL);
+  }
 
-/** Stores a status, which also confirms that this attempt still owns the job. */
-final void save(JobStatus status) { job = context.jobs().save(job, status); }
+  /** Stores a status, which also confirms that this attempt still owns the job. */
+  final void save(JobStatus status) {
+    job = context.jobs().save(job, status);
+  }
 
-final BackupJob job() { return job; }
+  final BackupJob job() {
+    return job;
+  }
 
-final JobStatus status() { return job.status(); }
+  final JobStatus status() {
+    return job.status();
+  }
 
-final Executor helpers() { return helpers; }
+  final Executor helpers() {
+    return helpers;
+  }
 }

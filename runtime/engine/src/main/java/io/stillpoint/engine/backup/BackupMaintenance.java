@@ -1,93 +1,132 @@
 package io.stillpoint.engine.backup;
-import io.stillpoint.support.concurrent.Threads;
 
-import java.util.concurrent.TimeUnit;
 import io.stillpoint.api.error.StorageException;
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.backup.files.BackupInfo;
-import java.util.concurrent.TimeoutException;
-import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.backup.config.StoreLocation;
-import java.util.concurrent.ScheduledExecutorService;
 import io.stillpoint.api.error.TransientException;
-import java.util.concurrent.ExecutionException;
-import java.util.List;
-import java.time.Instant;
+import io.stillpoint.engine.backup.config.StoreLocation;
+import io.stillpoint.engine.backup.files.BackupInfo;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-/** Periodically checks the store, rebuilds the catalog from a newly configured store, applies schedules and purges old jobs. Thread-safe. */
+
+/**
+ * Periodically checks the store, rebuilds the catalog from a newly configured store, applies
+ * schedules and purges old jobs. Thread-safe.
+ */
 public final class BackupMaintenance {
-private static final Logger LOG = LoggerFactory.getLogger(BackupMaintenance.class);
-private static final long INITIAL_DELAY_SECONDS = 5;
-private static final long INTERVAL_SECONDS = 30;
-private static final long SYNC_WAIT_SECONDS = 4;
+  private static final Logger LOG = LoggerFactory.getLogger(BackupMaintenance.class);
+  private static final long INITIAL_DELAY_SECONDS = 5;
+  private static final long INTERVAL_SECONDS = 30;
+  private static final long SYNC_WAIT_SECONDS = 4;
 
-private final BackupContext context;
-private final BackupScheduler scheduler;
-private final ScheduledExecutorService executor = Threads.scheduler("stillpoint-backup-maintenance", 1);
-private volatile StoreLocation synced;
-private volatile List<String> problems = List.of();
-private Future<?> requestedSync;
-private Instant nextPurge = Instant.EPOCH;
+  private final BackupContext context;
+  private final BackupScheduler scheduler;
+  private final ScheduledExecutorService executor =
+      Threads.scheduler("stillpoint-backup-maintenance", 1);
+  private volatile StoreLocation synced;
+  private volatile List<String> problems = List.of();
+  private Future<?> requestedSync;
+  private Instant nextPurge = Instant.EPOCH;
 
-BackupMaintenance(BackupContext context, BackupScheduler scheduler) {
- this.context = context; this.scheduler = scheduler;
- Future<?> unused = executor.scheduleWithFixedDelay(this::run, INITIAL_DELAY_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
-}
+  BackupMaintenance(BackupContext context, BackupScheduler scheduler) {
+    this.context = context;
+    this.scheduler = scheduler;
+    Future<?> unused =
+        executor.scheduleWithFixedDelay(
+            this::run, INITIAL_DELAY_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
+  }
 
-/** Returns what went wrong in the latest pass. */
-public List<String> problems() { return problems; }
+  /** Returns what went wrong in the latest pass. */
+  public List<String> problems() {
+    return problems;
+  }
 
-/** Returns the backups that the catalog lists now, without waiting for the store. */
-public List<BackupCatalog.Backup> knownBackups() { return context.catalog().list(); }
+  /** Returns the backups that the catalog lists now, without waiting for the store. */
+  public List<BackupCatalog.Backup> knownBackups() {
+    return context.catalog().list();
+  }
 
-/** Makes the catalog match the store, on the calling thread. */
-public BackupCatalog.SyncResult sync() { return context.catalog().sync(true); }
+  /** Makes the catalog match the store, on the calling thread. */
+  public BackupCatalog.SyncResult sync() {
+    return context.catalog().sync(true);
+  }
 
-private void run() {
- try {
-  syncOnce();
-  context.stores().store().folders(BackupInfo.ROOT);
-  Instant now = Instant.now();
-  report(scheduler.run(now));
-  if (now.isAfter(nextPurge)) { context.jobs().purge(now); nextPurge = now.plus(Duration.ofHours(1)); }
- } catch (BackupException e) { report(List.of(e.getMessage())); }
- catch (StorageException | ServiceException e) { LOG.debug("Backup maintenance needs the metadata store: {}", e.getMessage()); }
- catch (RuntimeException | Error e) {
-  // An uncaught failure would silently end all schedules.
-  LOG.error("Backup maintenance failed", e);
-  report(List.of(e.toString()));
- }
-}
+  private void run() {
+    try {
+      syncOnce();
+      context.stores().store().folders(BackupInfo.ROOT);
+      Instant now = Instant.now();
+      report(scheduler.run(now));
+      if (now.isAfter(nextPurge)) {
+        context.jobs().purge(now);
+        nextPurge = now.plus(Duration.ofHours(1));
+      }
+    } catch (BackupException e) {
+      report(List.of(e.getMessage()));
+    } catch (StorageException | ServiceException e) {
+      LOG.debug("Backup maintenance needs the metadata store: {}", e.getMessage());
+    } catch (RuntimeException | Error e) {
+      // An uncaught failure would silently end all schedules.
+      LOG.error("Backup maintenance failed", e);
+      report(List.of(e.toString()));
+    }
+  }
 
-private void report(List<String> found) {
- if (problems.isEmpty() && !executor.isShutdown()) { found.forEach(problem -> LOG.warn("{}", problem)); }
- problems = found;
-}
+  private void report(List<String> found) {
+    if (problems.isEmpty() && !executor.isShutdown()) {
+      found.forEach(problem -> LOG.warn("{}", problem));
+    }
+    problems = found;
+  }
 
-private void syncOnce() {
- StoreLocation location = context.stores().settings().store();
- if (!location.equals(synced)) {
-  context.catalog().sync(false).problems().forEach(problem -> LOG.warn("{}", problem));
-  synced = location;
- }
-}
+  private void syncOnce() {
+    StoreLocation location = context.stores().settings().store();
+    if (!location.equals(synced)) {
+      context.catalog().sync(false).problems().forEach(problem -> LOG.warn("{}", problem));
+      synced = location;
+    }
+  }
 
-/** Waits for the first sync, so that a new server does not report that a full store has no backups. */
-void awaitFirstSync() {
- if (context.stores().settings().store().equals(synced)) { return; }
- try { requestSync().get(SYNC_WAIT_SECONDS, TimeUnit.SECONDS); }
- catch (ExecutionException e) { throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause()); }
- catch (TimeoutException e) { throw new TransientException("The server is still reading the backup store. Try again shortly.", e); }
- catch (InterruptedException e) { Thread.currentThread().interrupt(); throw new TransientException("The server is stopping.", e); }
-}
+  /**
+   * Waits for the first sync, so that a new server does not report that a full store has no
+   * backups.
+   */
+  void awaitFirstSync() {
+    if (context.stores().settings().store().equals(synced)) {
+      return;
+    }
+    try {
+      requestSync().get(SYNC_WAIT_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException(e.getCause());
+    } catch (TimeoutException e) {
+      throw new TransientException(
+          "The server is still reading the backup store. Try again shortly.", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new TransientException("The server is stopping.", e);
+    }
+  }
 
-private synchronized Future<?> requestSync() {
- if (requestedSync == null || requestedSync.isDone()) { requestedSync = executor.submit(this::syncOnce); }
- return requestedSync;
-}
+  private synchronized Future<?> requestSync() {
+    if (requestedSync == null || requestedSync.isDone()) {
+      requestedSync = executor.submit(this::syncOnce);
+    }
+    return requestedSync;
+  }
 
-void close() { executor.shutdownNow(); }
+  void close() {
+    executor.shutdownNow();
+  }
 }

@@ -1,52 +1,97 @@
 package io.stillpoint.engine.backup;
 
+import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.engine.transfer.TableData;
-import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.backup.BackupCatalog.Backup;
+import io.stillpoint.engine.backup.BackupJob.Parameter;
 import io.stillpoint.engine.backup.config.Schedule;
 import io.stillpoint.engine.backup.files.BackupInfo;
-import io.stillpoint.api.coordination.CoordinationStore;
-import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.transfer.TableData;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.ArrayList;
-import java.time.Instant;
-import java.time.Duration;
 import java.util.stream.Collectors;
-import io.stillpoint.engine.backup.BackupJob.Parameter;
-import io.stillpoint.engine.backup.BackupCatalog.Backup;
-/** Starts scheduled backups and deletes those beyond their retention. It keeps no state, and every server runs it. */
+
+/**
+ * Starts scheduled backups and deletes those beyond their retention. It keeps no state, and every
+ * server runs it.
+ */
 record BackupScheduler(BackupContext context, BackupService service) {
-/** The longest interval between attempts for one table, until a period has its backup. */
-private static final Duration RETRY_INTERVAL = Duration.ofHours(1);
+  /** The longest interval between attempts for one table, until a period has its backup. */
+  private static final Duration RETRY_INTERVAL = Duration.ofHours(1);
 
-/** Applies all schedules and returns a message for each table that failed. */
-List<String> run(Instant now) {
- List<String> problems = new ArrayList<>();
- for (Schedule schedule : context.stores().settings().schedules()) {
-  // Group by table ID, so that a new table never displaces the backups of a deleted namesake.
-  Map<TableId, List<Backup>> backups = context.catalog().list().stream().filter(backup -> backup.info().schedule().equals(schedule.name())).collect(Collectors.groupingBy(backup -> backup.info().table().id()));
-  for (TableRegistration table : context.registry().listAll(TableData.defaultDeadline())) {
-   try {
-    if (schedule.covers(table.name())) { apply(schedule, table, backups.getOrDefault(table.table(), List.of()), now); }
-   } catch (StorageException | ServiceException | BackupException e) { problems.add("Schedule '" + schedule.name() + "' cannot back up '" + table.name() + "': " + e.getMessage()); }
+  /** Applies all schedules and returns a message for each table that failed. */
+  List<String> run(Instant now) {
+    List<String> problems = new ArrayList<>();
+    for (Schedule schedule : context.stores().settings().schedules()) {
+      // Group by table ID, so that a new table never displaces the backups of a deleted namesake.
+      Map<TableId, List<Backup>> backups =
+          context.catalog().list().stream()
+              .filter(backup -> backup.info().schedule().equals(schedule.name()))
+              .collect(Collectors.groupingBy(backup -> backup.info().table().id()));
+      for (TableRegistration table : context.registry().listAll(TableData.defaultDeadline())) {
+        try {
+          if (schedule.covers(table.name())) {
+            apply(schedule, table, backups.getOrDefault(table.table(), List.of()), now);
+          }
+        } catch (StorageException | ServiceException | BackupException e) {
+          problems.add(
+              "Schedule '"
+                  + schedule.name()
+                  + "' cannot back up '"
+                  + table.name()
+                  + "': "
+                  + e.getMessage());
+        }
+      }
+    }
+    return problems;
   }
- }
- return problems;
-}
 
-private void apply(Schedule schedule, TableRegistration table, List<Backup> backups, Instant now) {
- List<BackupInfo> complete = backups.stream().filter(backup -> backup.state() == BackupCatalog.State.AVAILABLE).map(Backup::info).toList();
- complete.stream().limit(Math.max(0, complete.size() - schedule.keep())).filter(backup -> !service.isInUse(backup)).forEach(service::delete);
- Instant period = schedule.periodStart(now);
- if (complete.size() < backups.size() || complete.stream().anyMatch(backup -> schedule.periodStart(backup.created()).equals(period))) { return; }
- // All servers compute the same job ID, so the queue accepts one. The epoch keeps it unique after a database restore.
- Instant due = period.plus(RETRY_INTERVAL.multipliedBy(Duration.between(period, now).dividedBy(RETRY_INTERVAL)));
- int suffix = (table.table() + schedule.name() + new Metadata(context.registry()).call(CoordinationStore::epoch).incarnation()).hashCode();
- context.tables().locator().locate(table, TableData.defaultDeadline()).filter(LocatedTable::serves).ifPresent(located ->
-  service.start(BackupJob.create(BackupJob.Kind.BACKUP, located.definition(), due, suffix).with(Parameter.SCHEDULE, schedule.name()).with(Parameter.NAME, "scheduled-" + schedule.name())));
-}
+  private void apply(
+      Schedule schedule, TableRegistration table, List<Backup> backups, Instant now) {
+    List<BackupInfo> complete =
+        backups.stream()
+            .filter(backup -> backup.state() == BackupCatalog.State.AVAILABLE)
+            .map(Backup::info)
+            .toList();
+    complete.stream()
+        .limit(Math.max(0, complete.size() - schedule.keep()))
+        .filter(backup -> !service.isInUse(backup))
+        .forEach(service::delete);
+    Instant period = schedule.periodStart(now);
+    if (complete.size() < backups.size()
+        || complete.stream()
+            .anyMatch(backup -> schedule.periodStart(backup.created()).equals(period))) {
+      return;
+    }
+    // All servers compute the same job ID, so the queue accepts one. The epoch keeps it unique
+    // after a database restore.
+    Instant due =
+        period.plus(
+            RETRY_INTERVAL.multipliedBy(Duration.between(period, now).dividedBy(RETRY_INTERVAL)));
+    int suffix =
+        (table.table()
+                + schedule.name()
+                + new Metadata(context.registry()).call(CoordinationStore::epoch).incarnation())
+            .hashCode();
+    context
+        .tables()
+        .locator()
+        .locate(table, TableData.defaultDeadline())
+        .filter(LocatedTable::serves)
+        .ifPresent(
+            located ->
+                service.start(
+                    BackupJob.create(BackupJob.Kind.BACKUP, located.definition(), due, suffix)
+                        .with(Parameter.SCHEDULE, schedule.name())
+                        .with(Parameter.NAME, "scheduled-" + schedule.name())));
+  }
 }

@@ -1,191 +1,279 @@
 package io.stillpoint.engine.backup;
-import io.stillpoint.support.concurrent.Threads;
 
-import io.stillpoint.engine.catalog.TableInfo;
-import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.lifecycle.ControlPlane;
-import io.stillpoint.engine.error.ErrorType;
-import io.stillpoint.engine.backup.config.StoreLocation;
-import io.stillpoint.engine.model.TableRef;
-import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.format.table.TableDefinition;
-import java.util.concurrent.locks.LockSupport;
-import io.stillpoint.api.error.TransientException;
-import io.stillpoint.engine.lifecycle.TableFinder;
-import io.stillpoint.engine.snapshot.SnapshotSource;
-import io.stillpoint.engine.catalog.NameRegistry;
-import java.util.concurrent.ExecutorService;
-import io.stillpoint.engine.store.BackupStore;
-import java.util.concurrent.Executors;
-import io.stillpoint.engine.settings.SettingsSource;
-import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.job.JobHandler;
-import io.stillpoint.api.error.StorageException;
-import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.backup.config.BackupStores;
-import io.stillpoint.engine.backup.files.BackupInfo;
-import io.stillpoint.engine.backup.config.BackupSettings;
-import io.stillpoint.engine.catalog.TableErrors;
-import io.stillpoint.engine.job.JobRunner;
-import io.stillpoint.engine.transfer.TableData;
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.api.coordination.CoordinationStore;
-import java.util.Set;
-import java.time.Duration;
-import java.util.function.Consumer;
-import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.format.table.TableStatus;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.Deactivate;
-import io.stillpoint.engine.backup.BackupJob.Parameter;
-import io.stillpoint.engine.backup.BackupJob.Kind;
 import io.stillpoint.api.coordination.Job;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backup.BackupJob.Kind;
+import io.stillpoint.engine.backup.BackupJob.Parameter;
+import io.stillpoint.engine.backup.config.BackupSettings;
+import io.stillpoint.engine.backup.config.BackupStores;
+import io.stillpoint.engine.backup.config.StoreLocation;
+import io.stillpoint.engine.backup.files.BackupInfo;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableErrors;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.error.ErrorType;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.job.JobKind;
+import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.lifecycle.ControlPlane;
+import io.stillpoint.engine.lifecycle.TableFinder;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.settings.SettingsSource;
+import io.stillpoint.engine.snapshot.SnapshotSource;
+import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.store.BackupStore;
+import io.stillpoint.engine.transfer.TableData;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.support.concurrent.Threads;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
 /**
  * Accepts backups, restores, imports and exports, and runs them as jobs that any server can resume.
  *
- * <p>Methods block. They throw {@code ServiceException}, {@code StorageException} or {@link BackupException}. Thread-safe. Activation accesses neither a database nor a store.
+ * <p>Methods block. They throw {@code ServiceException}, {@code StorageException} or {@link
+ * BackupException}. Thread-safe. Activation accesses neither a database nor a store.
  */
 @Component(service = BackupService.class, immediate = true)
 public final class BackupService implements AutoCloseable {
-private static final Duration LEASE = Duration.ofMinutes(1);
-private static final int THREADS = 4;
-private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(2);
-private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+  private static final Duration LEASE = Duration.ofMinutes(1);
+  private static final int THREADS = 4;
+  private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-private final BackupContext context;
-private final SettingsSource settings;
-private final ItemSources sources;
-private final LoadSlots slots = new LoadSlots();
+  private final BackupContext context;
+  private final SettingsSource settings;
+  private final ItemSources sources;
+  private final LoadSlots slots = new LoadSlots();
 
-/** Compresses blocks and loads batches. Each job limits its own tasks. */
-private final ExecutorService helpers = Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-backup-helper"));
+  /** Compresses blocks and loads batches. Each job limits its own tasks. */
+  private final ExecutorService helpers =
+      Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-backup-helper"));
 
-private final JobRunner<JobHandler> runner;
-private final BackupMaintenance maintenance;
-private final Consumer<String> listener;
+  private final JobRunner<JobHandler> runner;
+  private final BackupMaintenance maintenance;
+  private final Consumer<String> listener;
 
-@Activate public BackupService(@Reference BackendDirectory backends, @Reference NameRegistry registry, @Reference TableDirectory tables, @Reference ControlPlane control, @Reference SnapshotSource snapshots, @Reference BackupStores stores, @Reference SettingsSource settings) {
- this(new BackupContext(backends, registry, tables, control, snapshots, stores, step -> {}), settings, LEASE);
-}
+  @Activate
+  public BackupService(
+      @Reference BackendDirectory backends,
+      @Reference NameRegistry registry,
+      @Reference TableDirectory tables,
+      @Reference ControlPlane control,
+      @Reference SnapshotSource snapshots,
+      @Reference BackupStores stores,
+      @Reference SettingsSource settings) {
+    this(
+        new BackupContext(backends, registry, tables, control, snapshots, stores, step -> {}),
+        settings,
+        LEASE);
+  }
 
-private BackupService(BackupContext context, SettingsSource settings, Duration lease) {
- this.context = context; this.settings = settings;
- sources = new ItemSources(context);
- runner = new JobRunner<>(context.registry(), new Handlers(), Threads.scheduler("stillpoint-backup", THREADS), lease);
- listener = instance -> runner.wake();
- context.backends().services().addListener(listener);
- maintenance = new BackupMaintenance(context, new BackupScheduler(context, this));
- runner.wake();
-}
+  private BackupService(BackupContext context, SettingsSource settings, Duration lease) {
+    this.context = context;
+    this.settings = settings;
+    sources = new ItemSources(context);
+    runner =
+        new JobRunner<>(
+            context.registry(),
+            new Handlers(),
+            Threads.scheduler("stillpoint-backup", THREADS),
+            lease);
+    listener = instance -> runner.wake();
+    context.backends().services().addListener(listener);
+    maintenance = new BackupMaintenance(context, new BackupScheduler(context, this));
+    runner.wake();
+  }
 
-/** Creates the service without OSGi, with the given job lease. */
-public static BackupService of(BackupContext context, SettingsSource settings, Duration lease) { return new BackupService(context, settings, lease); }
+  /** Creates the service without OSGi, with the given job lease. */
+  public static BackupService of(BackupContext context, SettingsSource settings, Duration lease) {
+    return new BackupService(context, settings, lease);
+  }
 
-private final class Handlers implements JobKind<JobHandler> {
- @Override public String queue() { return JobRecords.QUEUE; }
+  private final class Handlers implements JobKind<JobHandler> {
+    @Override
+    public String queue() {
+      return JobRecords.QUEUE;
+    }
 
- @Override public JobHandler resume(Job queued) {
-  BackupJob job = BackupJob.decode(queued.payload(), 0);
-  return switch (job.kind()) {
-   case BACKUP, EXPORT -> new WriteHandler(context, helpers, job, sources, queued.generation());
-   case RESTORE, IMPORT -> new LoadHandler(context, helpers, job, sources, slots);
-   case DELETE -> new DeleteHandler(context, helpers, job);
-  };
- }
-}
+    @Override
+    public JobHandler resume(Job queued) {
+      BackupJob job = BackupJob.decode(queued.payload(), 0);
+      return switch (job.kind()) {
+        case BACKUP, EXPORT ->
+            new WriteHandler(context, helpers, job, sources, queued.generation());
+        case RESTORE, IMPORT -> new LoadHandler(context, helpers, job, sources, slots);
+        case DELETE -> new DeleteHandler(context, helpers, job);
+      };
+    }
+  }
 
-public JobRecords jobs() { return context.jobs(); }
+  public JobRecords jobs() {
+    return context.jobs();
+  }
 
-/** Returns the catalog. Waits briefly if this server has not yet compared it with the store. */
-public BackupCatalog catalog() { maintenance.awaitFirstSync(); return context.catalog(); }
+  /** Returns the catalog. Waits briefly if this server has not yet compared it with the store. */
+  public BackupCatalog catalog() {
+    maintenance.awaitFirstSync();
+    return context.catalog();
+  }
 
-public BackupStores stores() { return context.stores(); }
+  public BackupStores stores() {
+    return context.stores();
+  }
 
-public ItemSources sources() { return sources; }
+  public ItemSources sources() {
+    return sources;
+  }
 
-public BackupMaintenance maintenance() { return maintenance; }
+  public BackupMaintenance maintenance() {
+    return maintenance;
+  }
 
-/** Returns the definition of a table that can be backed up or exported. */
-public TableDefinition findSource(String account, TableRef ref, Deadline deadline) {
- TableInfo table = new TableFinder(context.registry(), context.tables(), context.control().lifecycle()).find(account, ref, deadline).orElseThrow(() -> new ServiceException(ErrorType.TABLE_NOT_FOUND, "Table not found: " + ref.name()));
- if (table.status() == TableStatus.CREATING || table.status() == TableStatus.DELETING) { throw new ServiceException(ErrorType.TABLE_IN_USE, "Table " + ref.name() + " is " + table.status() + "; only an ACTIVE table can be read."); }
- return table.definition();
-}
+  /** Returns the definition of a table that can be backed up or exported. */
+  public TableDefinition findSource(String account, TableRef ref, Deadline deadline) {
+    TableInfo table =
+        new TableFinder(context.registry(), context.tables(), context.control().lifecycle())
+            .find(account, ref, deadline)
+            .orElseThrow(
+                () ->
+                    new ServiceException(
+                        ErrorType.TABLE_NOT_FOUND, "Table not found: " + ref.name()));
+    if (table.status() == TableStatus.CREATING || table.status() == TableStatus.DELETING) {
+      throw new ServiceException(
+          ErrorType.TABLE_IN_USE,
+          "Table " + ref.name() + " is " + table.status() + "; only an ACTIVE table can be read.");
+    }
+    return table.definition();
+  }
 
-/** Starts a BACKUP or EXPORT job. Waits briefly for its snapshot, so that it normally excludes the caller's later writes. */
-public BackupJob startWriting(BackupJob request) {
- BackupJob job = start(request);
- Deadline deadline = Deadline.after(SNAPSHOT_WAIT);
- try {
-  while (!deadline.hasPassed() && jobs().find(job.id()).map(BackupJob::status).filter(status -> status.activity().phase() == JobStatus.Phase.QUEUED && status.problem().isEmpty()).isPresent()) { LockSupport.parkNanos(POLL_INTERVAL.toNanos()); }
- } catch (StorageException | ServiceException e) {
-  // The job is accepted, so the request must not report a failure.
- }
- return job;
-}
+  /**
+   * Starts a BACKUP or EXPORT job. Waits briefly for its snapshot, so that it normally excludes the
+   * caller's later writes.
+   */
+  public BackupJob startWriting(BackupJob request) {
+    BackupJob job = start(request);
+    Deadline deadline = Deadline.after(SNAPSHOT_WAIT);
+    try {
+      while (!deadline.hasPassed()
+          && jobs()
+              .find(job.id())
+              .map(BackupJob::status)
+              .filter(
+                  status ->
+                      status.activity().phase() == JobStatus.Phase.QUEUED
+                          && status.problem().isEmpty())
+              .isPresent()) {
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      }
+    } catch (StorageException | ServiceException e) {
+      // The job is accepted, so the request must not report a failure.
+    }
+    return job;
+  }
 
-/**
- * Starts a RESTORE or IMPORT job and creates its table. Creates nothing if the source cannot be opened.
- *
- * @param request a job whose table has the status CREATING and no due time
- * @throws ServiceException RESOURCE_IN_USE if the name is taken
- */
-public BackupJob startLoading(BackupJob request, String instance) {
- BackupJob job = prepare(request);
- TableDefinition table = job.table();
- if (context.registry().find(table.account(), table.name(), TableData.defaultDeadline()).isPresent()) { throw TableErrors.exists(table.name()); }
- sources.open(job);
- // Queue first: a job without a table fails, but a table without a job would stay CREATING.
- jobs().submit(job);
- try { context.control().lifecycle().create(table, instance, TableData.defaultDeadline()); }
- catch (ServiceException | TransientException e) {
-  if (!(e instanceof ServiceException service && service.type() == ErrorType.INTERNAL_SERVER_ERROR)) { jobs().stop(job.id(), e.getMessage()); }
-  throw e;
- } finally { runner.wake(); }
- return job;
-}
+  /**
+   * Starts a RESTORE or IMPORT job and creates its table. Creates nothing if the source cannot be
+   * opened.
+   *
+   * @param request a job whose table has the status CREATING and no due time
+   * @throws ServiceException RESOURCE_IN_USE if the name is taken
+   */
+  public BackupJob startLoading(BackupJob request, String instance) {
+    BackupJob job = prepare(request);
+    TableDefinition table = job.table();
+    if (context
+        .registry()
+        .find(table.account(), table.name(), TableData.defaultDeadline())
+        .isPresent()) {
+      throw TableErrors.exists(table.name());
+    }
+    sources.open(job);
+    // Queue first: a job without a table fails, but a table without a job would stay CREATING.
+    jobs().submit(job);
+    try {
+      context.control().lifecycle().create(table, instance, TableData.defaultDeadline());
+    } catch (ServiceException | TransientException e) {
+      if (!(e instanceof ServiceException service
+          && service.type() == ErrorType.INTERNAL_SERVER_ERROR)) {
+        jobs().stop(job.id(), e.getMessage());
+      }
+      throw e;
+    } finally {
+      runner.wake();
+    }
+    return job;
+  }
 
-/**
- * Removes a backup from the listing, and deletes its files in the background.
- *
- * @throws ServiceException BACKUP_IN_USE if it is being created or restored
- */
-public void delete(BackupInfo backup) {
- if (isInUse(backup)) { throw new ServiceException(ErrorType.BACKUP_IN_USE, "Backup is being created or restored: " + backup.arn()); }
- start(BackupJob.create(Kind.DELETE, backup.table()).with(Parameter.FOLDER, backup.folder()));
-}
+  /**
+   * Removes a backup from the listing, and deletes its files in the background.
+   *
+   * @throws ServiceException BACKUP_IN_USE if it is being created or restored
+   */
+  public void delete(BackupInfo backup) {
+    if (isInUse(backup)) {
+      throw new ServiceException(
+          ErrorType.BACKUP_IN_USE, "Backup is being created or restored: " + backup.arn());
+    }
+    start(BackupJob.create(Kind.DELETE, backup.table()).with(Parameter.FOLDER, backup.folder()));
+  }
 
-boolean isInUse(BackupInfo backup) {
- // A client sees its restored table ACTIVE just before the job is recorded as complete.
- return jobs().active(job -> backup.folder().equals(job.folder())).stream().anyMatch(job -> job.kind() != Kind.RESTORE || context.locate(job.table()).filter(LocatedTable::serves).isEmpty());
-}
+  boolean isInUse(BackupInfo backup) {
+    // A client sees its restored table ACTIVE just before the job is recorded as complete.
+    return jobs().active(job -> backup.folder().equals(job.folder())).stream()
+        .anyMatch(
+            job ->
+                job.kind() != Kind.RESTORE
+                    || context.locate(job.table()).filter(LocatedTable::serves).isEmpty());
+  }
 
-BackupJob start(BackupJob request) {
- BackupJob job = prepare(request);
- jobs().submit(job);
- runner.wake();
- return job;
-}
+  BackupJob start(BackupJob request) {
+    BackupJob job = prepare(request);
+    jobs().submit(job);
+    runner.wake();
+    return job;
+  }
 
-private BackupJob prepare(BackupJob request) {
- StoreLocation store = stores().settings().store();
- if (request.kind() == Kind.EXPORT) {
-  context.store(request);
-  BackupStore.requireInside(request.folder());
- } else if (request.kind() != Kind.IMPORT && store.isPrivate() && new Metadata(context.registry()).call(CoordinationStore::hasOtherServers)) {
-  throw new BackupException("Several servers share the metadata store, but each has its own backup store. Set store= in " + BackupSettings.FILE + " to a bucket or to the absolute path of a shared directory.");
- }
- return request.with(Parameter.STORE, store.text()).with(Parameter.REGION, settings.current().region());
-}
+  private BackupJob prepare(BackupJob request) {
+    StoreLocation store = stores().settings().store();
+    if (request.kind() == Kind.EXPORT) {
+      context.store(request);
+      BackupStore.requireInside(request.folder());
+    } else if (request.kind() != Kind.IMPORT
+        && store.isPrivate()
+        && new Metadata(context.registry()).call(CoordinationStore::hasOtherServers)) {
+      throw new BackupException(
+          "Several servers share the metadata store, but each has its own backup store. Set store= in "
+              + BackupSettings.FILE
+              + " to a bucket or to the absolute path of a shared directory.");
+    }
+    return request
+        .with(Parameter.STORE, store.text())
+        .with(Parameter.REGION, settings.current().region());
+  }
 
-/** Releases the running jobs, which resume on another server or after a restart. */
-@Deactivate @Override public void close() {
- context.backends().services().removeListener(listener);
- maintenance.close();
- helpers.shutdown();
- runner.close();
-}
+  /** Releases the running jobs, which resume on another server or after a restart. */
+  @Deactivate
+  @Override
+  public void close() {
+    context.backends().services().removeListener(listener);
+    maintenance.close();
+    helpers.shutdown();
+    runner.close();
+  }
 }

@@ -1,30 +1,39 @@
 package io.stillpoint.engine.backup;
-import io.stillpoint.engine.backup.files.Manifest;
 
-import java.util.concurrent.ExecutorService;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backup.files.Manifest;
+import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.engine.store.BackupStore;
 import java.util.List;
-import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.job.JobHandler.Step;
+import java.util.concurrent.ExecutorService;
+
 /** Deletes a backup. The manifest goes first, so that the remains never look complete. */
 final class DeleteHandler extends BackupJobHandler {
-DeleteHandler(BackupContext context, ExecutorService helpers, BackupJob job) { super(context, helpers, job); }
+  DeleteHandler(BackupContext context, ExecutorService helpers, BackupJob job) {
+    super(context, helpers, job);
+  }
 
-@Override Step advance() {
- BackupStore store = context.store(job());
- String folder = job().folder();
- store.delete(folder + Manifest.FILE);
- context.onStep().accept(BackupStep.MANIFEST_DELETED);
- context.catalog().remove(job().get(BackupJob.Parameter.STORE), folder);
- List<BackupStore.StoredObject> objects = store.list(folder);
- Deadline until = Deadline.after(STEP_DURATION.multipliedBy(10));
- for (BackupStore.StoredObject object : objects) {
-  store.delete(object.key());
-  if (until.hasPassed()) { return CONTINUE; }
- }
- store.deletePartial(folder);
- return complete();
-}
+  @Override
+  Step advance() {
+    BackupStore store = context.store(job());
+    String folder = job().folder();
+    store.delete(folder + Manifest.FILE);
+    context.onStep().accept(BackupStep.MANIFEST_DELETED);
+    context.catalog().remove(job().get(BackupJob.Parameter.STORE), folder);
+    List<BackupStore.StoredObject> objects = store.list(folder);
+    Deadline until = Deadline.after(STEP_DURATION.multipliedBy(10));
+    for (BackupStore.StoredObject object : objects) {
+      store.delete(object.key());
+      if (until.hasPassed()) {
+        return CONTINUE;
+      }
+    }
+    store.deletePartial(folder);
+    return complete();
+  }
 
-@Override boolean rollBack() { return true; }
+  @Override
+  boolean rollBack() {
+    return true;
+  }
 }

@@ -1,47 +1,76 @@
 package io.stillpoint.engine.backup;
 
+import io.stillpoint.engine.backup.BackupJob.Parameter;
 import io.stillpoint.engine.backup.files.BackupReader;
 import io.stillpoint.engine.backup.files.ImportReader;
-import io.stillpoint.engine.store.BackupStore;
-import io.stillpoint.engine.model.ImportFormat;
 import io.stillpoint.engine.backup.files.ItemSource;
-import java.util.concurrent.ConcurrentHashMap;
+import io.stillpoint.engine.model.ImportFormat;
 import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.store.BackupStore;
 import io.stillpoint.engine.store.DirectoryStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
-import java.nio.file.Files;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import io.stillpoint.engine.backup.BackupJob.Parameter;
+
 /** Opens the item source that a job's parameters describe. Thread-safe. */
 public final class ItemSources {
-private final BackupContext context;
-private final Map<String, Function<String, ItemSource>> factories = new ConcurrentHashMap<>();
+  private final BackupContext context;
+  private final Map<String, Function<String, ItemSource>> factories = new ConcurrentHashMap<>();
 
-ItemSources(BackupContext context) { this.context = context; }
+  ItemSources(BackupContext context) {
+    this.context = context;
+  }
 
-/** Registers the factory for jobs whose {@link Parameter#SOURCE} is {@code kind:argument}. Each attempt calls it with the argument. */
-public void register(String kind, Function<String, ItemSource> factory) { factories.put(kind, factory); }
+  /**
+   * Registers the factory for jobs whose {@link Parameter#SOURCE} is {@code kind:argument}. Each
+   * attempt calls it with the argument.
+   */
+  public void register(String kind, Function<String, ItemSource> factory) {
+    factories.put(kind, factory);
+  }
 
-ItemSource open(BackupJob job) {
- if (job.kind() == BackupJob.Kind.IMPORT) { return openImport(job); }
- if (job.get(Parameter.SOURCE) == null) { return BackupReader.of(context.store(job), job.folder()); }
- String[] source = job.get(Parameter.SOURCE).split(":", 2);
- Function<String, ItemSource> factory = factories.get(source[0]);
- if (factory == null) { throw new BackupException("The item source '" + source[0] + "' has not started.", true, null); }
- return factory.apply(source[1]);
-}
+  ItemSource open(BackupJob job) {
+    if (job.kind() == BackupJob.Kind.IMPORT) {
+      return openImport(job);
+    }
+    if (job.get(Parameter.SOURCE) == null) {
+      return BackupReader.of(context.store(job), job.folder());
+    }
+    String[] source = job.get(Parameter.SOURCE).split(":", 2);
+    Function<String, ItemSource> factory = factories.get(source[0]);
+    if (factory == null) {
+      throw new BackupException("The item source '" + source[0] + "' has not started.", true, null);
+    }
+    return factory.apply(source[1]);
+  }
 
-private ItemSource openImport(BackupJob job) {
- Path path = job.get(Parameter.PATH) == null ? null : Path.of(job.get(Parameter.PATH));
- BackupStore store = path == null ? context.store(job) : new DirectoryStore(path.getParent());
- boolean singleFile = path != null && !Files.isDirectory(path);
- String prefix = path == null ? job.parameters().getOrDefault(Parameter.PREFIX, "") : path.getFileName() + (singleFile ? "" : "/");
- List<BackupStore.StoredObject> objects = store.list(prefix).stream().filter(object -> !singleFile || object.key().equals(prefix)).toList();
- if (objects.isEmpty()) { throw new BackupException("There are no files to import under '" + (path == null ? prefix : path) + "'."); }
- // A prefix that reaches into an export's data folder selects only some of its files.
- boolean useManifests = !singleFile && objects.stream().anyMatch(object -> prefix.isEmpty() || object.key().lastIndexOf('/') + 1 >= prefix.length());
- return new ImportReader(store, objects, useManifests, ImportFormat.decode(job.get(Parameter.FORMAT)), job.table());
-}
+  private ItemSource openImport(BackupJob job) {
+    Path path = job.get(Parameter.PATH) == null ? null : Path.of(job.get(Parameter.PATH));
+    BackupStore store = path == null ? context.store(job) : new DirectoryStore(path.getParent());
+    boolean singleFile = path != null && !Files.isDirectory(path);
+    String prefix =
+        path == null
+            ? job.parameters().getOrDefault(Parameter.PREFIX, "")
+            : path.getFileName() + (singleFile ? "" : "/");
+    List<BackupStore.StoredObject> objects =
+        store.list(prefix).stream()
+            .filter(object -> !singleFile || object.key().equals(prefix))
+            .toList();
+    if (objects.isEmpty()) {
+      throw new BackupException(
+          "There are no files to import under '" + (path == null ? prefix : path) + "'.");
+    }
+    // A prefix that reaches into an export's data folder selects only some of its files.
+    boolean useManifests =
+        !singleFile
+            && objects.stream()
+                .anyMatch(
+                    object ->
+                        prefix.isEmpty() || object.key().lastIndexOf('/') + 1 >= prefix.length());
+    return new ImportReader(
+        store, objects, useManifests, ImportFormat.decode(job.get(Parameter.FORMAT)), job.table());
+  }
 }

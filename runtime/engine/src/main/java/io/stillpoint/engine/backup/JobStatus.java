@@ -1,59 +1,132 @@
 package io.stillpoint.engine.backup;
 
-import io.stillpoint.engine.json.JsonFields;
-import java.time.Instant;
-import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.backup.files.SourceCursor.Checkpoint;
+import io.stillpoint.engine.json.JsonFields;
+import io.stillpoint.engine.json.JsonWriter;
+import java.time.Instant;
+
 /**
  * The part of a {@link BackupJob} that changes.
  *
  * @param problem why the job waits, retries or has failed; otherwise empty
  * @param attempts the number of starts since the last checkpoint or change of state
- * @param fingerprint the fingerprint of the source to which the checkpoint refers; empty before the first write
+ * @param fingerprint the fingerprint of the source to which the checkpoint refers; empty before the
+ *     first write
  */
-public record JobStatus(State state, String problem, int attempts, Activity activity, Checkpoint checkpoint, String fingerprint, Instant updated) {
-/** The problem of a job that an operator has canceled. */
-static final String CANCELED = "Canceled by job:cancel.";
+public record JobStatus(
+    State state,
+    String problem,
+    int attempts,
+    Activity activity,
+    Checkpoint checkpoint,
+    String fingerprint,
+    Instant updated) {
+  /** The problem of a job that an operator has canceled. */
+  static final String CANCELED = "Canceled by job:cancel.";
 
-/** The constant names are stored. */
-public enum State { RUNNING,
- /** The job has failed or was canceled, and is removing its partial work. */
- STOPPING, COMPLETED, FAILED, CANCELED }
+  /** The constant names are stored. */
+  public enum State {
+    RUNNING,
+    /** The job has failed or was canceled, and is removing its partial work. */
+    STOPPING,
+    COMPLETED,
+    FAILED,
+    CANCELED
+  }
 
-/** What a running job is doing. The constant names are stored. */
-public enum Phase { QUEUED, WAITING, VERIFYING, COPYING }
+  /** What a running job is doing. The constant names are stored. */
+  public enum Phase {
+    QUEUED,
+    WAITING,
+    VERIFYING,
+    COPYING
+  }
 
-/**
- * Measures the current phase.
- *
- * @param bytes the DynamoDB size of the processed items
- * @param total the estimated number of items, or 0 if unknown
- */
-public record Activity(Phase phase, Instant started, long items, long bytes, long total) {
- static Activity begin(Phase phase, long total) { return new Activity(phase, Instant.now(), 0, 0, total); }
+  /**
+   * Measures the current phase.
+   *
+   * @param bytes the DynamoDB size of the processed items
+   * @param total the estimated number of items, or 0 if unknown
+   */
+  public record Activity(Phase phase, Instant started, long items, long bytes, long total) {
+    static Activity begin(Phase phase, long total) {
+      return new Activity(phase, Instant.now(), 0, 0, total);
+    }
 
- Activity at(long newItems, long newBytes) { return new Activity(phase, started, newItems, newBytes, total); }
-}
+    Activity at(long newItems, long newBytes) {
+      return new Activity(phase, started, newItems, newBytes, total);
+    }
+  }
 
-static JobStatus queued() { return new JobStatus(State.RUNNING, "", 0, Activity.begin(Phase.QUEUED, 0), Checkpoint.START, "", Instant.now()); }
+  static JobStatus queued() {
+    return new JobStatus(
+        State.RUNNING, "", 0, Activity.begin(Phase.QUEUED, 0), Checkpoint.START, "", Instant.now());
+  }
 
-public boolean isFinished() { return state != State.RUNNING && state != State.STOPPING; }
+  public boolean isFinished() {
+    return state != State.RUNNING && state != State.STOPPING;
+  }
 
-JobStatus withState(State next, String reason) { return new JobStatus(next, reason, next == state ? attempts : 0, activity, checkpoint, fingerprint, Instant.now()); }
+  JobStatus withState(State next, String reason) {
+    return new JobStatus(
+        next,
+        reason,
+        next == state ? attempts : 0,
+        activity,
+        checkpoint,
+        fingerprint,
+        Instant.now());
+  }
 
-JobStatus withNextAttempt() { return new JobStatus(state, problem, attempts + 1, activity, checkpoint, fingerprint, Instant.now()); }
+  JobStatus withNextAttempt() {
+    return new JobStatus(
+        state, problem, attempts + 1, activity, checkpoint, fingerprint, Instant.now());
+  }
 
-JobStatus withActivity(Activity next) { return new JobStatus(state, "", attempts, next, checkpoint, fingerprint, Instant.now()); }
+  JobStatus withActivity(Activity next) {
+    return new JobStatus(state, "", attempts, next, checkpoint, fingerprint, Instant.now());
+  }
 
-JobStatus withCheckpoint(Checkpoint next, String source) { return new JobStatus(state, problem, next.equals(checkpoint) ? attempts : 0, activity, next, source, Instant.now()); }
+  JobStatus withCheckpoint(Checkpoint next, String source) {
+    return new JobStatus(
+        state,
+        problem,
+        next.equals(checkpoint) ? attempts : 0,
+        activity,
+        next,
+        source,
+        Instant.now());
+  }
 
-JsonWriter write(JsonWriter out) {
- return out.member("state", state.name()).member("problem", problem).member("attempts", attempts).member("phase", activity.phase().name()).member("started", activity.started().toString())
- .member("items", activity.items()).member("bytes", activity.bytes()).member("total", activity.total()).member("parts", checkpoint.parts()).member("partItems", checkpoint.items()).member("partBytes", checkpoint.bytes()).member("fingerprint", fingerprint).member("updated", updated.toString());
-}
+  JsonWriter write(JsonWriter out) {
+    return out.member("state", state.name())
+        .member("problem", problem)
+        .member("attempts", attempts)
+        .member("phase", activity.phase().name())
+        .member("started", activity.started().toString())
+        .member("items", activity.items())
+        .member("bytes", activity.bytes())
+        .member("total", activity.total())
+        .member("parts", checkpoint.parts())
+        .member("partItems", checkpoint.items())
+        .member("partBytes", checkpoint.bytes())
+        .member("fingerprint", fingerprint)
+        .member("updated", updated.toString());
+  }
 
-static JobStatus read(JsonFields in) {
- return new JobStatus(State.valueOf(in.text("state")), in.text("problem"), (int) in.number("attempts"), new Activity(Phase.valueOf(in.text("phase")), in.time("started"), in.number("items"), in.number("bytes"), in.number("total")),
- new Checkpoint((int) in.number("parts"), in.number("partItems"), in.number("partBytes")), in.text("fingerprint"), in.time("updated"));
-}
+  static JobStatus read(JsonFields in) {
+    return new JobStatus(
+        State.valueOf(in.text("state")),
+        in.text("problem"),
+        (int) in.number("attempts"),
+        new Activity(
+            Phase.valueOf(in.text("phase")),
+            in.time("started"),
+            in.number("items"),
+            in.number("bytes"),
+            in.number("total")),
+        new Checkpoint((int) in.number("parts"), in.number("partItems"), in.number("partBytes")),
+        in.text("fingerprint"),
+        in.time("updated"));
+  }
 }

@@ -1,120 +1,197 @@
 package io.stillpoint.engine.backup;
 
 import io.stillpoint.api.error.TransientException;
-import io.stillpoint.engine.catalog.TableIntents;
-import io.stillpoint.engine.backup.files.ItemSource;
-import io.stillpoint.engine.transfer.TableData;
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.transfer.Watermark;
-import java.util.concurrent.ExecutorService;
-import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.format.table.IndexDefinition;
-import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.engine.backup.files.SourceCursor;
-import java.util.List;
-import java.util.Optional;
-import java.time.Instant;
-import java.time.Duration;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.format.table.TableStatus;
-import io.stillpoint.format.table.IndexStatus;
-import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.engine.backup.JobStatus.Activity;
 import io.stillpoint.engine.backup.JobStatus.Phase;
-/** Fills the table of a restore or import. The table stays CREATING, and so unreachable, until its items and indexes are complete (BKP-4). */
+import io.stillpoint.engine.backup.files.ItemSource;
+import io.stillpoint.engine.backup.files.SourceCursor;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableIntents;
+import io.stillpoint.engine.job.JobHandler.Step;
+import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.transfer.TableData;
+import io.stillpoint.engine.transfer.Watermark;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+
+/**
+ * Fills the table of a restore or import. The table stays CREATING, and so unreachable, until its
+ * items and indexes are complete (BKP-4).
+ */
 final class LoadHandler extends BackupJobHandler {
-/** How long the request may take to create the table after it has queued the job. */
-private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(30);
+  /** How long the request may take to create the table after it has queued the job. */
+  private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(30);
 
-private final ItemSources sources;
-private final LoadSlots slots;
-private final Deadline creationDeadline = Deadline.after(CREATION_TIMEOUT);
-private TableData target;
-private ItemSource source;
-private int verifiedParts;
-private SourceCursor cursor;
-private BatchLoader loader;
+  private final ItemSources sources;
+  private final LoadSlots slots;
+  private final Deadline creationDeadline = Deadline.after(CREATION_TIMEOUT);
+  private TableData target;
+  private ItemSource source;
+  private int verifiedParts;
+  private SourceCursor cursor;
+  private BatchLoader loader;
 
-/** The number of items that the table's watermark must cover. */
-private long loadedItems;
+  /** The number of items that the table's watermark must cover. */
+  private long loadedItems;
 
-LoadHandler(BackupContext context, ExecutorService helpers, BackupJob job, ItemSources sources, LoadSlots slots) { super(context, helpers, job); this.sources = sources; this.slots = slots; }
-
-@Override Step advance() {
- if (target == null) { return prepare(); }
- return cursor == null ? verify() : load();
-}
-
-private boolean hasActiveIntent() { return new TableIntents(context.registry()).isActive(job().table().id(), TableData.defaultDeadline()); }
-
-private Step prepare() {
- boolean creating = hasActiveIntent();
- LocatedTable table = context.locate(job().table()).orElse(null);
- if (creating || (table == null && !creationDeadline.hasPassed())) { return waitFor("Waiting for the table to be created."); }
- if (table == null) { throw new BackupException("Table '" + job().table().name() + "' does not exist. Send the request again."); }
- if (table.definition().status() != TableStatus.CREATING) { return complete(); }
- if (!slots.tryAcquire(this, context.properties(table.instance()))) { return waitFor("Waiting for another restore or import on '" + table.instance() + "'."); }
- context.onStep().accept(BackupStep.TABLE_CREATED);
- source = sources.open(job());
- if (status().fingerprint().isEmpty()) { save(status().withActivity(Activity.begin(Phase.VERIFYING, source.estimatedItems()))); }
- else if (status().fingerprint().equals(source.fingerprint())) { verifiedParts = source.parts(); save(status()); }
- else { throw new BackupException("The source files changed while the job was interrupted. Start it again."); }
- // The save confirmed ownership after the table was read. A new revision now fences off earlier attempts.
- target = new TableData(context.backends(), alter(table, table.definition()));
- return CONTINUE;
-}
-
-private Step verify() {
- Deadline until = Deadline.after(STEP_DURATION);
- while (verifiedParts < source.parts()) {
-  source.verify(verifiedParts++);
-  if (until.hasPassed()) {
-   save(status().withActivity(status().activity().at(source.estimatedItems() * verifiedParts / source.parts(), 0)));
-   return CONTINUE;
+  LoadHandler(
+      BackupContext context,
+      ExecutorService helpers,
+      BackupJob job,
+      ItemSources sources,
+      LoadSlots slots) {
+    super(context, helpers, job);
+    this.sources = sources;
+    this.slots = slots;
   }
- }
- if (status().activity().phase() != Phase.COPYING) {
-  save(status().withActivity(Activity.begin(Phase.COPYING, source.estimatedItems())).withCheckpoint(status().checkpoint(), source.fingerprint()));
- }
- context.onStep().accept(BackupStep.VERIFIED);
- cursor = new SourceCursor(source, status().checkpoint());
- loadedItems = cursor.items();
- loader = new BatchLoader(target, source.repeatsKeys(), helpers());
- return CONTINUE;
-}
 
-private Step load() {
- loader.load(cursor, Deadline.after(STEP_DURATION), () -> context.onStep().accept(BackupStep.BATCH_LOADED));
- raiseWatermark();
- save(status().withActivity(status().activity().at(cursor.items(), cursor.bytes())).withCheckpoint(cursor.checkpoint(), status().fingerprint()));
- context.onStep().accept(BackupStep.CHECKPOINTED);
- if (!cursor.isExhausted()) { return CONTINUE; }
- TableDefinition table = target.copy().definition();
- List<IndexDefinition> indexes = table.indexes().stream().map(index -> index.with(IndexStatus.ACTIVE, false)).toList();
- context.control().sizes().invalidate(table.id());
- LocatedTable active = alter(target.copy(), table.withIndexes(indexes, table.nextSpace()).withStatus(TableStatus.ACTIVE, null));
- context.tables().update(active.stored(), active.instance());
- context.onStep().accept(BackupStep.ACTIVATED);
- return complete();
-}
+  @Override
+  Step advance() {
+    if (target == null) {
+      return prepare();
+    }
+    return cursor == null ? verify() : load();
+  }
 
-private void raiseWatermark() {
- Watermark watermark = target.watermark("restore", job().id());
- if (watermark.value() < loadedItems || !target.commit(List.of(watermark.raiseTo(cursor.items())))) {
-  throw new BackupException("The database of '" + target.copy().instance() + "' has lost items that the job had written. Start the job again.");
- }
- loadedItems = cursor.items();
-}
+  private boolean hasActiveIntent() {
+    return new TableIntents(context.registry())
+        .isActive(job().table().id(), TableData.defaultDeadline());
+  }
 
-private LocatedTable alter(LocatedTable table, TableDefinition definition) { return context.tables().locator().alter(table, definition, TableData.defaultDeadline()); }
+  private Step prepare() {
+    boolean creating = hasActiveIntent();
+    LocatedTable table = context.locate(job().table()).orElse(null);
+    if (creating || (table == null && !creationDeadline.hasPassed())) {
+      return waitFor("Waiting for the table to be created.");
+    }
+    if (table == null) {
+      throw new BackupException(
+          "Table '" + job().table().name() + "' does not exist. Send the request again.");
+    }
+    if (table.definition().status() != TableStatus.CREATING) {
+      return complete();
+    }
+    if (!slots.tryAcquire(this, context.properties(table.instance()))) {
+      return waitFor("Waiting for another restore or import on '" + table.instance() + "'.");
+    }
+    context.onStep().accept(BackupStep.TABLE_CREATED);
+    source = sources.open(job());
+    if (status().fingerprint().isEmpty()) {
+      save(status().withActivity(Activity.begin(Phase.VERIFYING, source.estimatedItems())));
+    } else if (status().fingerprint().equals(source.fingerprint())) {
+      verifiedParts = source.parts();
+      save(status());
+    } else {
+      throw new BackupException(
+          "The source files changed while the job was interrupted. Start it again.");
+    }
+    // The save confirmed ownership after the table was read. A new revision now fences off earlier
+    // attempts.
+    target = new TableData(context.backends(), alter(table, table.definition()));
+    return CONTINUE;
+  }
 
-@Override boolean rollBack() {
- if (hasActiveIntent()) { throw new TransientException("The table is still being created or deleted."); }
- Optional<LocatedTable> table = context.locate(job().table());
- if (table.isPresent() && table.get().definition().status() != TableStatus.CREATING) { return false; }
- table.ifPresent(partial -> context.control().lifecycle().delete(BackupContext.toInfo(partial), Instant.now(), TableData.defaultDeadline()));
- return true;
-}
+  private Step verify() {
+    Deadline until = Deadline.after(STEP_DURATION);
+    while (verifiedParts < source.parts()) {
+      source.verify(verifiedParts++);
+      if (until.hasPassed()) {
+        save(
+            status()
+                .withActivity(
+                    status()
+                        .activity()
+                        .at(source.estimatedItems() * verifiedParts / source.parts(), 0)));
+        return CONTINUE;
+      }
+    }
+    if (status().activity().phase() != Phase.COPYING) {
+      save(
+          status()
+              .withActivity(Activity.begin(Phase.COPYING, source.estimatedItems()))
+              .withCheckpoint(status().checkpoint(), source.fingerprint()));
+    }
+    context.onStep().accept(BackupStep.VERIFIED);
+    cursor = new SourceCursor(source, status().checkpoint());
+    loadedItems = cursor.items();
+    loader = new BatchLoader(target, source.repeatsKeys(), helpers());
+    return CONTINUE;
+  }
 
-@Override public void close() { slots.release(this); if (cursor != null) { cursor.close(); } }
+  private Step load() {
+    loader.load(
+        cursor,
+        Deadline.after(STEP_DURATION),
+        () -> context.onStep().accept(BackupStep.BATCH_LOADED));
+    raiseWatermark();
+    save(
+        status()
+            .withActivity(status().activity().at(cursor.items(), cursor.bytes()))
+            .withCheckpoint(cursor.checkpoint(), status().fingerprint()));
+    context.onStep().accept(BackupStep.CHECKPOINTED);
+    if (!cursor.isExhausted()) {
+      return CONTINUE;
+    }
+    TableDefinition table = target.copy().definition();
+    List<IndexDefinition> indexes =
+        table.indexes().stream().map(index -> index.with(IndexStatus.ACTIVE, false)).toList();
+    context.control().sizes().invalidate(table.id());
+    LocatedTable active =
+        alter(
+            target.copy(),
+            table.withIndexes(indexes, table.nextSpace()).withStatus(TableStatus.ACTIVE, null));
+    context.tables().update(active.stored(), active.instance());
+    context.onStep().accept(BackupStep.ACTIVATED);
+    return complete();
+  }
+
+  private void raiseWatermark() {
+    Watermark watermark = target.watermark("restore", job().id());
+    if (watermark.value() < loadedItems
+        || !target.commit(List.of(watermark.raiseTo(cursor.items())))) {
+      throw new BackupException(
+          "The database of '"
+              + target.copy().instance()
+              + "' has lost items that the job had written. Start the job again.");
+    }
+    loadedItems = cursor.items();
+  }
+
+  private LocatedTable alter(LocatedTable table, TableDefinition definition) {
+    return context.tables().locator().alter(table, definition, TableData.defaultDeadline());
+  }
+
+  @Override
+  boolean rollBack() {
+    if (hasActiveIntent()) {
+      throw new TransientException("The table is still being created or deleted.");
+    }
+    Optional<LocatedTable> table = context.locate(job().table());
+    if (table.isPresent() && table.get().definition().status() != TableStatus.CREATING) {
+      return false;
+    }
+    table.ifPresent(
+        partial ->
+            context
+                .control()
+                .lifecycle()
+                .delete(BackupContext.toInfo(partial), Instant.now(), TableData.defaultDeadline()));
+    return true;
+  }
+
+  @Override
+  public void close() {
+    slots.release(this);
+    if (cursor != null) {
+      cursor.close();
+    }
+  }
 }

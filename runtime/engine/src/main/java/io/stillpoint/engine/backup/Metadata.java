@@ -1,52 +1,70 @@
 package io.stillpoint.engine.backup;
 
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.transfer.TableData;
-import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.transfer.TableData;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.ArrayList;
-import java.util.function.Function;
 import java.util.function.BiFunction;
-import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.bytes.Bytes;
+import java.util.function.Function;
+
 /** Calls the metadata store with a lease and a deadline. */
 record Metadata(NameRegistry registry) {
-private static final int PAGE_SIZE = 200;
+  private static final int PAGE_SIZE = 200;
 
-<T> T call(BiFunction<CoordinationStore, Deadline, T> call) {
- try (Lease<CoordinationStore> lease = registry.lease()) { return call.apply(lease.service(), TableData.defaultDeadline()); }
-}
+  <T> T call(BiFunction<CoordinationStore, Deadline, T> call) {
+    try (Lease<CoordinationStore> lease = registry.lease()) {
+      return call.apply(lease.service(), TableData.defaultDeadline());
+    }
+  }
 
-Optional<VersionedRow> get(String collection, String key) { return call((store, deadline) -> store.keyValues().get(collection, key, deadline)); }
+  Optional<VersionedRow> get(String collection, String key) {
+    return call((store, deadline) -> store.keyValues().get(collection, key, deadline));
+  }
 
-/** Inserts a row unless it exists. */
-void add(String collection, String key, Bytes value) {
- try { call((store, deadline) -> store.keyValues().create(collection, key, value, deadline)); }
- catch (StaleRevisionException e) {
-  // Another thread or server has added the same row.
- }
-}
+  /** Inserts a row unless it exists. */
+  void add(String collection, String key, Bytes value) {
+    try {
+      call((store, deadline) -> store.keyValues().create(collection, key, value, deadline));
+    } catch (StaleRevisionException e) {
+      // Another thread or server has added the same row.
+    }
+  }
 
-void delete(String collection, String key) {
- try (Lease<CoordinationStore> lease = registry.lease()) {
-  get(collection, key).ifPresent(row -> lease.service().keyValues().delete(collection, key, row.revision(), TableData.defaultDeadline()));
- }
-}
+  void delete(String collection, String key) {
+    try (Lease<CoordinationStore> lease = registry.lease()) {
+      get(collection, key)
+          .ifPresent(
+              row ->
+                  lease
+                      .service()
+                      .keyValues()
+                      .delete(collection, key, row.revision(), TableData.defaultDeadline()));
+    }
+  }
 
-/** Decodes the rows whose keys extend a prefix, in key order. */
-<T> List<T> list(String collection, String prefix, Function<VersionedRow, T> decoder) {
- List<T> values = new ArrayList<>();
- String last = prefix;
- while (true) {
-  String after = last;
-  List<VersionedRow> page = call((store, deadline) -> store.keyValues().list(collection, after, PAGE_SIZE, deadline)).stream().filter(row -> row.key().startsWith(prefix)).toList();
-  page.forEach(row -> values.add(decoder.apply(row)));
-  if (page.size() < PAGE_SIZE) { return values; }
-  last = page.get(page.size() - 1).key();
- }
-}
+  /** Decodes the rows whose keys extend a prefix, in key order. */
+  <T> List<T> list(String collection, String prefix, Function<VersionedRow, T> decoder) {
+    List<T> values = new ArrayList<>();
+    String last = prefix;
+    while (true) {
+      String after = last;
+      List<VersionedRow> page =
+          call((store, deadline) -> store.keyValues().list(collection, after, PAGE_SIZE, deadline))
+              .stream()
+              .filter(row -> row.key().startsWith(prefix))
+              .toList();
+      page.forEach(row -> values.add(decoder.apply(row)));
+      if (page.size() < PAGE_SIZE) {
+        return values;
+      }
+      last = page.get(page.size() - 1).key();
+    }
+  }
 }

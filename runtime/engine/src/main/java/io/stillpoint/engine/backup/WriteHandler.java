@@ -1,142 +1,199 @@
 package io.stillpoint.engine.backup;
-import io.stillpoint.engine.backup.files.Manifest;
 
-import io.stillpoint.engine.snapshot.OpenSnapshot;
-import io.stillpoint.format.table.TableLineage;
-import io.stillpoint.engine.backup.files.ItemSource;
-import java.util.concurrent.TimeUnit;
-import io.stillpoint.engine.model.StoredItem;
-import io.stillpoint.engine.write.WriteContributors;
-import io.stillpoint.engine.backup.files.DataFileWriter;
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.engine.backup.files.SourceCursor;
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.ExecutorService;
-import io.stillpoint.engine.store.BackupStore;
-import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
-import java.time.Instant;
-import java.util.function.Supplier;
 import io.stillpoint.api.error.LimitExceededException;
-import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.engine.backup.BackupJob.Parameter;
 import io.stillpoint.engine.backup.JobStatus.Activity;
 import io.stillpoint.engine.backup.JobStatus.Phase;
 import io.stillpoint.engine.backup.files.BackupInfo.Consistency;
 import io.stillpoint.engine.backup.files.BackupInfo.Origin;
-/** Writes a backup or export. A snapshot does not survive its server, so each attempt reads from the beginning. */
+import io.stillpoint.engine.backup.files.DataFileWriter;
+import io.stillpoint.engine.backup.files.ItemSource;
+import io.stillpoint.engine.backup.files.Manifest;
+import io.stillpoint.engine.backup.files.SourceCursor;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.job.JobHandler.Step;
+import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.engine.snapshot.OpenSnapshot;
+import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.store.BackupStore;
+import io.stillpoint.engine.write.WriteContributors;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableLineage;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/**
+ * Writes a backup or export. A snapshot does not survive its server, so each attempt reads from the
+ * beginning.
+ */
 final class WriteHandler extends BackupJobHandler {
-private static final long MIN_PAUSE_NANOS = 1_000_000;
+  private static final long MIN_PAUSE_NANOS = 1_000_000;
 
-private final ItemSources sources;
-private final BackupFolder folder;
-private final String attempt;
-private DataFileWriter writer;
-private Supplier<StoredItem> input;
-private Runnable closeInput = () -> {};
-private TableDefinition definition;
-private Origin origin;
-private long items;
-private long bytes;
+  private final ItemSources sources;
+  private final BackupFolder folder;
+  private final String attempt;
+  private DataFileWriter writer;
+  private Supplier<StoredItem> input;
+  private Runnable closeInput = () -> {};
+  private TableDefinition definition;
+  private Origin origin;
+  private long items;
+  private long bytes;
 
-WriteHandler(BackupContext context, ExecutorService helpers, BackupJob job, ItemSources sources, long generation) {
- super(context, helpers, job);
- this.sources = sources;
- folder = new BackupFolder(context, job);
- attempt = "g" + generation + "-" + UUID.randomUUID();
-}
+  WriteHandler(
+      BackupContext context,
+      ExecutorService helpers,
+      BackupJob job,
+      ItemSources sources,
+      long generation) {
+    super(context, helpers, job);
+    this.sources = sources;
+    folder = new BackupFolder(context, job);
+    attempt = "g" + generation + "-" + UUID.randomUUID();
+  }
 
-@Override Step advance() {
- if (writer == null) {
-  Optional<Manifest> committed = folder.findCommitted();
-  if (committed.isPresent()) { return finish(committed.get()); }
-  prepareWriter();
- }
- if (input == null) {
-  try {
-   long total = job().get(Parameter.SOURCE) == null ? openSnapshot() : openSource();
-   save(status().withActivity(new Activity(Phase.COPYING, Instant.now(), 0, 0, total)));
-  } catch (LimitExceededException e) { return waitFor("Waiting for a snapshot permit: " + e.getMessage()); }
-  context.onStep().accept(BackupStep.SNAPSHOT_OPENED);
- }
- boolean more = copy();
- save(status().withActivity(status().activity().at(items, bytes)));
- if (more) { return CONTINUE; }
- close();
- Manifest manifest = new Manifest(job().describe(definition, origin, items, bytes), writer.finish());
- context.onStep().accept(BackupStep.DATA_WRITTEN);
- folder.publish(manifest, attempt, job().revision());
- return finish(manifest);
-}
+  @Override
+  Step advance() {
+    if (writer == null) {
+      Optional<Manifest> committed = folder.findCommitted();
+      if (committed.isPresent()) {
+        return finish(committed.get());
+      }
+      prepareWriter();
+    }
+    if (input == null) {
+      try {
+        long total = job().get(Parameter.SOURCE) == null ? openSnapshot() : openSource();
+        save(status().withActivity(new Activity(Phase.COPYING, Instant.now(), 0, 0, total)));
+      } catch (LimitExceededException e) {
+        return waitFor("Waiting for a snapshot permit: " + e.getMessage());
+      }
+      context.onStep().accept(BackupStep.SNAPSHOT_OPENED);
+    }
+    boolean more = copy();
+    save(status().withActivity(status().activity().at(items, bytes)));
+    if (more) {
+      return CONTINUE;
+    }
+    close();
+    Manifest manifest =
+        new Manifest(job().describe(definition, origin, items, bytes), writer.finish());
+    context.onStep().accept(BackupStep.DATA_WRITTEN);
+    folder.publish(manifest, attempt, job().revision());
+    return finish(manifest);
+  }
 
-private void prepareWriter() {
- BackupStore store = context.store(job());
- // Confirm ownership after listing. The list then cannot contain the files of a successor.
- List<BackupStore.StoredObject> abandoned = store.list(job().folder());
- save(status());
- abandoned.forEach(object -> store.delete(object.key()));
- writer = new DataFileWriter(store, job().folder(), attempt, context.stores().settings().gzipLevel(), helpers());
-}
+  private void prepareWriter() {
+    BackupStore store = context.store(job());
+    // Confirm ownership after listing. The list then cannot contain the files of a successor.
+    List<BackupStore.StoredObject> abandoned = store.list(job().folder());
+    save(status());
+    abandoned.forEach(object -> store.delete(object.key()));
+    writer =
+        new DataFileWriter(
+            store, job().folder(), attempt, context.stores().settings().gzipLevel(), helpers());
+  }
 
-/** Opens the table and returns its estimated item count. */
-private long openSnapshot() {
- TableDefinition table = job().table();
- LocatedTable located = context.locate(table).orElseThrow(this::tableDeleted);
- OpenSnapshot snapshot = context.snapshots().openForBackup(table.account(), table.name(), job().kind().label() + " " + job().id());
- closeInput = snapshot::close;
- input = () -> StoredItem.of(snapshot.next());
- definition = snapshot.definition().withSwap(null, TableLineage.INITIAL);
- if (!definition.id().equals(table.id())) { throw tableDeleted(); }
- WriteContributors.requireRestorableFromItems(definition);
- origin = new Origin(context.properties(located.instance()).backend(), snapshot.isLogical() ? Consistency.LOGICAL_COPY : Consistency.SNAPSHOT, snapshot.marker(), snapshot.keyOrdered(), snapshot.openedAt());
- return context.control().sizes().of(BackupContext.toInfo(located)).map(sizes -> sizes.items().entries()).orElse(0L);
-}
+  /** Opens the table and returns its estimated item count. */
+  private long openSnapshot() {
+    TableDefinition table = job().table();
+    LocatedTable located = context.locate(table).orElseThrow(this::tableDeleted);
+    OpenSnapshot snapshot =
+        context
+            .snapshots()
+            .openForBackup(table.account(), table.name(), job().kind().label() + " " + job().id());
+    closeInput = snapshot::close;
+    input = () -> StoredItem.of(snapshot.next());
+    definition = snapshot.definition().withSwap(null, TableLineage.INITIAL);
+    if (!definition.id().equals(table.id())) {
+      throw tableDeleted();
+    }
+    WriteContributors.requireRestorableFromItems(definition);
+    origin =
+        new Origin(
+            context.properties(located.instance()).backend(),
+            snapshot.isLogical() ? Consistency.LOGICAL_COPY : Consistency.SNAPSHOT,
+            snapshot.marker(),
+            snapshot.keyOrdered(),
+            snapshot.openedAt());
+    return context
+        .control()
+        .sizes()
+        .of(BackupContext.toInfo(located))
+        .map(sizes -> sizes.items().entries())
+        .orElse(0L);
+  }
 
-private BackupException tableDeleted() { return new BackupException("Table '" + job().table().name() + "' was deleted before it could be read."); }
+  private BackupException tableDeleted() {
+    return new BackupException(
+        "Table '" + job().table().name() + "' was deleted before it could be read.");
+  }
 
-private long openSource() {
- ItemSource source = sources.open(job());
- SourceCursor cursor = new SourceCursor(source, SourceCursor.Checkpoint.START);
- closeInput = cursor::close;
- input = cursor::next;
- definition = job().table();
- origin = new Origin("archive", Consistency.SNAPSHOT, "", false, Instant.parse(job().get(Parameter.TIME)));
- return source.estimatedItems();
-}
+  private long openSource() {
+    ItemSource source = sources.open(job());
+    SourceCursor cursor = new SourceCursor(source, SourceCursor.Checkpoint.START);
+    closeInput = cursor::close;
+    input = cursor::next;
+    definition = job().table();
+    origin =
+        new Origin(
+            "archive", Consistency.SNAPSHOT, "", false, Instant.parse(job().get(Parameter.TIME)));
+    return source.estimatedItems();
+  }
 
-/** Copies items for one step, evenly spaced if the rate is limited. Returns false at the end. */
-private boolean copy() {
- String override = job().get(Parameter.RATE);
- long rate = override == null ? context.stores().settings().rate() : Long.parseLong(override);
- long nanosPerItem = rate == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) / rate;
- long start = System.nanoTime();
- long elapsed = 0;
- for (long count = 1; elapsed < STEP_DURATION.toNanos() && !Thread.currentThread().isInterrupted(); count++) {
-  StoredItem item = input.get();
-  if (item == null) { return false; }
-  writer.add(item);
-  items++;
-  bytes += item.size();
-  if (count * nanosPerItem - elapsed > MIN_PAUSE_NANOS) { LockSupport.parkNanos(count * nanosPerItem - elapsed); }
-  elapsed = System.nanoTime() - start;
- }
- return true;
-}
+  /** Copies items for one step, evenly spaced if the rate is limited. Returns false at the end. */
+  private boolean copy() {
+    String override = job().get(Parameter.RATE);
+    long rate = override == null ? context.stores().settings().rate() : Long.parseLong(override);
+    long nanosPerItem = rate == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) / rate;
+    long start = System.nanoTime();
+    long elapsed = 0;
+    for (long count = 1;
+        elapsed < STEP_DURATION.toNanos() && !Thread.currentThread().isInterrupted();
+        count++) {
+      StoredItem item = input.get();
+      if (item == null) {
+        return false;
+      }
+      writer.add(item);
+      items++;
+      bytes += item.size();
+      if (count * nanosPerItem - elapsed > MIN_PAUSE_NANOS) {
+        LockSupport.parkNanos(count * nanosPerItem - elapsed);
+      }
+      elapsed = System.nanoTime() - start;
+    }
+    return true;
+  }
 
-private Step finish(Manifest manifest) { folder.writeManifests(manifest);
-// A paused former owner must not list a backup that has been deleted since.
-save(status()); folder.register(manifest); return complete(); }
+  private Step finish(Manifest manifest) {
+    folder.writeManifests(manifest);
+    // A paused former owner must not list a backup that has been deleted since.
+    save(status());
+    folder.register(manifest);
+    return complete();
+  }
 
-@Override boolean rollBack() {
- Optional<Manifest> complete = folder.findComplete();
- complete.ifPresentOrElse(folder::register, () -> folder.deleteExcept(key -> false));
- return complete.isEmpty();
-}
+  @Override
+  boolean rollBack() {
+    Optional<Manifest> complete = folder.findComplete();
+    complete.ifPresentOrElse(folder::register, () -> folder.deleteExcept(key -> false));
+    return complete.isEmpty();
+  }
 
-@Override void onFinished() { folder.deletePublication(); }
+  @Override
+  void onFinished() {
+    folder.deletePublication();
+  }
 
-@Override public void close() { closeInput.run(); }
+  @Override
+  public void close() {
+    closeInput.run();
+  }
 }

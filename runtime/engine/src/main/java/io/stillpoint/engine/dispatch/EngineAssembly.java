@@ -40,7 +40,8 @@ import java.util.function.Supplier;
 
 /** Wires the executors, operations and dispatcher together. Does not depend on OSGi. */
 final class EngineAssembly implements AutoCloseable {
-  private final Dispatcher dispatcher; private final OperationRegistry operationRegistry;
+  private final Dispatcher dispatcher;
+  private final OperationRegistry operationRegistry;
   private final TokenSweeper tokenSweeper;
 
   /**
@@ -91,7 +92,8 @@ final class EngineAssembly implements AutoCloseable {
         "BatchExecuteStatement", new BatchExecuteStatementOperation(engine, access, statements));
     operations.put(
         "ExecuteTransaction", new ExecuteTransactionOperation(engine, access, statements));
-    operationRegistry = new OperationRegistry(operations); dispatcher =
+    operationRegistry = new OperationRegistry(operations);
+    dispatcher =
         new Dispatcher(
             authenticator,
             recorder,
@@ -104,9 +106,11 @@ final class EngineAssembly implements AutoCloseable {
             responseBudget);
   }
 
-  OperationRegistry operations() { return operationRegistry; }
+  OperationRegistry operations() {
+    return operationRegistry;
+  }
 
-RequestHandler handler() {
+  RequestHandler handler() {
     return dispatcher;
   }
 

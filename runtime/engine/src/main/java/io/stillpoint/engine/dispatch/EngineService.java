@@ -1,6 +1,5 @@
 package io.stillpoint.engine.dispatch;
 
-import io.stillpoint.engine.dynamodb.backup.BackupOperations;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.RequestCounts;
@@ -9,6 +8,7 @@ import io.stillpoint.engine.auth.Authenticator;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.dynamodb.backup.BackupOperations;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.error.ServiceException;
@@ -91,10 +91,16 @@ public final class EngineService implements RequestHandler, RequestStatistics {
             this::sweep, SWEEP_INTERVAL_SECONDS, SWEEP_INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** Adds the backup, import and export operations. The framework calls this before any request; an embedded engine may omit it. */
-@Reference public void addBackups(BackupOperations backups) { engine.operations().addAll(backups.operations()); }
+  /**
+   * Adds the backup, import and export operations. The framework calls this before any request; an
+   * embedded engine may omit it.
+   */
+  @Reference
+  public void addBackups(BackupOperations backups) {
+    engine.operations().addAll(backups.operations());
+  }
 
-@Override
+  @Override
   public void handle(Request request, Consumer<Response> reply) {
     engine.handler().handle(request, reply);
   }

@@ -1,6 +1,5 @@
 package io.stillpoint.engine.dispatch;
 
-import io.stillpoint.engine.store.BackupException;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.OutcomeUnknownException;
@@ -18,6 +17,7 @@ import io.stillpoint.engine.error.TransactionCanceledException;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.Response;
+import io.stillpoint.engine.store.BackupException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,8 +38,12 @@ final class ErrorResponses {
     if (failure instanceof ServiceException service) {
       return service;
     }
-    if (failure instanceof BackupException backup) { return error(backup.isRetryable() ? ErrorType.SERVICE_UNAVAILABLE : ErrorType.VALIDATION, backup.getMessage()); }
-if (failure instanceof StorageException storage) {
+    if (failure instanceof BackupException backup) {
+      return error(
+          backup.isRetryable() ? ErrorType.SERVICE_UNAVAILABLE : ErrorType.VALIDATION,
+          backup.getMessage());
+    }
+    if (failure instanceof StorageException storage) {
       return translateStorage(request, storage);
     }
     LOG.error("Request {} ({}) failed", request.id(), request.operation(), failure);

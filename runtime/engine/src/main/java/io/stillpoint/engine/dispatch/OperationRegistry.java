@@ -1,11 +1,11 @@
 package io.stillpoint.engine.dispatch;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.request.ApiOperation;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Looks up operations by API name. An unimplemented operation fails with {@code
@@ -22,9 +22,12 @@ final class OperationRegistry {
         throw new IllegalArgumentException(name + " has no access rule in ApiOperation");
       }
     }
-    this.operations = new ConcurrentHashMap<>(operations); }
+    this.operations = new ConcurrentHashMap<>(operations);
+  }
 
-void addAll(Map<String, Operation> more) { operations.putAll(more); }
+  void addAll(Map<String, Operation> more) {
+    operations.putAll(more);
+  }
 
   /**
    * Returns the operation with the given name.

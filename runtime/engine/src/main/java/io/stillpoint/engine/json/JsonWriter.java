@@ -1,11 +1,11 @@
 package io.stillpoint.engine.json;
 
-import java.time.Instant;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.BytesBuilder;
 import io.stillpoint.format.item.CanonicalJson;
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.Map;
 
 /**
@@ -112,20 +112,33 @@ public final class JsonWriter {
   }
 
   /** Writes a member in epoch seconds, or nothing if the time is null. */
-public JsonWriter time(String name, Instant time) { return time == null ? this : name(name).value(BigDecimal.valueOf(time.toEpochMilli(), 3)); }
+  public JsonWriter time(String name, Instant time) {
+    return time == null ? this : name(name).value(BigDecimal.valueOf(time.toEpochMilli(), 3));
+  }
 
-/** Writes parsed members into the open object. */
-public JsonWriter members(Map<String, Json> members) { members.forEach((name, value) -> name(name).tree(value)); return this; }
+  /** Writes parsed members into the open object. */
+  public JsonWriter members(Map<String, Json> members) {
+    members.forEach((name, value) -> name(name).tree(value));
+    return this;
+  }
 
-private void tree(Json json) {
-if (json instanceof Json.Obj object) { object().members(object.members()).endObject(); }
-else if (json instanceof Json.Arr list) { array(); list.elements().forEach(this::tree); endArray(); }
-else if (json instanceof Json.Str text) { value(text.value()); }
-else if (json instanceof Json.Bool) { value(json == Json.Bool.TRUE); }
-else { raw(Bytes.utf8(json instanceof Json.Num number ? number.text() : "null")); }
-}
+  private void tree(Json json) {
+    if (json instanceof Json.Obj object) {
+      object().members(object.members()).endObject();
+    } else if (json instanceof Json.Arr list) {
+      array();
+      list.elements().forEach(this::tree);
+      endArray();
+    } else if (json instanceof Json.Str text) {
+      value(text.value());
+    } else if (json instanceof Json.Bool) {
+      value(json == Json.Bool.TRUE);
+    } else {
+      raw(Bytes.utf8(json instanceof Json.Num number ? number.text() : "null"));
+    }
+  }
 
-/** Returns the number of bytes written so far. */
+  /** Returns the number of bytes written so far. */
   public int length() {
     return out.length();
   }

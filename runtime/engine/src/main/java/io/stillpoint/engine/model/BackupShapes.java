@@ -1,37 +1,54 @@
 package io.stillpoint.engine.model;
 
-import io.stillpoint.engine.error.ErrorType;
-import io.stillpoint.engine.validation.Shape;
-import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.validation.Constraint;
-import java.time.Instant;
-import io.stillpoint.engine.json.Json;
-import static io.stillpoint.engine.validation.Constraint.present;
-import static io.stillpoint.engine.validation.Constraint.atLeast;
-import static io.stillpoint.engine.validation.Constraint.atMost;
-import static io.stillpoint.engine.validation.Constraint.minLength;
-import static io.stillpoint.engine.validation.Constraint.maxLength;
 import static io.stillpoint.engine.validation.Constraint.matching;
-import static io.stillpoint.engine.validation.Constraint.oneOf;
-
+import static io.stillpoint.engine.validation.Constraint.maxLength;
+import static io.stillpoint.engine.validation.Constraint.minLength;
+import static io.stillpoint.engine.validation.Constraint.present;
 import static io.stillpoint.engine.validation.Shape.member;
+
+import io.stillpoint.engine.error.ErrorType;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.validation.Constraint;
+import io.stillpoint.engine.validation.Shape;
+import java.time.Instant;
+
 /** Declares and decodes the request members that backup, import and export operations share. */
 final class BackupShapes {
-static final Shape.Member BUCKET = member("S3Bucket", Shape.Scalar.STRING, present(), maxLength(255));
-static final Shape.Member TOKEN = member("ClientToken", Shape.Scalar.STRING, minLength(1), maxLength(1024));
+  static final Shape.Member BUCKET =
+      member("S3Bucket", Shape.Scalar.STRING, present(), maxLength(255));
+  static final Shape.Member TOKEN =
+      member("ClientToken", Shape.Scalar.STRING, minLength(1), maxLength(1024));
 
-private BackupShapes() {}
+  private BackupShapes() {}
 
-static Shape.Member name(String name) { return member(name, Shape.Scalar.STRING, present(), matching(Constraint.NAME_PATTERN), minLength(3), maxLength(255)); }
+  static Shape.Member name(String name) {
+    return member(
+        name,
+        Shape.Scalar.STRING,
+        present(),
+        matching(Constraint.NAME_PATTERN),
+        minLength(3),
+        maxLength(255));
+  }
 
-static Shape.Member arn(String name) { return member(name, Shape.Scalar.STRING, present(), minLength(37), maxLength(1024)); }
+  static Shape.Member arn(String name) {
+    return member(name, Shape.Scalar.STRING, present(), minLength(37), maxLength(1024));
+  }
 
-static Shape.Member text(String name) { return member(name, Shape.Scalar.STRING, maxLength(1024)); }
+  static Shape.Member text(String name) {
+    return member(name, Shape.Scalar.STRING, maxLength(1024));
+  }
 
-/** Decodes epoch seconds, or returns null if the member is absent. */
-static Instant time(Input input, String name) {
- if (!input.has(name)) { return null; }
- if (input.object().get(name) instanceof Json.Num seconds) { return Instant.ofEpochMilli(Math.round(Double.parseDouble(seconds.text()) * 1000)); }
- throw new ServiceException(ErrorType.SERIALIZATION, name + " must be a number of seconds since the epoch");
-}
+  /** Decodes epoch seconds, or returns null if the member is absent. */
+  static Instant time(Input input, String name) {
+    if (!input.has(name)) {
+      return null;
+    }
+    if (input.object().get(name) instanceof Json.Num seconds) {
+      return Instant.ofEpochMilli(Math.round(Double.parseDouble(seconds.text()) * 1000));
+    }
+    throw new ServiceException(
+        ErrorType.SERIALIZATION, name + " must be a number of seconds since the epoch");
+  }
 }

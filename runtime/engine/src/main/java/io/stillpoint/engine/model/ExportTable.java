@@ -1,29 +1,48 @@
 package io.stillpoint.engine.model;
 
+import static io.stillpoint.engine.validation.Constraint.oneOf;
+import static io.stillpoint.engine.validation.Shape.member;
+
+import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Constraint;
 import io.stillpoint.engine.validation.Shape;
-import java.util.Map;
 import java.time.Instant;
-import io.stillpoint.engine.json.Json;
-import static io.stillpoint.engine.validation.Constraint.present;
-import static io.stillpoint.engine.validation.Constraint.atLeast;
-import static io.stillpoint.engine.validation.Constraint.atMost;
-import static io.stillpoint.engine.validation.Constraint.minLength;
-import static io.stillpoint.engine.validation.Constraint.maxLength;
-import static io.stillpoint.engine.validation.Constraint.matching;
-import static io.stillpoint.engine.validation.Constraint.oneOf;
+import java.util.Map;
 
-import static io.stillpoint.engine.validation.Shape.member;
 /** A validated ExportTableToPointInTime request. The prefix, time and token are null if absent. */
-public record ExportTable(TableRef table, String bucket, String prefix, Instant time, String token) {
-private static final Shape.Struct SHAPE = Shape.struct("ExportTableToPointInTimeInput", member("TableArn", Shape.Scalar.STRING, Shapes.TABLE_NAME.constraints().toArray(Constraint[]::new)), BackupShapes.BUCKET, BackupShapes.text("S3BucketOwner"), BackupShapes.text("S3Prefix"), BackupShapes.TOKEN,
- member("ExportFormat", Shape.Scalar.STRING, oneOf("DYNAMODB_JSON", "ION")), member("ExportType", Shape.Scalar.STRING, oneOf("FULL_EXPORT", "INCREMENTAL_EXPORT")), member("S3SseAlgorithm", Shape.Scalar.STRING, oneOf("AES256", "KMS")));
+public record ExportTable(
+    TableRef table, String bucket, String prefix, Instant time, String token) {
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "ExportTableToPointInTimeInput",
+          member(
+              "TableArn",
+              Shape.Scalar.STRING,
+              Shapes.TABLE_NAME.constraints().toArray(Constraint[]::new)),
+          BackupShapes.BUCKET,
+          BackupShapes.text("S3BucketOwner"),
+          BackupShapes.text("S3Prefix"),
+          BackupShapes.TOKEN,
+          member("ExportFormat", Shape.Scalar.STRING, oneOf("DYNAMODB_JSON", "ION")),
+          member("ExportType", Shape.Scalar.STRING, oneOf("FULL_EXPORT", "INCREMENTAL_EXPORT")),
+          member("S3SseAlgorithm", Shape.Scalar.STRING, oneOf("AES256", "KMS")));
 
-/** Validates and decodes a request body, or throws DynamoDB's error. */
-public static ExportTable from(Json.Obj request) {
- Input input = Input.validate(request, SHAPE);
- Map.of("ExportFormat", "ION", "ExportType", "INCREMENTAL_EXPORT", "S3SseAlgorithm", "KMS").forEach((name, value) -> { if (value.equals(input.text(name))) { throw Parameters.unsupported(name + " " + value); } });
- Parameters.rejectIfPresent(input, "IncrementalExportSpecification", "S3SseKmsKeyId");
- return new ExportTable(input.table("TableArn"), input.text("S3Bucket"), input.text("S3Prefix"), BackupShapes.time(input, "ExportTime"), input.text("ClientToken"));
-}
+  /** Validates and decodes a request body, or throws DynamoDB's error. */
+  public static ExportTable from(Json.Obj request) {
+    Input input = Input.validate(request, SHAPE);
+    Map.of("ExportFormat", "ION", "ExportType", "INCREMENTAL_EXPORT", "S3SseAlgorithm", "KMS")
+        .forEach(
+            (name, value) -> {
+              if (value.equals(input.text(name))) {
+                throw Parameters.unsupported(name + " " + value);
+              }
+            });
+    Parameters.rejectIfPresent(input, "IncrementalExportSpecification", "S3SseKmsKeyId");
+    return new ExportTable(
+        input.table("TableArn"),
+        input.text("S3Bucket"),
+        input.text("S3Prefix"),
+        BackupShapes.time(input, "ExportTime"),
+        input.text("ClientToken"));
+  }
 }

@@ -1,34 +1,47 @@
 package io.stillpoint.engine.model;
 
-import io.stillpoint.engine.validation.Shape;
-import java.util.Map;
-import io.stillpoint.engine.json.Json;
-import io.stillpoint.format.item.AttributeValue;
 import static io.stillpoint.engine.validation.Constraint.present;
-import static io.stillpoint.engine.validation.Constraint.atLeast;
-import static io.stillpoint.engine.validation.Constraint.atMost;
-import static io.stillpoint.engine.validation.Constraint.minLength;
-import static io.stillpoint.engine.validation.Constraint.maxLength;
-import static io.stillpoint.engine.validation.Constraint.matching;
-import static io.stillpoint.engine.validation.Constraint.oneOf;
-
 import static io.stillpoint.engine.validation.Shape.member;
+
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.validation.Shape;
+import io.stillpoint.format.item.AttributeValue;
+import java.util.Map;
+
 /** A validated ImportTable request. The prefix and token are null if absent. */
-public record ImportTable(CreateTable table, String bucket, String prefix, ImportFormat format, String token) {
-private static final Shape.Struct SHAPE = Shape.struct("ImportTableInput", BackupShapes.TOKEN, member("S3BucketSource", Shape.struct("S3BucketSource", BackupShapes.BUCKET, BackupShapes.text("S3BucketOwner"), BackupShapes.text("S3KeyPrefix")), present()), member("TableCreationParameters", Shape.struct("TableCreationParameters"), present()));
-private static final Shape.Struct LINE = Shape.struct("ImportedItem", Shapes.ITEM);
+public record ImportTable(
+    CreateTable table, String bucket, String prefix, ImportFormat format, String token) {
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "ImportTableInput",
+          BackupShapes.TOKEN,
+          member(
+              "S3BucketSource",
+              Shape.struct(
+                  "S3BucketSource",
+                  BackupShapes.BUCKET,
+                  BackupShapes.text("S3BucketOwner"),
+                  BackupShapes.text("S3KeyPrefix")),
+              present()),
+          member("TableCreationParameters", Shape.struct("TableCreationParameters"), present()));
+  private static final Shape.Struct LINE = Shape.struct("ImportedItem", Shapes.ITEM);
 
-/** Validates and decodes a request body, or throws DynamoDB's error. */
-public static ImportTable from(Json.Obj request) {
- Input input = Input.validate(request, SHAPE);
- Input source = input.struct("S3BucketSource");
- return new ImportTable(CreateTable.from(input.struct("TableCreationParameters").object()), source.text("S3Bucket"), source.text("S3KeyPrefix"), ImportFormat.from(request), input.text("ClientToken"));
-}
+  /** Validates and decodes a request body, or throws DynamoDB's error. */
+  public static ImportTable from(Json.Obj request) {
+    Input input = Input.validate(request, SHAPE);
+    Input source = input.struct("S3BucketSource");
+    return new ImportTable(
+        CreateTable.from(input.struct("TableCreationParameters").object()),
+        source.text("S3Bucket"),
+        source.text("S3KeyPrefix"),
+        ImportFormat.from(request),
+        input.text("ClientToken"));
+  }
 
-/** Decodes one {@code {"Item":...}} object of an imported file, or throws PutItem's error. */
-public static Map<String, AttributeValue> item(Json.Obj line) {
- Map<String, AttributeValue> item = Input.validate(line, LINE).attributes("Item");
- Parameters.checkSize(item);
- return item;
-}
+  /** Decodes one {@code {"Item":...}} object of an imported file, or throws PutItem's error. */
+  public static Map<String, AttributeValue> item(Json.Obj line) {
+    Map<String, AttributeValue> item = Input.validate(line, LINE).attributes("Item");
+    Parameters.checkSize(item);
+    return item;
+  }
 }

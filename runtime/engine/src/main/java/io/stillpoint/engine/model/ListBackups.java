@@ -1,19 +1,14 @@
 package io.stillpoint.engine.model;
 
-import io.stillpoint.engine.validation.Shape;
-import java.util.Set;
-import java.util.Objects;
-import java.time.Instant;
-import io.stillpoint.engine.json.Json;
-import static io.stillpoint.engine.validation.Constraint.present;
-import static io.stillpoint.engine.validation.Constraint.atLeast;
-import static io.stillpoint.engine.validation.Constraint.atMost;
-import static io.stillpoint.engine.validation.Constraint.minLength;
-import static io.stillpoint.engine.validation.Constraint.maxLength;
-import static io.stillpoint.engine.validation.Constraint.matching;
 import static io.stillpoint.engine.validation.Constraint.oneOf;
-
 import static io.stillpoint.engine.validation.Shape.member;
+
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.validation.Shape;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Set;
+
 /**
  * A validated ListBackups request.
  *
@@ -21,14 +16,20 @@ import static io.stillpoint.engine.validation.Shape.member;
  * @param latest exclusive
  * @param userBackups whether the requested BackupType includes USER, the only type that exists here
  */
-public record ListBackups(ResourceQuery query, Instant earliest, Instant latest, boolean userBackups) {
-private static final Shape.Struct SHAPE = Shape.struct("ListBackupsInput", member("BackupType", Shape.Scalar.STRING, oneOf("USER", "SYSTEM", "AWS_BACKUP", "ALL")));
+public record ListBackups(
+    ResourceQuery query, Instant earliest, Instant latest, boolean userBackups) {
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "ListBackupsInput",
+          member("BackupType", Shape.Scalar.STRING, oneOf("USER", "SYSTEM", "AWS_BACKUP", "ALL")));
 
-/** Validates and decodes a request body, or throws DynamoDB's error. */
-public static ListBackups from(Json.Obj request) {
- Input input = Input.validate(request, SHAPE);
- return new ListBackups(ResourceQuery.from(request, "TableName", "Limit", 100, "ExclusiveStartBackupArn"),
- Objects.requireNonNullElse(BackupShapes.time(input, "TimeRangeLowerBound"), Instant.MIN), Objects.requireNonNullElse(BackupShapes.time(input, "TimeRangeUpperBound"), Instant.MAX),
- !input.has("BackupType") || Set.of("USER", "ALL").contains(input.text("BackupType")));
-}
+  /** Validates and decodes a request body, or throws DynamoDB's error. */
+  public static ListBackups from(Json.Obj request) {
+    Input input = Input.validate(request, SHAPE);
+    return new ListBackups(
+        ResourceQuery.from(request, "TableName", "Limit", 100, "ExclusiveStartBackupArn"),
+        Objects.requireNonNullElse(BackupShapes.time(input, "TimeRangeLowerBound"), Instant.MIN),
+        Objects.requireNonNullElse(BackupShapes.time(input, "TimeRangeUpperBound"), Instant.MAX),
+        !input.has("BackupType") || Set.of("USER", "ALL").contains(input.text("BackupType")));
+  }
 }

@@ -1,19 +1,15 @@
 package io.stillpoint.engine.model;
 
+import static io.stillpoint.engine.validation.Constraint.atLeast;
+import static io.stillpoint.engine.validation.Constraint.atMost;
+import static io.stillpoint.engine.validation.Shape.member;
+
+import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.validation.Shape;
 import io.stillpoint.format.table.TableDefinition;
 import java.util.Objects;
-import io.stillpoint.engine.json.Json;
-import static io.stillpoint.engine.validation.Constraint.present;
-import static io.stillpoint.engine.validation.Constraint.atLeast;
-import static io.stillpoint.engine.validation.Constraint.atMost;
-import static io.stillpoint.engine.validation.Constraint.minLength;
-import static io.stillpoint.engine.validation.Constraint.maxLength;
-import static io.stillpoint.engine.validation.Constraint.matching;
-import static io.stillpoint.engine.validation.Constraint.oneOf;
 
-import static io.stillpoint.engine.validation.Shape.member;
 /**
  * Selects one page of backups, imports or exports, in ID order.
  *
@@ -21,17 +17,37 @@ import static io.stillpoint.engine.validation.Shape.member;
  * @param afterId the last ID of the previous page, or empty
  */
 public record ResourceQuery(TableRef table, int limit, String afterId) {
-/** Validates and decodes the named members of a request. The start member ends with a slash and an ID. */
-public static ResourceQuery from(Json.Obj request, String table, String limit, int maxLimit, String start) {
- Input input = Input.validate(request, Shape.struct("ListInput", BackupShapes.text(table), member(limit, Shape.Scalar.INTEGER, atLeast(1), atMost(maxLimit)), BackupShapes.text(start)));
- String after = Objects.requireNonNullElse(input.text(start), "");
- if (input.has(start) && !after.matches(".*/\\d{14}-\\p{XDigit}{8}")) { throw Input.invalid("Invalid " + start + ": " + after); }
- return new ResourceQuery(input.has(table) ? input.table(table) : null, input.clampedInt(limit, maxLimit), after.substring(after.lastIndexOf('/') + 1));
-}
+  /**
+   * Validates and decodes the named members of a request. The start member ends with a slash and an
+   * ID.
+   */
+  public static ResourceQuery from(
+      Json.Obj request, String table, String limit, int maxLimit, String start) {
+    Input input =
+        Input.validate(
+            request,
+            Shape.struct(
+                "ListInput",
+                BackupShapes.text(table),
+                member(limit, Shape.Scalar.INTEGER, atLeast(1), atMost(maxLimit)),
+                BackupShapes.text(start)));
+    String after = Objects.requireNonNullElse(input.text(start), "");
+    if (input.has(start) && !after.matches(".*/\\d{14}-\\p{XDigit}{8}")) {
+      throw Input.invalid("Invalid " + start + ": " + after);
+    }
+    return new ResourceQuery(
+        input.has(table) ? input.table(table) : null,
+        input.clampedInt(limit, maxLimit),
+        after.substring(after.lastIndexOf('/') + 1));
+  }
 
-/** Returns whether a resource of a table matches this query and is visible to the caller. */
-public boolean selects(Caller caller, TableDefinition owner, String id) {
- return owner.account().equals(caller.account()) && caller.maySee(owner.name()) && id.compareTo(afterId) > 0
- && (table == null || (table.name().equals(owner.name()) && (table.account() == null || table.account().equals(owner.account()))));
-}
+  /** Returns whether a resource of a table matches this query and is visible to the caller. */
+  public boolean selects(Caller caller, TableDefinition owner, String id) {
+    return owner.account().equals(caller.account())
+        && caller.maySee(owner.name())
+        && id.compareTo(afterId) > 0
+        && (table == null
+            || (table.name().equals(owner.name())
+                && (table.account() == null || table.account().equals(owner.account()))));
+  }
 }

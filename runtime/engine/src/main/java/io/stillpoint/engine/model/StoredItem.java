@@ -32,9 +32,13 @@ public final class StoredItem {
   }
 
   /** Wraps attributes together with their canonical JSON. */
-public static StoredItem of(Map<String, AttributeValue> attributes, Bytes json) { StoredItem item = of(attributes); item.json = json; return item; }
+  public static StoredItem of(Map<String, AttributeValue> attributes, Bytes json) {
+    StoredItem item = of(attributes);
+    item.json = json;
+    return item;
+  }
 
-/** Wraps an entry of the items space without parsing it. Returns null for a null entry. */
+  /** Wraps an entry of the items space without parsing it. Returns null for a null entry. */
   public static StoredItem of(Entry entry) {
     if (entry == null) {
       return null;

@@ -1,12 +1,12 @@
 package io.stillpoint.engine.snapshot;
 
-import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableSnapshots;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -86,12 +86,16 @@ public final class OpenSnapshot implements AutoCloseable {
   }
 
   /** Returns the definition as of the snapshot. */
-public TableDefinition definition() { return TableSnapshots.definition(snapshot.table()); }
+  public TableDefinition definition() {
+    return TableSnapshots.definition(snapshot.table());
+  }
 
-/** Returns whether this is a {@link LogicalCopy}, which is not of one instant. */
-public boolean isLogical() { return snapshot instanceof LogicalCopy; }
+  /** Returns whether this is a {@link LogicalCopy}, which is not of one instant. */
+  public boolean isLogical() {
+    return snapshot instanceof LogicalCopy;
+  }
 
-public String marker() {
+  public String marker() {
     return snapshot.marker().kind() + " " + snapshot.marker().text();
   }
 

@@ -64,11 +64,17 @@ public final class WriteContributors {
   }
 
   /** Checks that a backup, which holds only items, loses nothing that a contributor needs. */
-public static void requireRestorableFromItems(TableDefinition table) {
-for (WriteContributor contributor : ALL) {
-if (contributor.descriptor().backup() == Treatment.COPY && !contributor.spaces(table).isEmpty()) { throw new IllegalStateException("The backup format cannot hold " + contributor.descriptor().name()); } } }
+  public static void requireRestorableFromItems(TableDefinition table) {
+    for (WriteContributor contributor : ALL) {
+      if (contributor.descriptor().backup() == Treatment.COPY
+          && !contributor.spaces(table).isEmpty()) {
+        throw new IllegalStateException(
+            "The backup format cannot hold " + contributor.descriptor().name());
+      }
+    }
+  }
 
-/** Names the contents of a claimed space, for messages. */
+  /** Names the contents of a claimed space, for messages. */
   public static String describe(TableDefinition table, int space) {
     return claimant(table, space).map(claimant -> claimant.descriptor().name()).orElse("items");
   }

@@ -1,8 +1,9 @@
 package io.stillpoint.format.table;
 
-import java.util.Map;
-import java.time.Instant;
 import io.stillpoint.format.item.AttributeValue;
+import java.time.Instant;
+import java.util.Map;
+
 /**
  * Records the origin of a restored table, as in DynamoDB's RestoreSummary.
  *
@@ -10,7 +11,20 @@ import io.stillpoint.format.item.AttributeValue;
  * @param time the time of the restored data
  */
 public record RestoreSummary(String backupArn, String tableArn, Instant time) {
-public static final TableSetting<RestoreSummary> SETTING = new TableSetting<>("restore",
- summary -> Map.of("backupArn", AttributeValue.s(summary.backupArn()), "tableArn", AttributeValue.s(summary.tableArn()), "time", AttributeValue.n(summary.time().toEpochMilli())),
- fields -> new RestoreSummary(fields.text("backupArn"), fields.text("tableArn"), Instant.ofEpochMilli(fields.number("time"))));
+  public static final TableSetting<RestoreSummary> SETTING =
+      new TableSetting<>(
+          "restore",
+          summary ->
+              Map.of(
+                  "backupArn",
+                  AttributeValue.s(summary.backupArn()),
+                  "tableArn",
+                  AttributeValue.s(summary.tableArn()),
+                  "time",
+                  AttributeValue.n(summary.time().toEpochMilli())),
+          fields ->
+              new RestoreSummary(
+                  fields.text("backupArn"),
+                  fields.text("tableArn"),
+                  Instant.ofEpochMilli(fields.number("time"))));
 }

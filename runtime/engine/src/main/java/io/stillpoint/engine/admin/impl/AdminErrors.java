@@ -1,11 +1,11 @@
 package io.stillpoint.engine.admin.impl;
 
-import io.stillpoint.engine.store.BackupException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.store.BackupException;
 import java.util.function.Supplier;
 
 /** Converts the engine's failures to messages for the operator. */

@@ -1,121 +1,217 @@
 package io.stillpoint.engine.admin.impl;
 
-import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.engine.transfer.TableData;
-import io.stillpoint.engine.admin.Progress;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
-import io.stillpoint.engine.json.JsonFields;
-import io.stillpoint.engine.backup.BackupJob;
-import io.stillpoint.engine.backup.BackupService;
-import io.stillpoint.engine.dynamodb.backup.BackupOperations;
-import io.stillpoint.engine.model.ImportFormat;
-import io.stillpoint.engine.model.CreateBackup;
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.backup.files.BackupReader;
-import io.stillpoint.engine.model.RestoreTarget;
-import io.stillpoint.engine.backup.files.ItemSource;
-import io.stillpoint.engine.backup.BackupCatalog;
-import io.stillpoint.engine.dynamodb.backup.TableSchema;
 import io.stillpoint.engine.admin.BackupSummary;
 import io.stillpoint.engine.admin.Backups;
+import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.backup.BackupCatalog;
+import io.stillpoint.engine.backup.BackupCatalog.Backup;
+import io.stillpoint.engine.backup.BackupJob;
+import io.stillpoint.engine.backup.BackupJob.Kind;
+import io.stillpoint.engine.backup.BackupJob.Parameter;
+import io.stillpoint.engine.backup.BackupService;
 import io.stillpoint.engine.backup.files.BackupInfo;
+import io.stillpoint.engine.backup.files.BackupReader;
+import io.stillpoint.engine.backup.files.ItemSource;
+import io.stillpoint.engine.dynamodb.backup.BackupOperations;
+import io.stillpoint.engine.dynamodb.backup.TableSchema;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.json.JsonFields;
+import io.stillpoint.engine.model.CreateBackup;
+import io.stillpoint.engine.model.ImportFormat;
+import io.stillpoint.engine.model.RestoreTarget;
+import io.stillpoint.engine.transfer.TableData;
+import io.stillpoint.format.table.TableDefinition;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Objects;
-import java.time.Instant;
-import java.time.Duration;
-import java.nio.file.Path;
-import java.util.function.Supplier;
+import java.util.Optional;
 import java.util.function.Consumer;
-import java.io.IOException;
-import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.json.Json;
-import org.osgi.service.component.annotations.Component;
+import java.util.function.Supplier;
 import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import io.stillpoint.engine.backup.BackupJob.Parameter;
-import io.stillpoint.engine.backup.BackupJob.Kind;
-import io.stillpoint.engine.backup.BackupCatalog.Backup;
+
 /** Implements {@link Backups}, with the same validation as the API. */
 @Component(service = Backups.class)
 public final class BackupAdmin implements Backups {
-private final BackupService service;
-private final BackupOperations operations;
-private final TableOperations tables;
+  private final BackupService service;
+  private final BackupOperations operations;
+  private final TableOperations tables;
 
-@Activate public BackupAdmin(@Reference BackupService service, @Reference BackupOperations operations, @Reference TableOperations tables) { this.service = service; this.operations = operations; this.tables = tables; }
-
-private static <T> T run(Supplier<T> command) { return AdminErrors.translate("job:list", command); }
-
-@Override public String create(String account, String table, String name, long rate) {
- return run(() -> {
-  CreateBackup request = CreateBackup.from(new Json.Obj(Map.of("TableName", new Json.Str(table), "BackupName", new Json.Str(name))));
-  TableDefinition source = service.findSource(account, request.table(), TableData.defaultDeadline());
-  return service.startWriting(BackupJob.create(Kind.BACKUP, source).with(Parameter.NAME, name).with(Parameter.RATE, rate == 0 ? null : Long.toString(rate))).id(); });
-}
-
-@Override public List<BackupSummary> list() { return run(() -> service.catalog().list().stream().map(BackupAdmin::summarize).toList()); }
-
-@Override public BackupSummary verify(String backup, Consumer<Progress> progress) {
- return run(() -> {
-  Backup found = findAvailable(backup);
-  Instant start = Instant.now();
-  BackupReader reader = BackupReader.of(service.stores().store(), found.info().folder());
-  long done = 0;
-  for (int part = 0; part < reader.parts(); part++) {
-   try (ItemSource.Items items = reader.open(part)) { while (items.next() != null) { done++; } }
-   progress.accept(new Progress(done, reader.estimatedItems(), Duration.between(start, Instant.now())));
+  @Activate
+  public BackupAdmin(
+      @Reference BackupService service,
+      @Reference BackupOperations operations,
+      @Reference TableOperations tables) {
+    this.service = service;
+    this.operations = operations;
+    this.tables = tables;
   }
-  return summarize(found); });
-}
 
-@Override public String restore(String backup, String table, String instance) { return run(() -> operations.restore(findAvailable(backup), target(table), instance).id()); }
+  private static <T> T run(Supplier<T> command) {
+    return AdminErrors.translate("job:list", command);
+  }
 
-private static RestoreTarget target(String table) { return RestoreTarget.from(new Json.Obj(Map.of("TargetTableName", new Json.Str(table)))); }
+  @Override
+  public String create(String account, String table, String name, long rate) {
+    return run(
+        () -> {
+          CreateBackup request =
+              CreateBackup.from(
+                  new Json.Obj(
+                      Map.of("TableName", new Json.Str(table), "BackupName", new Json.Str(name))));
+          TableDefinition source =
+              service.findSource(account, request.table(), TableData.defaultDeadline());
+          return service
+              .startWriting(
+                  BackupJob.create(Kind.BACKUP, source)
+                      .with(Parameter.NAME, name)
+                      .with(Parameter.RATE, rate == 0 ? null : Long.toString(rate)))
+              .id();
+        });
+  }
 
-@Override public void delete(String backup) { run(() -> { service.delete(findAvailable(backup).info()); return null; }); }
+  @Override
+  public List<BackupSummary> list() {
+    return run(() -> service.catalog().list().stream().map(BackupAdmin::summarize).toList());
+  }
 
-@Override public SyncSummary sync() {
- BackupCatalog.SyncResult result = run(() -> service.maintenance().sync());
- return new SyncSummary(result.added(), result.removed(), result.problems());
-}
+  @Override
+  public BackupSummary verify(String backup, Consumer<Progress> progress) {
+    return run(
+        () -> {
+          Backup found = findAvailable(backup);
+          Instant start = Instant.now();
+          BackupReader reader = BackupReader.of(service.stores().store(), found.info().folder());
+          long done = 0;
+          for (int part = 0; part < reader.parts(); part++) {
+            try (ItemSource.Items items = reader.open(part)) {
+              while (items.next() != null) {
+                done++;
+              }
+            }
+            progress.accept(
+                new Progress(
+                    done, reader.estimatedItems(), Duration.between(start, Instant.now())));
+          }
+          return summarize(found);
+        });
+  }
 
-@Override public String importTable(ImportRequest request) {
- Path path = resolve(request.path());
- Json.Obj schema = parseSchema(request.definition());
- ImportFormat format = new ImportFormat(request.csvDelimiter() != null, null, Objects.requireNonNullElse(request.csvDelimiter(), ','), List.of());
- if (!request.account().matches("\\d{12}")) { throw new AdminException("An account ID has 12 digits."); }
- return run(() -> {
-  TableDefinition table = tables.define(request.account(), target(request.table()).toCreateTable(schema), null);
-  BackupJob job = BackupJob.create(Kind.IMPORT, table).with(Parameter.PATH, path.toString()).with(Parameter.FORMAT, format.encode());
-  return service.startLoading(job, tables.place(table.name(), request.instance(), TableData.defaultDeadline())).id(); });
-}
+  @Override
+  public String restore(String backup, String table, String instance) {
+    return run(() -> operations.restore(findAvailable(backup), target(table), instance).id());
+  }
 
-private static Path resolve(Path path) {
- try {
-  if (!path.isAbsolute() || path.toRealPath().getParent() == null) { throw new AdminException("Give the absolute path of a file or folder: the server reads it and has its own working directory."); }
-  return path.toRealPath();
- } catch (IOException e) { throw new AdminException(path + " does not exist, or the server may not read it."); }
-}
+  private static RestoreTarget target(String table) {
+    return RestoreTarget.from(new Json.Obj(Map.of("TargetTableName", new Json.Str(table))));
+  }
 
-private static Json.Obj parseSchema(String definition) {
- try {
-  Json.Obj json = JsonFields.parse(Bytes.utf8(definition)).object();
-  return TableSchema.of(json.get("Table") instanceof Json.Obj description ? description : json);
- } catch (IllegalArgumentException e) { throw new AdminException("The table definition cannot be read: " + e.getMessage() + "."); }
-}
+  @Override
+  public void delete(String backup) {
+    run(
+        () -> {
+          service.delete(findAvailable(backup).info());
+          return null;
+        });
+  }
 
-private Backup findAvailable(String backup) {
- List<Backup> found = service.catalog().list().stream().filter(each -> List.of(each.info().id(), each.info().arn(), each.info().name()).contains(backup)).toList();
- if (found.size() != 1) { throw new AdminException((found.isEmpty() ? "There is no backup '" : "Several backups are named '") + backup + "'. Use an ID from backup:list."); }
- if (found.get(0).state() != BackupCatalog.State.AVAILABLE) { throw new AdminException("Backup '" + backup + "' is still being created; see job:list."); }
- return found.get(0);
-}
+  @Override
+  public SyncSummary sync() {
+    BackupCatalog.SyncResult result = run(() -> service.maintenance().sync());
+    return new SyncSummary(result.added(), result.removed(), result.problems());
+  }
 
-private static BackupSummary summarize(Backup backup) {
- BackupInfo info = backup.info();
- Optional<BackupInfo.Origin> origin = Optional.ofNullable(info.origin());
- return new BackupSummary(info.id(), info.arn(), info.name(), info.table().account(), info.table().name(), backup.state().name(), origin.map(known -> known.consistency().name()).orElse(""), origin.map(BackupInfo.Origin::backend).orElse(""), origin.map(BackupInfo.Origin::time).orElse(info.created()), info.items(), info.bytes());
-}
+  @Override
+  public String importTable(ImportRequest request) {
+    Path path = resolve(request.path());
+    Json.Obj schema = parseSchema(request.definition());
+    ImportFormat format =
+        new ImportFormat(
+            request.csvDelimiter() != null,
+            null,
+            Objects.requireNonNullElse(request.csvDelimiter(), ','),
+            List.of());
+    if (!request.account().matches("\\d{12}")) {
+      throw new AdminException("An account ID has 12 digits.");
+    }
+    return run(
+        () -> {
+          TableDefinition table =
+              tables.define(request.account(), target(request.table()).toCreateTable(schema), null);
+          BackupJob job =
+              BackupJob.create(Kind.IMPORT, table)
+                  .with(Parameter.PATH, path.toString())
+                  .with(Parameter.FORMAT, format.encode());
+          return service
+              .startLoading(
+                  job, tables.place(table.name(), request.instance(), TableData.defaultDeadline()))
+              .id();
+        });
+  }
+
+  private static Path resolve(Path path) {
+    try {
+      if (!path.isAbsolute() || path.toRealPath().getParent() == null) {
+        throw new AdminException(
+            "Give the absolute path of a file or folder: the server reads it and has its own working directory.");
+      }
+      return path.toRealPath();
+    } catch (IOException e) {
+      throw new AdminException(path + " does not exist, or the server may not read it.");
+    }
+  }
+
+  private static Json.Obj parseSchema(String definition) {
+    try {
+      Json.Obj json = JsonFields.parse(Bytes.utf8(definition)).object();
+      return TableSchema.of(json.get("Table") instanceof Json.Obj description ? description : json);
+    } catch (IllegalArgumentException e) {
+      throw new AdminException("The table definition cannot be read: " + e.getMessage() + ".");
+    }
+  }
+
+  private Backup findAvailable(String backup) {
+    List<Backup> found =
+        service.catalog().list().stream()
+            .filter(
+                each ->
+                    List.of(each.info().id(), each.info().arn(), each.info().name())
+                        .contains(backup))
+            .toList();
+    if (found.size() != 1) {
+      throw new AdminException(
+          (found.isEmpty() ? "There is no backup '" : "Several backups are named '")
+              + backup
+              + "'. Use an ID from backup:list.");
+    }
+    if (found.get(0).state() != BackupCatalog.State.AVAILABLE) {
+      throw new AdminException("Backup '" + backup + "' is still being created; see job:list.");
+    }
+    return found.get(0);
+  }
+
+  private static BackupSummary summarize(Backup backup) {
+    BackupInfo info = backup.info();
+    Optional<BackupInfo.Origin> origin = Optional.ofNullable(info.origin());
+    return new BackupSummary(
+        info.id(),
+        info.arn(),
+        info.name(),
+        info.table().account(),
+        info.table().name(),
+        backup.state().name(),
+        origin.map(known -> known.consistency().name()).orElse(""),
+        origin.map(BackupInfo.Origin::backend).orElse(""),
+        origin.map(BackupInfo.Origin::time).orElse(info.created()),
+        info.items(),
+        info.bytes());
+  }
 }

@@ -1,60 +1,101 @@
 package io.stillpoint.engine.admin.impl;
 
-import io.stillpoint.engine.transfer.TableData;
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.backup.JobStatus;
-import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
+import io.stillpoint.engine.backup.BackupCatalog;
 import io.stillpoint.engine.backup.BackupJob;
 import io.stillpoint.engine.backup.BackupService;
+import io.stillpoint.engine.backup.JobStatus;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.admin.Metric;
-import io.stillpoint.engine.backup.BackupCatalog;
-import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.transfer.TableData;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
-import io.stillpoint.api.error.StorageException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.HashMap;
-import java.time.Instant;
-import java.time.Duration;
 import java.util.stream.Collectors;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Reference;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
-/** Reports the age of each table's last good backup, and warns about failing backups. Never waits for the store. */
-@Component(service = {MetricSource.class, HealthCheck.class}, property = "hc.name=backups")
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Reports the age of each table's last good backup, and warns about failing backups. Never waits
+ * for the store.
+ */
+@Component(
+    service = {MetricSource.class, HealthCheck.class},
+    property = "hc.name=backups")
 public final class BackupMonitor implements MetricSource, HealthCheck {
-private final BackupService service;
-private final NameRegistry registry;
+  private final BackupService service;
+  private final NameRegistry registry;
 
-@Activate public BackupMonitor(@Reference BackupService service, @Reference NameRegistry registry) { this.service = service; this.registry = registry; }
+  @Activate
+  public BackupMonitor(@Reference BackupService service, @Reference NameRegistry registry) {
+    this.service = service;
+    this.registry = registry;
+  }
 
-@Override public List<Metric> metrics() {
- Map<TableId, Instant> latest = latestBackups();
- return registry.listAll(TableData.defaultDeadline()).stream().filter(row -> latest.containsKey(row.table()))
- .map(row -> Metric.ofTable("backup_age_seconds", "Age of the last good backup", row.account(), row.name(), Duration.between(latest.get(row.table()), Instant.now()).toMillis() / 1000.0)).toList();
-}
+  @Override
+  public List<Metric> metrics() {
+    Map<TableId, Instant> latest = latestBackups();
+    return registry.listAll(TableData.defaultDeadline()).stream()
+        .filter(row -> latest.containsKey(row.table()))
+        .map(
+            row ->
+                Metric.ofTable(
+                    "backup_age_seconds",
+                    "Age of the last good backup",
+                    row.account(),
+                    row.name(),
+                    Duration.between(latest.get(row.table()), Instant.now()).toMillis() / 1000.0))
+        .toList();
+  }
 
-private Map<TableId, Instant> latestBackups() {
- return service.maintenance().knownBackups().stream().map(BackupCatalog.Backup::info).filter(info -> info.origin() != null).collect(Collectors.toMap(info -> info.table().id(), info -> info.origin().time(), (one, other) -> one.isAfter(other) ? one : other));
-}
+  private Map<TableId, Instant> latestBackups() {
+    return service.maintenance().knownBackups().stream()
+        .map(BackupCatalog.Backup::info)
+        .filter(info -> info.origin() != null)
+        .collect(
+            Collectors.toMap(
+                info -> info.table().id(),
+                info -> info.origin().time(),
+                (one, other) -> one.isAfter(other) ? one : other));
+  }
 
-@Override public Result execute() {
- Set<String> problems = new LinkedHashSet<>(service.maintenance().problems());
- problems.add(service.stores().problem());
- try { problems.addAll(failedBackups()); } catch (StorageException | ServiceException | BackupException e) { problems.add(e.getMessage()); }
- problems.remove("");
- return problems.isEmpty() ? new Result(Result.Status.OK, "No failed backups") : new Result(Result.Status.WARN, String.join(" ", problems));
-}
+  @Override
+  public Result execute() {
+    Set<String> problems = new LinkedHashSet<>(service.maintenance().problems());
+    problems.add(service.stores().problem());
+    try {
+      problems.addAll(failedBackups());
+    } catch (StorageException | ServiceException | BackupException e) {
+      problems.add(e.getMessage());
+    }
+    problems.remove("");
+    return problems.isEmpty()
+        ? new Result(Result.Status.OK, "No failed backups")
+        : new Result(Result.Status.WARN, String.join(" ", problems));
+  }
 
-private List<String> failedBackups() {
- Map<TableId, BackupJob> latest = new HashMap<>();
- service.jobs().all().stream().filter(job -> job.kind() == BackupJob.Kind.BACKUP && job.status().isFinished()).forEach(job -> latest.put(job.table().id(), job));
- return registry.listAll(TableData.defaultDeadline()).stream().map(row -> latest.get(row.table())).filter(job -> job != null && job.status().state() == JobStatus.State.FAILED)
- .map(job -> "The last backup of '" + job.table().name() + "' failed: " + job.status().problem()).toList();
-}
+  private List<String> failedBackups() {
+    Map<TableId, BackupJob> latest = new HashMap<>();
+    service.jobs().all().stream()
+        .filter(job -> job.kind() == BackupJob.Kind.BACKUP && job.status().isFinished())
+        .forEach(job -> latest.put(job.table().id(), job));
+    return registry.listAll(TableData.defaultDeadline()).stream()
+        .map(row -> latest.get(row.table()))
+        .filter(job -> job != null && job.status().state() == JobStatus.State.FAILED)
+        .map(
+            job ->
+                "The last backup of '" + job.table().name() + "' failed: " + job.status().problem())
+        .toList();
+  }
 }

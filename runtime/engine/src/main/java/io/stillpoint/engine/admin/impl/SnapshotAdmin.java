@@ -1,11 +1,8 @@
 package io.stillpoint.engine.admin.impl;
 
-import io.stillpoint.api.error.TransientException;
-import org.osgi.framework.BundleContext;
-import io.stillpoint.engine.snapshot.PartialFiles;
-import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
@@ -29,6 +26,8 @@ import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.snapshot.ItemExport;
 import io.stillpoint.engine.snapshot.LogicalCopy;
 import io.stillpoint.engine.snapshot.OpenSnapshot;
+import io.stillpoint.engine.snapshot.PartialFiles;
+import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.support.concurrent.Threads;
@@ -49,6 +48,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -59,7 +59,8 @@ import org.osgi.service.component.annotations.Reference;
  * a snapshot service is unregistered, its snapshots are expired in the background, so that readers
  * learn the reason before the instance is aborted.
  */
-@Component(service = {Snapshots.class, SnapshotSource.class}) public final class SnapshotAdmin implements Snapshots, SnapshotSource {
+@Component(service = {Snapshots.class, SnapshotSource.class})
+public final class SnapshotAdmin implements Snapshots, SnapshotSource {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
 
@@ -68,7 +69,8 @@ import org.osgi.service.component.annotations.Reference;
   private final SnapshotDirectory directory;
   private final TableLocator locator;
   private final Map<Long, Listed> open = new ConcurrentSkipListMap<>();
-  private final AtomicLong ids = new AtomicLong(); private volatile PartialFiles partialFiles = new PartialFiles(null);
+  private final AtomicLong ids = new AtomicLong();
+  private volatile PartialFiles partialFiles = new PartialFiles(null);
 
   /** Each export holds the read lock, which lets shutdown wait for all of them. */
   private final ReadWriteLock exporting = new ReentrantReadWriteLock();
@@ -101,12 +103,14 @@ import org.osgi.service.component.annotations.Reference;
     directory.onRemoved(this::expireSnapshotsOf);
   }
 
-  @Activate void deletePartialFiles(BundleContext context) {
-String data = context.getProperty("stillpoint.data");
-partialFiles = new PartialFiles(data == null ? null : Path.of(data, "data", "partial-files"));
-partialFiles.cleanUp(); }
+  @Activate
+  void deletePartialFiles(BundleContext context) {
+    String data = context.getProperty("stillpoint.data");
+    partialFiles = new PartialFiles(data == null ? null : Path.of(data, "data", "partial-files"));
+    partialFiles.cleanUp();
+  }
 
-private void expireSnapshotsOf(SnapshotEngine removed) {
+  private void expireSnapshotsOf(SnapshotEngine removed) {
     List<OpenSnapshot> affected =
         open.values().stream()
             .map(Listed::snapshot)
@@ -166,19 +170,29 @@ private void expireSnapshotsOf(SnapshotEngine removed) {
     if (!request.logical()) {
       return open(request.account(), request.table(), purpose, request.anyOrder());
     }
-    return openLogical(request.account(), request.table(), purpose); }
+    return openLogical(request.account(), request.table(), purpose);
+  }
 
-@Override public OpenSnapshot openForBackup(String account, String table, String purpose) {
-try { return open(account, table, purpose, false); }
-catch (UnsupportedException e) { return openLogical(account, table, purpose); }
-catch (MissingServiceException e) {
-// Services register one by one. An instance with permits is about to offer snapshots.
-try (Lease<StorageEngine> lease = backends.lease(servingCopy(registration(account, table)).instance())) {
-if (lease.service().limits().permits() > 0) { throw new TransientException(e.getMessage(), e); } }
-return openLogical(account, table, purpose); } }
+  @Override
+  public OpenSnapshot openForBackup(String account, String table, String purpose) {
+    try {
+      return open(account, table, purpose, false);
+    } catch (UnsupportedException e) {
+      return openLogical(account, table, purpose);
+    } catch (MissingServiceException e) {
+      // Services register one by one. An instance with permits is about to offer snapshots.
+      try (Lease<StorageEngine> lease =
+          backends.lease(servingCopy(registration(account, table)).instance())) {
+        if (lease.service().limits().permits() > 0) {
+          throw new TransientException(e.getMessage(), e);
+        }
+      }
+      return openLogical(account, table, purpose);
+    }
+  }
 
-private OpenSnapshot openLogical(String account, String name, String purpose) {
-LocatedTable table = servingCopy(registration(account, name));
+  private OpenSnapshot openLogical(String account, String name, String purpose) {
+    LocatedTable table = servingCopy(registration(account, name));
     return track(
         null, new LogicalCopy(backends, table), table.instance(), "logical " + purpose, true);
   }
@@ -254,9 +268,11 @@ LocatedTable table = servingCopy(registration(account, name));
   }
 
   @Override
-  public ExportSummary export(ExportRequest request, Predicate<ExportSummary> progress) { return partialFiles.whileWriting(request.file(), () -> runExport(request, progress)); }
+  public ExportSummary export(ExportRequest request, Predicate<ExportSummary> progress) {
+    return partialFiles.whileWriting(request.file(), () -> runExport(request, progress));
+  }
 
-private ExportSummary runExport(ExportRequest request, Predicate<ExportSummary> progress) {
+  private ExportSummary runExport(ExportRequest request, Predicate<ExportSummary> progress) {
     String table = request.table();
     Path file = request.file();
     if (file != null) {
@@ -286,9 +302,11 @@ private ExportSummary runExport(ExportRequest request, Predicate<ExportSummary> 
   }
 
   @Override
-  public long copy(String instance, Path file, LongConsumer progress) { return partialFiles.whileWriting(file, () -> runCopy(instance, file, progress)); }
+  public long copy(String instance, Path file, LongConsumer progress) {
+    return partialFiles.whileWriting(file, () -> runCopy(instance, file, progress));
+  }
 
-private long runCopy(String instance, Path file, LongConsumer progress) {
+  private long runCopy(String instance, Path file, LongConsumer progress) {
     requireNewFile(file);
     try {
       return directory.copies(instance).copyTo(file, progress);

@@ -1,76 +1,117 @@
 package io.stillpoint.engine.backup.config;
 
-import io.stillpoint.engine.store.S3Connector;
-import io.stillpoint.engine.store.BackupStore;
 import io.stillpoint.engine.store.BackupException;
-import org.osgi.framework.BundleContext;
+import io.stillpoint.engine.store.BackupStore;
 import io.stillpoint.engine.store.DirectoryStore;
+import io.stillpoint.engine.store.S3Connector;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import java.nio.file.Path;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Modified;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Modified;
+
 /**
  * Provides the current backup settings and opens the stores that they name. Thread-safe.
  *
- * <p>An invalid configuration leaves the previous one in effect. If there is none, methods throw {@link BackupException} instead of using a store that the operator did not choose.
+ * <p>An invalid configuration leaves the previous one in effect. If there is none, methods throw
+ * {@link BackupException} instead of using a store that the operator did not choose.
  */
 @Component(service = BackupStores.class, configurationPid = BackupSettings.PID)
 public final class BackupStores {
-private static final Logger LOG = LoggerFactory.getLogger(BackupStores.class);
+  private static final Logger LOG = LoggerFactory.getLogger(BackupStores.class);
 
-private final Path dataFolder;
-private final S3Connector s3;
-private volatile BackupSettings settings;
-private volatile String problem = "";
+  private final Path dataFolder;
+  private final S3Connector s3;
+  private volatile BackupSettings settings;
+  private volatile String problem = "";
 
-@Activate public BackupStores(BundleContext context, Map<String, ?> configuration) {
- this(Path.of(Objects.requireNonNullElse(context.getProperty("stillpoint.data"), ".")), configuration, new S3Bundle(context)::connect);
-}
+  @Activate
+  public BackupStores(BundleContext context, Map<String, ?> configuration) {
+    this(
+        Path.of(Objects.requireNonNullElse(context.getProperty("stillpoint.data"), ".")),
+        configuration,
+        new S3Bundle(context)::connect);
+  }
 
-private BackupStores(Path dataFolder, Map<String, ?> configuration, S3Connector s3) { this.dataFolder = dataFolder; this.s3 = s3; configure(configuration); }
+  private BackupStores(Path dataFolder, Map<String, ?> configuration, S3Connector s3) {
+    this.dataFolder = dataFolder;
+    this.s3 = s3;
+    configure(configuration);
+  }
 
-/** Creates the stores without OSGi. The connector may be null if no location is on S3. */
-public static BackupStores of(Path dataFolder, Map<String, ?> configuration, S3Connector s3) { return new BackupStores(dataFolder, configuration, s3); }
+  /** Creates the stores without OSGi. The connector may be null if no location is on S3. */
+  public static BackupStores of(Path dataFolder, Map<String, ?> configuration, S3Connector s3) {
+    return new BackupStores(dataFolder, configuration, s3);
+  }
 
-@Modified public void configure(Map<String, ?> configuration) {
- try {
-  BackupSettings parsed = BackupSettings.of(configuration, dataFolder);
-  settings = parsed;
-  problem = "";
- } catch (IllegalArgumentException e) {
-  problem = BackupSettings.FILE + " was rejected: " + e.getMessage() + ".";
-  LOG.error("{}", problem);
- }
-}
+  @Modified
+  public void configure(Map<String, ?> configuration) {
+    try {
+      BackupSettings parsed = BackupSettings.of(configuration, dataFolder);
+      settings = parsed;
+      problem = "";
+    } catch (IllegalArgumentException e) {
+      problem = BackupSettings.FILE + " was rejected: " + e.getMessage() + ".";
+      LOG.error("{}", problem);
+    }
+  }
 
-/** Returns why the latest configuration was rejected, or an empty string. */
-public String problem() { return problem; }
+  /** Returns why the latest configuration was rejected, or an empty string. */
+  public String problem() {
+    return problem;
+  }
 
-public BackupSettings settings() {
- if (settings == null) { throw new BackupException(problem, true, null); }
- return settings;
-}
+  public BackupSettings settings() {
+    if (settings == null) {
+      throw new BackupException(problem, true, null);
+    }
+    return settings;
+  }
 
-/** Returns the currently configured backup store. Callers should not keep it beyond one operation. */
-public BackupStore store() { return open(settings().store()); }
+  /**
+   * Returns the currently configured backup store. Callers should not keep it beyond one operation.
+   */
+  public BackupStore store() {
+    return open(settings().store());
+  }
 
-/** Returns the backup store, provided that it still has the given {@link StoreLocation#text}. */
-public BackupStore store(String location) {
- StoreLocation current = settings().store();
- if (!current.text().equals(location)) { throw new BackupException("The job uses the store '" + location + "', but this server is configured for '" + current.text() + "'.", true, null); }
- return open(current);
-}
+  /** Returns the backup store, provided that it still has the given {@link StoreLocation#text}. */
+  public BackupStore store(String location) {
+    StoreLocation current = settings().store();
+    if (!current.text().equals(location)) {
+      throw new BackupException(
+          "The job uses the store '"
+              + location
+              + "', but this server is configured for '"
+              + current.text()
+              + "'.",
+          true,
+          null);
+    }
+    return open(current);
+  }
 
-/** Returns a bucket that the operator has opened to an account. */
-public BackupStore bucket(String account, String name) {
- BackupSettings.Bucket bucket = settings().buckets().get(name);
- if (bucket == null || !bucket.accounts().contains(account)) { throw new BackupException("The bucket '" + name + "' is not configured for this account. The operator can add it to " + BackupSettings.FILE + "."); }
- return open(bucket.location());
-}
+  /** Returns a bucket that the operator has opened to an account. */
+  public BackupStore bucket(String account, String name) {
+    BackupSettings.Bucket bucket = settings().buckets().get(name);
+    if (bucket == null || !bucket.accounts().contains(account)) {
+      throw new BackupException(
+          "The bucket '"
+              + name
+              + "' is not configured for this account. The operator can add it to "
+              + BackupSettings.FILE
+              + ".");
+    }
+    return open(bucket.location());
+  }
 
-private BackupStore open(StoreLocation location) { return location.s3() == null ? new DirectoryStore(location.directory()) : s3.connect(location.s3()); }
+  private BackupStore open(StoreLocation location) {
+    return location.s3() == null
+        ? new DirectoryStore(location.directory())
+        : s3.connect(location.s3());
+  }
 }

@@ -1,59 +1,113 @@
 package io.stillpoint.engine.backup.files;
 
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.format.item.BytesBuilder;
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.json.JsonFields;
-import java.time.temporal.ChronoUnit;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.store.BackupException;
 import io.stillpoint.engine.store.BackupStore;
-import java.util.List;
+import io.stillpoint.format.item.BytesBuilder;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
-import java.time.Instant;
-import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.json.JsonWriter;
-/** Writes and reads the manifests defined in the Amazon DynamoDB Developer Guide, "DynamoDB table export output format". */
-public final class AmazonManifests {
-public static final String SUMMARY = "manifest-summary.json";
-static final String FILES = "manifest-files.json";
-
-/** A data file with its item count and Base64 MD5. */
-record Listed(String key, long items, String md5) {}
-
-private AmazonManifests() {}
+import java.util.List;
 
 /**
- * Writes both manifests.
- *
- * @param bucket the bucket that an export request named, or null
- * @param prefix the prefix that an export request named, or null
+ * Writes and reads the manifests defined in the Amazon DynamoDB Developer Guide, "DynamoDB table
+ * export output format".
  */
-public static void write(BackupStore store, String folder, Manifest manifest, String bucket, String prefix) {
- BytesBuilder lines = new BytesBuilder();
- for (Manifest.DataFile file : manifest.files()) {
-  String md5 = Base64.getEncoder().encodeToString(HexFormat.of().parseHex(file.md5()));
-  lines.append(new JsonWriter().object().member("itemCount", file.items()).member("md5Checksum", md5).member("etag", file.md5()).member("dataFileS3Key", folder + file.path()).endObject().toBytes()).append('\n');
- }
- store.put(folder + FILES, lines.toBytes());
- BackupInfo info = manifest.info();
- store.put(folder + SUMMARY, new JsonWriter().object().member("version", "2020-06-30").member("exportArn", info.arn()).member("startTime", info.created().toString())
- .member("endTime", Instant.now().truncatedTo(ChronoUnit.MILLIS).toString()).member("tableArn", info.tableArn()).member("tableId", info.table().id().toString()).member("exportTime", info.origin().time().truncatedTo(ChronoUnit.MILLIS).toString())
- .member("s3Bucket", bucket).member("s3Prefix", prefix).member("manifestFilesS3Key", folder + FILES).member("billedSizeBytes", info.bytes()).member("itemCount", info.items()).member("outputFormat", "DYNAMODB_JSON").endObject().toBytes());
-}
+public final class AmazonManifests {
+  public static final String SUMMARY = "manifest-summary.json";
+  static final String FILES = "manifest-files.json";
 
-/** Returns the data files of the export in a folder, which may have moved since it was written. */
-static List<Listed> read(BackupStore store, String folder) {
- try {
-  List<Listed> files = new ArrayList<>();
-  for (String line : store.get(folder + FILES).orElseThrow(() -> new IllegalArgumentException(FILES + " is missing")).utf8().strip().lines().toList()) {
-   JsonFields file = JsonFields.parse(Bytes.utf8(line));
-   String key = file.text("dataFileS3Key");
-   files.add(new Listed(folder + "data/" + key.substring(key.lastIndexOf('/') + 1), file.number("itemCount"), file.text("md5Checksum")));
+  /** A data file with its item count and Base64 MD5. */
+  record Listed(String key, long items, String md5) {}
+
+  private AmazonManifests() {}
+
+  /**
+   * Writes both manifests.
+   *
+   * @param bucket the bucket that an export request named, or null
+   * @param prefix the prefix that an export request named, or null
+   */
+  public static void write(
+      BackupStore store, String folder, Manifest manifest, String bucket, String prefix) {
+    BytesBuilder lines = new BytesBuilder();
+    for (Manifest.DataFile file : manifest.files()) {
+      String md5 = Base64.getEncoder().encodeToString(HexFormat.of().parseHex(file.md5()));
+      lines
+          .append(
+              new JsonWriter()
+                  .object()
+                  .member("itemCount", file.items())
+                  .member("md5Checksum", md5)
+                  .member("etag", file.md5())
+                  .member("dataFileS3Key", folder + file.path())
+                  .endObject()
+                  .toBytes())
+          .append('\n');
+    }
+    store.put(folder + FILES, lines.toBytes());
+    BackupInfo info = manifest.info();
+    store.put(
+        folder + SUMMARY,
+        new JsonWriter()
+            .object()
+            .member("version", "2020-06-30")
+            .member("exportArn", info.arn())
+            .member("startTime", info.created().toString())
+            .member("endTime", Instant.now().truncatedTo(ChronoUnit.MILLIS).toString())
+            .member("tableArn", info.tableArn())
+            .member("tableId", info.table().id().toString())
+            .member("exportTime", info.origin().time().truncatedTo(ChronoUnit.MILLIS).toString())
+            .member("s3Bucket", bucket)
+            .member("s3Prefix", prefix)
+            .member("manifestFilesS3Key", folder + FILES)
+            .member("billedSizeBytes", info.bytes())
+            .member("itemCount", info.items())
+            .member("outputFormat", "DYNAMODB_JSON")
+            .endObject()
+            .toBytes());
   }
-  long listed = files.stream().mapToLong(Listed::items).sum();
-  long expected = store.get(folder + SUMMARY).map(summary -> JsonFields.parse(summary).number("itemCount")).orElse(listed);
-  if (listed != expected) { throw new IllegalArgumentException(FILES + " lists " + listed + " of " + expected + " items"); }
-  return files;
- } catch (IllegalArgumentException e) { throw new BackupException("The manifests in '" + folder + "' cannot be used: " + e.getMessage() + ".", false, e); }
-}
+
+  /**
+   * Returns the data files of the export in a folder, which may have moved since it was written.
+   */
+  static List<Listed> read(BackupStore store, String folder) {
+    try {
+      List<Listed> files = new ArrayList<>();
+      for (String line :
+          store
+              .get(folder + FILES)
+              .orElseThrow(() -> new IllegalArgumentException(FILES + " is missing"))
+              .utf8()
+              .strip()
+              .lines()
+              .toList()) {
+        JsonFields file = JsonFields.parse(Bytes.utf8(line));
+        String key = file.text("dataFileS3Key");
+        files.add(
+            new Listed(
+                folder + "data/" + key.substring(key.lastIndexOf('/') + 1),
+                file.number("itemCount"),
+                file.text("md5Checksum")));
+      }
+      long listed = files.stream().mapToLong(Listed::items).sum();
+      long expected =
+          store
+              .get(folder + SUMMARY)
+              .map(summary -> JsonFields.parse(summary).number("itemCount"))
+              .orElse(listed);
+      if (listed != expected) {
+        throw new IllegalArgumentException(
+            FILES + " lists " + listed + " of " + expected + " items");
+      }
+      return files;
+    } catch (IllegalArgumentException e) {
+      throw new BackupException(
+          "The manifests in '" + folder + "' cannot be used: " + e.getMessage() + ".", false, e);
+    }
+  }
 }

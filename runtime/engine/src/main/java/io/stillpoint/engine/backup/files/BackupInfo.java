@@ -1,11 +1,12 @@
 package io.stillpoint.engine.backup.files;
 
-import io.stillpoint.format.table.TableDocument;
-import io.stillpoint.engine.json.JsonFields;
-import io.stillpoint.format.table.TableDefinition;
-import java.time.Instant;
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.json.JsonFields;
 import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import java.time.Instant;
+
 /**
  * Describes a backup or export without its files.
  *
@@ -14,43 +15,84 @@ import io.stillpoint.engine.json.JsonWriter;
  * @param created when the backup was requested
  * @param bytes the DynamoDB size of the items
  */
-public record BackupInfo(String arn, String name, String schedule, Instant created, TableDefinition table, Origin origin, long items, long bytes) {
-/** The folder of the store that holds all backups. */
-public static final String ROOT = "backups/";
+public record BackupInfo(
+    String arn,
+    String name,
+    String schedule,
+    Instant created,
+    TableDefinition table,
+    Origin origin,
+    long items,
+    long bytes) {
+  /** The folder of the store that holds all backups. */
+  public static final String ROOT = "backups/";
 
-/** How the items relate to each other in time. The constant names are stored. */
-public enum Consistency {
- /** All items are as of one instant. */
- SNAPSHOT,
- /** Each item is whole, but the items were read at different times. */
- LOGICAL_COPY }
+  /** How the items relate to each other in time. The constant names are stored. */
+  public enum Consistency {
+    /** All items are as of one instant. */
+    SNAPSHOT,
+    /** Each item is whole, but the items were read at different times. */
+    LOGICAL_COPY
+  }
 
-/**
- * Describes how the items were read.
- *
- * @param marker the kind and value of the database's snapshot marker
- * @param time the time of the snapshot, or the start of the logical copy
- */
-public record Origin(String backend, Consistency consistency, String marker, boolean keyOrdered, Instant time) {}
+  /**
+   * Describes how the items were read.
+   *
+   * @param marker the kind and value of the database's snapshot marker
+   * @param time the time of the snapshot, or the start of the logical copy
+   */
+  public record Origin(
+      String backend, Consistency consistency, String marker, boolean keyOrdered, Instant time) {}
 
-public String id() { return arn.substring(arn.lastIndexOf('/') + 1); }
+  public String id() {
+    return arn.substring(arn.lastIndexOf('/') + 1);
+  }
 
-public String tableArn() { return arn.substring(0, arn.indexOf('/', arn.indexOf('/') + 1)); }
+  public String tableArn() {
+    return arn.substring(0, arn.indexOf('/', arn.indexOf('/') + 1));
+  }
 
-/** Returns the backup's folder in the store. */
-public String folder() { return folder(table.account(), table.name(), id()); }
+  /** Returns the backup's folder in the store. */
+  public String folder() {
+    return folder(table.account(), table.name(), id());
+  }
 
-public static String folder(String account, String table, String id) { return ROOT + account + "/" + table + "/" + id + "/"; }
+  public static String folder(String account, String table, String id) {
+    return ROOT + account + "/" + table + "/" + id + "/";
+  }
 
-/** Writes the members into an open JSON object. */
-public JsonWriter write(JsonWriter out) {
- return out.member("arn", arn).member("name", name).member("schedule", schedule).member("created", created.toString())
- .member("backend", origin.backend()).member("consistency", origin.consistency().name()).member("marker", origin.marker()).member("keyOrdered", origin.keyOrdered()).member("time", origin.time().toString())
- .member("items", items).member("bytes", bytes).member("table", TableDocument.encode(table).utf8());
-}
+  /** Writes the members into an open JSON object. */
+  public JsonWriter write(JsonWriter out) {
+    return out.member("arn", arn)
+        .member("name", name)
+        .member("schedule", schedule)
+        .member("created", created.toString())
+        .member("backend", origin.backend())
+        .member("consistency", origin.consistency().name())
+        .member("marker", origin.marker())
+        .member("keyOrdered", origin.keyOrdered())
+        .member("time", origin.time().toString())
+        .member("items", items)
+        .member("bytes", bytes)
+        .member("table", TableDocument.encode(table).utf8());
+  }
 
-public static BackupInfo read(JsonFields in) {
- Origin origin = new Origin(in.text("backend"), Consistency.valueOf(in.text("consistency")), in.text("marker"), in.flag("keyOrdered"), in.time("time"));
- return new BackupInfo(in.text("arn"), in.text("name"), in.text("schedule"), in.time("created"), TableDocument.decode(Bytes.utf8(in.text("table"))), origin, in.number("items"), in.number("bytes"));
-}
+  public static BackupInfo read(JsonFields in) {
+    Origin origin =
+        new Origin(
+            in.text("backend"),
+            Consistency.valueOf(in.text("consistency")),
+            in.text("marker"),
+            in.flag("keyOrdered"),
+            in.time("time"));
+    return new BackupInfo(
+        in.text("arn"),
+        in.text("name"),
+        in.text("schedule"),
+        in.time("created"),
+        TableDocument.decode(Bytes.utf8(in.text("table"))),
+        origin,
+        in.number("items"),
+        in.number("bytes"));
+  }
 }

@@ -1,62 +1,98 @@
 package io.stillpoint.engine.backup.files;
 
-import io.stillpoint.format.table.IndexDefinition;
-import io.stillpoint.format.table.TableDefinition;
-import java.nio.charset.StandardCharsets;
-import java.io.InputStreamReader;
-import io.stillpoint.engine.model.ImportFormat;
-import io.stillpoint.engine.model.ImportTable;
-import io.stillpoint.engine.model.StoredItem;
-import java.util.List;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.Iterator;
-import java.util.stream.Stream;
-import java.io.InputStream;
-import java.io.IOException;
-import io.stillpoint.engine.json.Json;
-import io.stillpoint.format.item.AttributeValue;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.reader.CsvRecordHandler;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.model.ImportFormat;
+import io.stillpoint.engine.model.ImportTable;
+import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.TableDefinition;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.PushbackReader;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
 /**
- * Parses CSV as described in the Amazon DynamoDB Developer Guide, "Amazon S3 import formats": keys of the table and its indexes have their declared types, other columns are strings, and empty columns are omitted.
+ * Parses CSV as described in the Amazon DynamoDB Developer Guide, "Amazon S3 import formats": keys
+ * of the table and its indexes have their declared types, other columns are strings, and empty
+ * columns are omitted.
  */
 final class CsvParser implements ItemParser {
-private static final char BYTE_ORDER_MARK = '\uFEFF';
+  private static final char BYTE_ORDER_MARK = '\uFEFF';
 
-private final Iterator<CsvRecord> records;
-private final Map<String, AttributeValue.Type> keyTypes = new HashMap<>();
-private List<String> header;
-private long line = 1;
+  private final Iterator<CsvRecord> records;
+  private final Map<String, AttributeValue.Type> keyTypes = new HashMap<>();
+  private List<String> header;
+  private long line = 1;
 
-CsvParser(InputStream in, ImportFormat format, TableDefinition table) throws IOException {
- PushbackReader reader = new PushbackReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()));
- int first = reader.read();
- if (first >= 0 && first != BYTE_ORDER_MARK) { reader.unread(first); }
- CsvRecordHandler handler = CsvRecordHandler.builder().maxFieldSize(MAX_LINE_BYTES).maxRecordSize(MAX_LINE_BYTES).build();
- records = CsvReader.builder().fieldSeparator(format.delimiter()).maxBufferSize(MAX_LINE_BYTES).allowExtraFields(true).allowMissingFields(true).build(handler, reader).iterator();
- header = format.header();
- Stream.concat(Stream.of(table.key()), table.indexes().stream().map(IndexDefinition::key)).flatMap(key -> key.attributes().stream()).forEach(key -> keyTypes.put(key.name(), key.type()));
-}
+  CsvParser(InputStream in, ImportFormat format, TableDefinition table) throws IOException {
+    PushbackReader reader =
+        new PushbackReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()));
+    int first = reader.read();
+    if (first >= 0 && first != BYTE_ORDER_MARK) {
+      reader.unread(first);
+    }
+    CsvRecordHandler handler =
+        CsvRecordHandler.builder()
+            .maxFieldSize(MAX_LINE_BYTES)
+            .maxRecordSize(MAX_LINE_BYTES)
+            .build();
+    records =
+        CsvReader.builder()
+            .fieldSeparator(format.delimiter())
+            .maxBufferSize(MAX_LINE_BYTES)
+            .allowExtraFields(true)
+            .allowMissingFields(true)
+            .build(handler, reader)
+            .iterator();
+    header = format.header();
+    Stream.concat(Stream.of(table.key()), table.indexes().stream().map(IndexDefinition::key))
+        .flatMap(key -> key.attributes().stream())
+        .forEach(key -> keyTypes.put(key.name(), key.type()));
+  }
 
-@Override public StoredItem next() {
- if (header.isEmpty() && records.hasNext()) { header = records.next().getFields(); }
- line++;
- if (!records.hasNext()) { return null; }
- CsvRecord record = records.next();
- line = record.getStartingLineNumber();
- if (record.getFieldCount() != header.size()) { throw new IllegalArgumentException("expected " + header.size() + " columns, found " + record.getFieldCount()); }
- Map<String, Json> item = new LinkedHashMap<>();
- for (int i = 0; i < header.size(); i++) {
-  String name = header.get(i);
-  Json value = new Json.Obj(Map.of(keyTypes.getOrDefault(name, AttributeValue.Type.S).name(), new Json.Str(record.getField(i))));
-  if (!record.getField(i).isEmpty() && item.put(name, value) != null) { throw new IllegalArgumentException("the header has two columns named '" + name + "'"); }
- }
- return StoredItem.of(ImportTable.item(new Json.Obj(Map.of("Item", new Json.Obj(item)))));
-}
+  @Override
+  public StoredItem next() {
+    if (header.isEmpty() && records.hasNext()) {
+      header = records.next().getFields();
+    }
+    line++;
+    if (!records.hasNext()) {
+      return null;
+    }
+    CsvRecord record = records.next();
+    line = record.getStartingLineNumber();
+    if (record.getFieldCount() != header.size()) {
+      throw new IllegalArgumentException(
+          "expected " + header.size() + " columns, found " + record.getFieldCount());
+    }
+    Map<String, Json> item = new LinkedHashMap<>();
+    for (int i = 0; i < header.size(); i++) {
+      String name = header.get(i);
+      Json value =
+          new Json.Obj(
+              Map.of(
+                  keyTypes.getOrDefault(name, AttributeValue.Type.S).name(),
+                  new Json.Str(record.getField(i))));
+      if (!record.getField(i).isEmpty() && item.put(name, value) != null) {
+        throw new IllegalArgumentException("the header has two columns named '" + name + "'");
+      }
+    }
+    return StoredItem.of(ImportTable.item(new Json.Obj(Map.of("Item", new Json.Obj(item)))));
+  }
 
-@Override public long line() { return line; }
+  @Override
+  public long line() {
+    return line;
+  }
 }

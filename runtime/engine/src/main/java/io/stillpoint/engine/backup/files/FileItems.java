@@ -1,73 +1,110 @@
 package io.stillpoint.engine.backup.files;
 
-import java.io.EOFException;
+import io.airlift.compress.zstd.ZstdInputStream;
 import io.stillpoint.engine.model.ImportFormat;
 import io.stillpoint.engine.model.StoredItem;
-import java.nio.charset.CharacterCodingException;
 import io.stillpoint.engine.store.BackupException;
-import java.io.InputStream;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
+import java.util.zip.GZIPInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.zip.GZIPInputStream;
-import io.airlift.compress.zstd.ZstdInputStream;
-import java.io.BufferedInputStream;
+
 /** Decompresses and parses one file. Adds the file name and line number to every error. */
 abstract class FileItems implements ItemSource.Items {
-private static final Logger LOG = LoggerFactory.getLogger(FileItems.class);
-private static final int BUFFER_BYTES = 64 << 10;
+  private static final Logger LOG = LoggerFactory.getLogger(FileItems.class);
+  private static final int BUFFER_BYTES = 64 << 10;
 
-private final String key;
-private final ImportFormat.Compression compression;
-private InputStream in;
-private ItemParser parser;
-private long count;
+  private final String key;
+  private final ImportFormat.Compression compression;
+  private InputStream in;
+  private ItemParser parser;
+  private long count;
 
-/** Takes ownership of the stream. */
-FileItems(String key, InputStream in, ImportFormat.Compression compression) { this.key = key; this.in = in; this.compression = compression; }
+  /** Takes ownership of the stream. */
+  FileItems(String key, InputStream in, ImportFormat.Compression compression) {
+    this.key = key;
+    this.in = in;
+    this.compression = compression;
+  }
 
-abstract ItemParser createParser(InputStream uncompressed) throws IOException;
+  abstract ItemParser createParser(InputStream uncompressed) throws IOException;
 
-/** Throws if the table cannot hold the item. */
-abstract void validate(StoredItem item);
+  /** Throws if the table cannot hold the item. */
+  abstract void validate(StoredItem item);
 
-/** Checks the file after its last item. */
-abstract void finish(long items) throws IOException;
+  /** Checks the file after its last item. */
+  abstract void finish(long items) throws IOException;
 
-@Override public final StoredItem next() {
- try {
-  if (parser == null) { in = decompress(); parser = createParser(in); }
-  StoredItem item = parser.next();
-  if (item == null) { finish(count); } else { validate(item); count++; }
-  return item;
- } catch (IOException | RuntimeException e) {
-  // The CSV library wraps the failures of its input.
-  Throwable cause = e instanceof BackupException || !(e.getCause() instanceof BackupException) ? e : e.getCause();
-  throw cause instanceof BackupException known ? known : new BackupException(key + ", line " + (parser == null ? 1 : parser.line()) + ": " + describe(e), false, e);
- }
-}
+  @Override
+  public final StoredItem next() {
+    try {
+      if (parser == null) {
+        in = decompress();
+        parser = createParser(in);
+      }
+      StoredItem item = parser.next();
+      if (item == null) {
+        finish(count);
+      } else {
+        validate(item);
+        count++;
+      }
+      return item;
+    } catch (IOException | RuntimeException e) {
+      // The CSV library wraps the failures of its input.
+      Throwable cause =
+          e instanceof BackupException || !(e.getCause() instanceof BackupException)
+              ? e
+              : e.getCause();
+      throw cause instanceof BackupException known
+          ? known
+          : new BackupException(
+              key + ", line " + (parser == null ? 1 : parser.line()) + ": " + describe(e),
+              false,
+              e);
+    }
+  }
 
-private static String describe(Exception e) {
- if (e instanceof CharacterCodingException || e.getCause() instanceof CharacterCodingException) { return "this or a later line is not valid UTF-8"; }
- return e instanceof EOFException ? "the file is truncated" : e.getMessage();
-}
+  private static String describe(Exception e) {
+    if (e instanceof CharacterCodingException || e.getCause() instanceof CharacterCodingException) {
+      return "this or a later line is not valid UTF-8";
+    }
+    return e instanceof EOFException ? "the file is truncated" : e.getMessage();
+  }
 
-private InputStream decompress() throws IOException {
- return switch (compression) {
-  case NONE -> in;
-  case GZIP -> new GZIPInputStream(new Lookahead(in), BUFFER_BYTES);
-  case ZSTD -> new ZstdInputStream(in);
- };
-}
+  private InputStream decompress() throws IOException {
+    return switch (compression) {
+      case NONE -> in;
+      case GZIP -> new GZIPInputStream(new Lookahead(in), BUFFER_BYTES);
+      case ZSTD -> new ZstdInputStream(in);
+    };
+  }
 
-/** Makes GZIPInputStream look for a further member even if the network has not delivered it yet (JDK-7036144). */
-private static final class Lookahead extends BufferedInputStream {
- Lookahead(InputStream in) { super(in); }
+  /**
+   * Makes GZIPInputStream look for a further member even if the network has not delivered it yet
+   * (JDK-7036144).
+   */
+  private static final class Lookahead extends BufferedInputStream {
+    Lookahead(InputStream in) {
+      super(in);
+    }
 
- @Override public synchronized int available() { return 1; }
-}
+    @Override
+    public synchronized int available() {
+      return 1;
+    }
+  }
 
-@Override public final void close() {
- try { in.close(); } catch (IOException e) { LOG.debug("Cannot close {}", key, e); }
-}
+  @Override
+  public final void close() {
+    try {
+      in.close();
+    } catch (IOException e) {
+      LOG.debug("Cannot close {}", key, e);
+    }
+  }
 }

@@ -2,14 +2,17 @@ package io.stillpoint.engine.backup.files;
 
 import io.stillpoint.engine.model.StoredItem;
 import java.io.IOException;
+
 /** Parses the items of one uncompressed file. The caller owns the stream. */
 interface ItemParser {
-/** The longest accepted line. It fits an item of 400 KB in any notation without extra white space. */
-int MAX_LINE_BYTES = 4 << 20;
+  /**
+   * The longest accepted line. It fits an item of 400 KB in any notation without extra white space.
+   */
+  int MAX_LINE_BYTES = 4 << 20;
 
-/** Returns the next item, or null at the end. Throws an unchecked exception for invalid input. */
-StoredItem next() throws IOException;
+  /** Returns the next item, or null at the end. Throws an unchecked exception for invalid input. */
+  StoredItem next() throws IOException;
 
-/** Returns the number of the line being parsed, starting at 1. */
-long line();
+  /** Returns the number of the line being parsed, starting at 1. */
+  long line();
 }

@@ -5,31 +5,40 @@ import io.stillpoint.engine.model.StoredItem;
 /**
  * Supplies the items of a restore, import or export, in parts that can be read again after a crash.
  *
- * <p>One thread at a time calls a source. Calls may block, but each must return well within a job's lease of one minute. A {@link io.stillpoint.engine.store.BackupException} fails the job unless it is retryable.
+ * <p>One thread at a time calls a source. Calls may block, but each must return well within a job's
+ * lease of one minute. A {@link io.stillpoint.engine.store.BackupException} fails the job unless it
+ * is retryable.
  */
 public interface ItemSource {
-/** Reads one part. */
-interface Items extends AutoCloseable {
- /** Returns the next item, which has a valid primary key, or null at the end. */
- StoredItem next();
+  /** Reads one part. */
+  interface Items extends AutoCloseable {
+    /** Returns the next item, which has a valid primary key, or null at the end. */
+    StoredItem next();
 
- @Override default void close() {}
-}
+    @Override
+    default void close() {}
+  }
 
-int parts();
+  int parts();
 
-/** Opens a part, numbered from 0. The caller closes the result. */
-Items open(int part);
+  /** Opens a part, numbered from 0. The caller closes the result. */
+  Items open(int part);
 
-/** Checks the integrity of a part. A restore checks all parts before its first write. */
-default void verify(int part) {}
+  /** Checks the integrity of a part. A restore checks all parts before its first write. */
+  default void verify(int part) {}
 
-/** Returns the approximate number of items, or 0 if it is unknown. */
-default long estimatedItems() { return 0; }
+  /** Returns the approximate number of items, or 0 if it is unknown. */
+  default long estimatedItems() {
+    return 0;
+  }
 
-/** Returns whether a key may occur more than once. The last item wins. */
-default boolean repeatsKeys() { return false; }
+  /** Returns whether a key may occur more than once. The last item wins. */
+  default boolean repeatsKeys() {
+    return false;
+  }
 
-/** Identifies the division into parts. A job refuses to resume if this has changed. */
-default String fingerprint() { return Integer.toString(parts()); }
+  /** Identifies the division into parts. A job refuses to resume if this has changed. */
+  default String fingerprint() {
+    return Integer.toString(parts());
+  }
 }

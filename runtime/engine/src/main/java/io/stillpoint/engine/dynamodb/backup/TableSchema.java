@@ -1,40 +1,68 @@
 package io.stillpoint.engine.dynamodb.backup;
 
+import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.json.JsonFields;
 import io.stillpoint.format.table.TableDefinition;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.LinkedHashMap;
 import java.util.stream.Stream;
-import io.stillpoint.engine.json.Json;
+
 /** Extracts from a TableDescription the CreateTable members that a restore or import keeps. */
 public final class TableSchema {
-private TableSchema() {}
+  private TableSchema() {}
 
-/** Converts a TableDescription. Also accepts a CreateTable request. As in DynamoDB, streams, tags and deletion protection are left out. */
-public static Json.Obj of(Json.Obj description) {
- Map<String, Json> table = pick(description, "TableName", "AttributeDefinitions", "BillingMode", "TableClass", "SSESpecification");
- for (String name : List.of("BillingMode", "TableClass")) {
-  if (description.get(name + "Summary") instanceof Json.Obj summary) { table.putAll(pick(summary, name)); }
- }
- table.putIfAbsent("BillingMode", new Json.Str(TableDefinition.PROVISIONED));
- table.putAll(keysAndCapacity(description));
- for (String kind : List.of("LocalSecondaryIndexes", "GlobalSecondaryIndexes")) {
-  if (description.get(kind) != null) { table.put(kind, new Json.Arr(new JsonFields(description).children(kind).stream().<Json>map(index -> new Json.Obj(keysAndCapacity(index.object()))).toList())); }
- }
- return new Json.Obj(table);
-}
+  /**
+   * Converts a TableDescription. Also accepts a CreateTable request. As in DynamoDB, streams, tags
+   * and deletion protection are left out.
+   */
+  public static Json.Obj of(Json.Obj description) {
+    Map<String, Json> table =
+        pick(
+            description,
+            "TableName",
+            "AttributeDefinitions",
+            "BillingMode",
+            "TableClass",
+            "SSESpecification");
+    for (String name : List.of("BillingMode", "TableClass")) {
+      if (description.get(name + "Summary") instanceof Json.Obj summary) {
+        table.putAll(pick(summary, name));
+      }
+    }
+    table.putIfAbsent("BillingMode", new Json.Str(TableDefinition.PROVISIONED));
+    table.putAll(keysAndCapacity(description));
+    for (String kind : List.of("LocalSecondaryIndexes", "GlobalSecondaryIndexes")) {
+      if (description.get(kind) != null) {
+        table.put(
+            kind,
+            new Json.Arr(
+                new JsonFields(description)
+                    .children(kind).stream()
+                        .<Json>map(index -> new Json.Obj(keysAndCapacity(index.object())))
+                        .toList()));
+      }
+    }
+    return new Json.Obj(table);
+  }
 
-private static Map<String, Json> keysAndCapacity(Json.Obj tableOrIndex) {
- Map<String, Json> members = pick(tableOrIndex, "IndexName", "KeySchema", "Projection", "OnDemandThroughput");
- if (tableOrIndex.get("ProvisionedThroughput") instanceof Json.Obj units) { members.put("ProvisionedThroughput", new Json.Obj(pick(units, "ReadCapacityUnits", "WriteCapacityUnits"))); }
- return members;
-}
+  private static Map<String, Json> keysAndCapacity(Json.Obj tableOrIndex) {
+    Map<String, Json> members =
+        pick(tableOrIndex, "IndexName", "KeySchema", "Projection", "OnDemandThroughput");
+    if (tableOrIndex.get("ProvisionedThroughput") instanceof Json.Obj units) {
+      members.put(
+          "ProvisionedThroughput",
+          new Json.Obj(pick(units, "ReadCapacityUnits", "WriteCapacityUnits")));
+    }
+    return members;
+  }
 
-/** Returns a mutable map of the named members that are present. */
-static Map<String, Json> pick(Json.Obj object, String... names) {
- Map<String, Json> members = new LinkedHashMap<>();
- Stream.of(names).filter(name -> object.get(name) != null).forEach(name -> members.put(name, object.get(name)));
- return members;
-}
+  /** Returns a mutable map of the named members that are present. */
+  static Map<String, Json> pick(Json.Obj object, String... names) {
+    Map<String, Json> members = new LinkedHashMap<>();
+    Stream.of(names)
+        .filter(name -> object.get(name) != null)
+        .forEach(name -> members.put(name, object.get(name)));
+    return members;
+  }
 }

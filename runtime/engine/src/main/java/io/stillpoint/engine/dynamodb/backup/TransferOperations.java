@@ -1,136 +1,281 @@
 package io.stillpoint.engine.dynamodb.backup;
 
-import io.stillpoint.engine.backup.JobStatus;
-import io.stillpoint.engine.backup.files.Digests;
-import io.stillpoint.engine.error.ErrorType;
-import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
-import io.stillpoint.engine.model.ResourceArn;
-import io.stillpoint.engine.model.ExportTable;
-import io.stillpoint.engine.backup.BackupJob;
-import io.stillpoint.engine.backup.BackupService;
-import io.stillpoint.engine.model.ImportFormat;
-import io.stillpoint.engine.backup.files.AmazonManifests;
-import io.stillpoint.engine.model.ResourceQuery;
-import io.stillpoint.engine.model.ImportTable;
-import io.stillpoint.engine.dynamodb.Call;
-import java.util.concurrent.ConcurrentHashMap;
-import io.stillpoint.engine.dynamodb.Operation;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.time.Instant;
-import java.time.Duration;
-import java.util.function.UnaryOperator;
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.backup.BackupJob;
+import io.stillpoint.engine.backup.BackupJob.Kind;
+import io.stillpoint.engine.backup.BackupJob.Parameter;
+import io.stillpoint.engine.backup.BackupService;
+import io.stillpoint.engine.backup.JobStatus;
+import io.stillpoint.engine.backup.files.AmazonManifests;
+import io.stillpoint.engine.backup.files.Digests;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.error.ErrorType;
+import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.json.JsonWriter;
-import org.osgi.service.component.annotations.Reference;
-import io.stillpoint.engine.backup.BackupJob.Parameter;
-import io.stillpoint.engine.backup.BackupJob.Kind;
-/** Implements ImportTable, ExportTableToPointInTime and their Describe and List operations. Thread-safe. */
+import io.stillpoint.engine.model.ExportTable;
+import io.stillpoint.engine.model.ImportFormat;
+import io.stillpoint.engine.model.ImportTable;
+import io.stillpoint.engine.model.ResourceArn;
+import io.stillpoint.engine.model.ResourceQuery;
+import io.stillpoint.engine.request.Caller;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * Implements ImportTable, ExportTableToPointInTime and their Describe and List operations.
+ * Thread-safe.
+ */
 final class TransferOperations {
-/** API Reference, ImportTable: "A client token is valid for 8 hours". */
-private static final Duration TOKEN_LIFETIME = Duration.ofHours(8);
+  /** API Reference, ImportTable: "A client token is valid for 8 hours". */
+  private static final Duration TOKEN_LIFETIME = Duration.ofHours(8);
 
-private static final int MAX_PAGE = 25;
+  private static final int MAX_PAGE = 25;
 
-/** Some SDKs enforce this minimum length of a ListImports token. */
-private static final int NEXT_TOKEN_LENGTH = 112;
+  /** Some SDKs enforce this minimum length of a ListImports token. */
+  private static final int NEXT_TOKEN_LENGTH = 112;
 
-private final BackupService service;
-private final TableOperations tables;
-private final Set<String> tokensInFlight = ConcurrentHashMap.newKeySet();
+  private final BackupService service;
+  private final TableOperations tables;
+  private final Set<String> tokensInFlight = ConcurrentHashMap.newKeySet();
 
-TransferOperations(BackupService service, TableOperations tables) { this.service = service; this.tables = tables; }
+  TransferOperations(BackupService service, TableOperations tables) {
+    this.service = service;
+    this.tables = tables;
+  }
 
-Map<String, Operation> operations() {
- return Map.of("ExportTableToPointInTime", this::exportTable, "ImportTable", this::importTable,
- "DescribeExport", describing(Kind.EXPORT, "Export", ErrorType.EXPORT_NOT_FOUND), "DescribeImport", describing(Kind.IMPORT, "Import", ErrorType.IMPORT_NOT_FOUND),
- "ListExports", listing(Kind.EXPORT, "MaxResults", "ExportSummaries"), "ListImports", listing(Kind.IMPORT, "PageSize", "ImportSummaryList"));
-}
+  Map<String, Operation> operations() {
+    return Map.of(
+        "ExportTableToPointInTime",
+        this::exportTable,
+        "ImportTable",
+        this::importTable,
+        "DescribeExport",
+        describing(Kind.EXPORT, "Export", ErrorType.EXPORT_NOT_FOUND),
+        "DescribeImport",
+        describing(Kind.IMPORT, "Import", ErrorType.IMPORT_NOT_FOUND),
+        "ListExports",
+        listing(Kind.EXPORT, "MaxResults", "ExportSummaries"),
+        "ListImports",
+        listing(Kind.IMPORT, "PageSize", "ImportSummaryList"));
+  }
 
-private Call exportTable(Caller caller, Json.Obj json) {
- ExportTable request = ExportTable.from(json);
- return Call.control(List.of(request.table()), (deadline, memory) -> {
-  BackupJob job = BackupJob.create(Kind.EXPORT, service.findSource(caller.account(), request.table(), deadline)).with(Parameter.BUCKET, request.bucket()).with(Parameter.PREFIX, request.prefix());
-  if (request.time() != null) { throw ServiceException.validation("ExportTime is not supported by this version. Omit it to export the current data."); }
-  return describe(startOnce(job, request.token(), json, ErrorType.EXPORT_CONFLICT, service::startWriting)); });
-}
+  private Call exportTable(Caller caller, Json.Obj json) {
+    ExportTable request = ExportTable.from(json);
+    return Call.control(
+        List.of(request.table()),
+        (deadline, memory) -> {
+          BackupJob job =
+              BackupJob.create(
+                      Kind.EXPORT, service.findSource(caller.account(), request.table(), deadline))
+                  .with(Parameter.BUCKET, request.bucket())
+                  .with(Parameter.PREFIX, request.prefix());
+          if (request.time() != null) {
+            throw ServiceException.validation(
+                "ExportTime is not supported by this version. Omit it to export the current data.");
+          }
+          return describe(
+              startOnce(
+                  job, request.token(), json, ErrorType.EXPORT_CONFLICT, service::startWriting));
+        });
+  }
 
-private Call importTable(Caller caller, Json.Obj json) {
- ImportTable request = ImportTable.from(json);
- // Naming no resource denies keys that are limited to some tables: a bucket may hold exports of the others.
- return Call.control(List.of(), (deadline, memory) -> {
-  BackupJob job = BackupJob.create(Kind.IMPORT, tables.define(caller.account(), request.table(), null)).with(Parameter.BUCKET, request.bucket()).with(Parameter.PREFIX, request.prefix()).with(Parameter.FORMAT, request.format().encode());
-  String instance = tables.place(job.table().name(), null, deadline);
-  return describe(startOnce(job, request.token(), json, ErrorType.IMPORT_CONFLICT, accepted -> service.startLoading(accepted, instance))); });
-}
+  private Call importTable(Caller caller, Json.Obj json) {
+    ImportTable request = ImportTable.from(json);
+    // Naming no resource denies keys that are limited to some tables: a bucket may hold exports of
+    // the others.
+    return Call.control(
+        List.of(),
+        (deadline, memory) -> {
+          BackupJob job =
+              BackupJob.create(Kind.IMPORT, tables.define(caller.account(), request.table(), null))
+                  .with(Parameter.BUCKET, request.bucket())
+                  .with(Parameter.PREFIX, request.prefix())
+                  .with(Parameter.FORMAT, request.format().encode());
+          String instance = tables.place(job.table().name(), null, deadline);
+          return describe(
+              startOnce(
+                  job,
+                  request.token(),
+                  json,
+                  ErrorType.IMPORT_CONFLICT,
+                  accepted -> service.startLoading(accepted, instance)));
+        });
+  }
 
-/** Starts a job, or returns the job that an earlier request with the same token started. */
-private BackupJob startOnce(BackupJob job, String token, Json.Obj request, ErrorType conflict, UnaryOperator<BackupJob> start) {
- if (token == null) { return start.apply(job); }
- String account = job.table().account();
- String digest = Digests.sha256(new JsonWriter().members(new TreeMap<>(request.members())).toBytes());
- if (!tokensInFlight.add(account + token)) { throw new ServiceException(ErrorType.SERVICE_UNAVAILABLE, "A request with this ClientToken is in progress. Send the request again."); }
- try {
-  BackupJob started = service.jobs().all().stream().filter(other -> other.kind() == job.kind() && other.table().account().equals(account) && token.equals(other.get(Parameter.TOKEN)))
-   .filter(other -> other.status().updated().plus(TOKEN_LIFETIME).isAfter(Instant.now())).findAny().orElseGet(() -> start.apply(job.with(Parameter.TOKEN, token).with(Parameter.DIGEST, digest)));
-  if (!digest.equals(started.get(Parameter.DIGEST))) { throw new ServiceException(conflict, "The ClientToken was already used with different parameters"); }
-  return started;
- } finally { tokensInFlight.remove(account + token); }
-}
+  /** Starts a job, or returns the job that an earlier request with the same token started. */
+  private BackupJob startOnce(
+      BackupJob job,
+      String token,
+      Json.Obj request,
+      ErrorType conflict,
+      UnaryOperator<BackupJob> start) {
+    if (token == null) {
+      return start.apply(job);
+    }
+    String account = job.table().account();
+    String digest =
+        Digests.sha256(new JsonWriter().members(new TreeMap<>(request.members())).toBytes());
+    if (!tokensInFlight.add(account + token)) {
+      throw new ServiceException(
+          ErrorType.SERVICE_UNAVAILABLE,
+          "A request with this ClientToken is in progress. Send the request again.");
+    }
+    try {
+      BackupJob started =
+          service.jobs().all().stream()
+              .filter(
+                  other ->
+                      other.kind() == job.kind()
+                          && other.table().account().equals(account)
+                          && token.equals(other.get(Parameter.TOKEN)))
+              .filter(other -> other.status().updated().plus(TOKEN_LIFETIME).isAfter(Instant.now()))
+              .findAny()
+              .orElseGet(
+                  () ->
+                      start.apply(job.with(Parameter.TOKEN, token).with(Parameter.DIGEST, digest)));
+      if (!digest.equals(started.get(Parameter.DIGEST))) {
+        throw new ServiceException(
+            conflict, "The ClientToken was already used with different parameters");
+      }
+      return started;
+    } finally {
+      tokensInFlight.remove(account + token);
+    }
+  }
 
-/** Finds a job of the caller's account whose ARN matches in every part. */
-Optional<BackupJob> find(Caller caller, ResourceArn arn, Kind kind) {
- return service.jobs().find(arn.id()).filter(job -> job.kind() == kind && job.table().account().equals(caller.account()) && job.arn().equals(arn.text()));
-}
+  /** Finds a job of the caller's account whose ARN matches in every part. */
+  Optional<BackupJob> find(Caller caller, ResourceArn arn, Kind kind) {
+    return service
+        .jobs()
+        .find(arn.id())
+        .filter(
+            job ->
+                job.kind() == kind
+                    && job.table().account().equals(caller.account())
+                    && job.arn().equals(arn.text()));
+  }
 
-private Operation describing(Kind kind, String noun, ErrorType notFound) {
- return (caller, json) -> {
-  ResourceArn arn = ResourceArn.from(json, noun);
-  return Call.control(List.of(arn.table()), (deadline, memory) -> describe(find(caller, arn, kind).orElseThrow(() -> new ServiceException(notFound, noun + " not found: " + arn.text())))); };
-}
+  private Operation describing(Kind kind, String noun, ErrorType notFound) {
+    return (caller, json) -> {
+      ResourceArn arn = ResourceArn.from(json, noun);
+      return Call.control(
+          List.of(arn.table()),
+          (deadline, memory) ->
+              describe(
+                  find(caller, arn, kind)
+                      .orElseThrow(
+                          () ->
+                              new ServiceException(notFound, noun + " not found: " + arn.text()))));
+    };
+  }
 
-private Operation listing(Kind kind, String limitMember, String resultMember) {
- return (caller, json) -> {
-  ResourceQuery query = ResourceQuery.from(json, "TableArn", limitMember, MAX_PAGE, "NextToken");
-  return Call.control(List.of(), (deadline, memory) -> {
-   List<BackupJob> jobs = service.jobs().all().stream().filter(job -> job.kind() == kind && job.get(Parameter.BUCKET) != null && query.selects(caller, job.table(), job.id())).toList();
-   JsonWriter out = new JsonWriter().object().name(resultMember).array();
-   jobs.stream().limit(query.limit()).forEach(job -> writeSummary(out.object(), job).endObject());
-   return out.endArray().member("NextToken", jobs.size() > query.limit() ? "0".repeat(NEXT_TOKEN_LENGTH) + "/" + jobs.get(query.limit() - 1).id() : null).endObject().toBytes(); }); };
-}
+  private Operation listing(Kind kind, String limitMember, String resultMember) {
+    return (caller, json) -> {
+      ResourceQuery query =
+          ResourceQuery.from(json, "TableArn", limitMember, MAX_PAGE, "NextToken");
+      return Call.control(
+          List.of(),
+          (deadline, memory) -> {
+            List<BackupJob> jobs =
+                service.jobs().all().stream()
+                    .filter(
+                        job ->
+                            job.kind() == kind
+                                && job.get(Parameter.BUCKET) != null
+                                && query.selects(caller, job.table(), job.id()))
+                    .toList();
+            JsonWriter out = new JsonWriter().object().name(resultMember).array();
+            jobs.stream()
+                .limit(query.limit())
+                .forEach(job -> writeSummary(out.object(), job).endObject());
+            return out.endArray()
+                .member(
+                    "NextToken",
+                    jobs.size() > query.limit()
+                        ? "0".repeat(NEXT_TOKEN_LENGTH) + "/" + jobs.get(query.limit() - 1).id()
+                        : null)
+                .endObject()
+                .toBytes();
+          });
+    };
+  }
 
-private static JsonWriter writeSummary(JsonWriter out, BackupJob job) {
- String state = switch (job.status().state()) {
-  case RUNNING, STOPPING -> "IN_PROGRESS";
-  case COMPLETED -> "COMPLETED";
-  case FAILED -> "FAILED";
-  case CANCELED -> job.kind() == Kind.IMPORT ? "CANCELLED" : "FAILED";
- };
- out.member("TableArn", job.tableArn()).time("StartTime", job.requested()).time("EndTime", job.status().isFinished() ? job.status().updated() : null);
- if (job.kind() == Kind.EXPORT) { return out.member("ExportArn", job.arn()).member("ExportStatus", state).member("ExportType", "FULL_EXPORT"); }
- out.name("S3BucketSource").object().member("S3Bucket", job.get(Parameter.BUCKET)).member("S3KeyPrefix", job.get(Parameter.PREFIX)).endObject();
- return ImportFormat.decode(job.get(Parameter.FORMAT)).write(out).member("ImportArn", job.arn()).member("ImportStatus", state);
-}
+  private static JsonWriter writeSummary(JsonWriter out, BackupJob job) {
+    String state =
+        switch (job.status().state()) {
+          case RUNNING, STOPPING -> "IN_PROGRESS";
+          case COMPLETED -> "COMPLETED";
+          case FAILED -> "FAILED";
+          case CANCELED -> job.kind() == Kind.IMPORT ? "CANCELLED" : "FAILED";
+        };
+    out.member("TableArn", job.tableArn())
+        .time("StartTime", job.requested())
+        .time("EndTime", job.status().isFinished() ? job.status().updated() : null);
+    if (job.kind() == Kind.EXPORT) {
+      return out.member("ExportArn", job.arn())
+          .member("ExportStatus", state)
+          .member("ExportType", "FULL_EXPORT");
+    }
+    out.name("S3BucketSource")
+        .object()
+        .member("S3Bucket", job.get(Parameter.BUCKET))
+        .member("S3KeyPrefix", job.get(Parameter.PREFIX))
+        .endObject();
+    return ImportFormat.decode(job.get(Parameter.FORMAT))
+        .write(out)
+        .member("ImportArn", job.arn())
+        .member("ImportStatus", state);
+  }
 
-private Bytes describe(BackupJob job) {
- boolean export = job.kind() == Kind.EXPORT;
- boolean completed = job.status().state() == JobStatus.State.COMPLETED;
- boolean failed = job.status().isFinished() && !completed;
- JobStatus.Activity activity = job.status().activity();
- JsonWriter out = writeSummary(new JsonWriter().object().name(export ? "ExportDescription" : "ImportTableDescription").object(), job).member("TableId", job.table().id().toString()).member("ClientToken", job.get(Parameter.TOKEN));
- if (failed) { out.member("FailureCode", export ? "ExportFailed" : "ImportFailed").member("FailureMessage", job.status().problem()); }
- if (export) {
-  out.member("S3Bucket", job.get(Parameter.BUCKET)).member("S3Prefix", job.get(Parameter.PREFIX)).member("ExportFormat", "DYNAMODB_JSON").time("ExportTime", job.get(Parameter.TIME) == null ? activity.started() : Instant.parse(job.get(Parameter.TIME)));
-  if (completed) { out.member("ExportManifest", job.folder() + AmazonManifests.SUMMARY).member("ItemCount", activity.items()).member("BilledSizeBytes", activity.bytes()); }
- } else {
-  out.members(Map.of("TableCreationParameters", TableSchema.of(tables.describe(job.table())))).member("ProcessedItemCount", activity.items()).member("ProcessedSizeBytes", activity.bytes()).member("ImportedItemCount", failed ? 0 : activity.items()).member("ErrorCount", job.status().state() == JobStatus.State.FAILED ? 1 : 0);
- }
- return out.endObject().endObject().toBytes();
-}
+  private Bytes describe(BackupJob job) {
+    boolean export = job.kind() == Kind.EXPORT;
+    boolean completed = job.status().state() == JobStatus.State.COMPLETED;
+    boolean failed = job.status().isFinished() && !completed;
+    JobStatus.Activity activity = job.status().activity();
+    JsonWriter out =
+        writeSummary(
+                new JsonWriter()
+                    .object()
+                    .name(export ? "ExportDescription" : "ImportTableDescription")
+                    .object(),
+                job)
+            .member("TableId", job.table().id().toString())
+            .member("ClientToken", job.get(Parameter.TOKEN));
+    if (failed) {
+      out.member("FailureCode", export ? "ExportFailed" : "ImportFailed")
+          .member("FailureMessage", job.status().problem());
+    }
+    if (export) {
+      out.member("S3Bucket", job.get(Parameter.BUCKET))
+          .member("S3Prefix", job.get(Parameter.PREFIX))
+          .member("ExportFormat", "DYNAMODB_JSON")
+          .time(
+              "ExportTime",
+              job.get(Parameter.TIME) == null
+                  ? activity.started()
+                  : Instant.parse(job.get(Parameter.TIME)));
+      if (completed) {
+        out.member("ExportManifest", job.folder() + AmazonManifests.SUMMARY)
+            .member("ItemCount", activity.items())
+            .member("BilledSizeBytes", activity.bytes());
+      }
+    } else {
+      out.members(Map.of("TableCreationParameters", TableSchema.of(tables.describe(job.table()))))
+          .member("ProcessedItemCount", activity.items())
+          .member("ProcessedSizeBytes", activity.bytes())
+          .member("ImportedItemCount", failed ? 0 : activity.items())
+          .member("ErrorCount", job.status().state() == JobStatus.State.FAILED ? 1 : 0);
+    }
+    return out.endObject().endObject().toBytes();
+  }
 }

@@ -1,6 +1,5 @@
 package io.stillpoint.engine.dynamodb.table;
 
-import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.catalog.TableInfo;
@@ -11,6 +10,7 @@ import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.Projection;
+import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableHistory;
 import io.stillpoint.format.table.TableStatus;
@@ -77,7 +77,8 @@ final class DescriptionWriter {
     out.name("TableClassSummary").object();
     time("LastUpdateDateTime", HistoryRules.of(definition).tableClass());
     out.member("TableClass", definition.tableClass()).endObject();
-    definition.setting(RestoreSummary.SETTING).ifPresent(this::restoreSummary); out.member("DeletionProtectionEnabled", definition.deletionProtection());
+    definition.setting(RestoreSummary.SETTING).ifPresent(this::restoreSummary);
+    out.member("DeletionProtectionEnabled", definition.deletionProtection());
     out.endObject();
   }
 
@@ -180,11 +181,14 @@ final class DescriptionWriter {
   }
 
   private void restoreSummary(RestoreSummary summary) {
-out.name("RestoreSummary").object().member("SourceBackupArn", summary.backupArn().isEmpty() ? null : summary.backupArn());
-out.member("SourceTableArn", summary.tableArn()).time("RestoreDateTime", summary.time());
-out.member("RestoreInProgress", table.status() == TableStatus.CREATING).endObject(); }
+    out.name("RestoreSummary")
+        .object()
+        .member("SourceBackupArn", summary.backupArn().isEmpty() ? null : summary.backupArn());
+    out.member("SourceTableArn", summary.tableArn()).time("RestoreDateTime", summary.time());
+    out.member("RestoreInProgress", table.status() == TableStatus.CREATING).endObject();
+  }
 
-private void projection(Projection projection) {
+  private void projection(Projection projection) {
     out.name("Projection").object();
     out.member("ProjectionType", projection.type().name());
     if (projection.type() == Projection.Type.INCLUDE) {

@@ -1,8 +1,5 @@
 package io.stillpoint.engine.dynamodb.table;
 
-import io.stillpoint.engine.backup.JobRecords;
-import io.stillpoint.engine.json.JsonFields;
-import io.stillpoint.engine.json.Json;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
@@ -12,6 +9,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backup.JobRecords;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
@@ -20,6 +18,8 @@ import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.dynamodb.stream.StreamOperations;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.json.JsonFields;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.lifecycle.ControlPlane;
 import io.stillpoint.engine.lifecycle.TableFinder;
@@ -102,48 +102,59 @@ public final class TableOperations {
     TableDefinition definition =
         StreamRules.create(define(account, request, transitionDueAt(instance)), request.stream());
     definition = TagOperations.withTags(definition, request.tags());
-    
+
     StoredTable stored = control.lifecycle().create(definition, instance, deadline);
     TableInfo created =
         new TableInfo(definition, TableStatus.CREATING, stored.revision(), instance);
     return description("TableDescription", awaitIfInstant(created, deadline), UNKNOWN_SIZES);
   }
 
-  /** Returns the validated instance for a new table: the requested one or, if that is null, the configured one. */
-public String place(String table, String requested, Deadline deadline) {
-String instance = requested == null ? settings.current().instanceFor(table) : requested;
-checkPlacement(table, instance, deadline);
-return instance; }
+  /**
+   * Returns the validated instance for a new table: the requested one or, if that is null, the
+   * configured one.
+   */
+  public String place(String table, String requested, Deadline deadline) {
+    String instance = requested == null ? settings.current().instanceFor(table) : requested;
+    checkPlacement(table, instance, deadline);
+    return instance;
+  }
 
-/** Returns the TableDescription of a definition, without sizes. */
-public Json.Obj describe(TableDefinition table) {
-return JsonFields.parse(description("Table", new TableInfo(table, table.status(), 0, ""), UNKNOWN_SIZES)).child("Table").object(); }
+  /** Returns the TableDescription of a definition, without sizes. */
+  public Json.Obj describe(TableDefinition table) {
+    return JsonFields.parse(
+            description("Table", new TableInfo(table, table.status(), 0, ""), UNKNOWN_SIZES))
+        .child("Table")
+        .object();
+  }
 
-/**
- * Defines a new table with the status CREATING.
- *
- * @param due when it becomes ACTIVE; null if a restore or import will activate it
- */
-public TableDefinition define(String account, CreateTable request, Instant due) {
+  /**
+   * Defines a new table with the status CREATING.
+   *
+   * @param due when it becomes ACTIVE; null if a restore or import will activate it
+   */
+  public TableDefinition define(String account, CreateTable request, Instant due) {
     List<IndexDefinition> indexes = new ArrayList<>();
     int space = Spaces.FIRST_INDEX;
     for (NewIndex index : request.indexes()) {
       indexes.add(TableUpdate.define(index, space++, request.billingMode().name()));
     }
-    TableDefinition definition = new TableDefinition(
-        TableId.random(),
-        account,
-        request.table().name(),
-        TableStatus.CREATING,
-        now(),
-        request.key(),
-        request.billingMode().name(),
-        ThroughputRules.merge(Throughput.NONE, request.throughput(), request.billingMode().name()),
-        request.tableClass().name(),
-        request.deletionProtection(),
-        indexes,
-        space,
-        due); return EncryptionRules.apply(definition, request.encryption(), settings.current());
+    TableDefinition definition =
+        new TableDefinition(
+            TableId.random(),
+            account,
+            request.table().name(),
+            TableStatus.CREATING,
+            now(),
+            request.key(),
+            request.billingMode().name(),
+            ThroughputRules.merge(
+                Throughput.NONE, request.throughput(), request.billingMode().name()),
+            request.tableClass().name(),
+            request.deletionProtection(),
+            indexes,
+            space,
+            due);
+    return EncryptionRules.apply(definition, request.encryption(), settings.current());
   }
 
   /**
@@ -293,14 +304,22 @@ public TableDefinition define(String account, CreateTable request, Instant due) 
   private Bytes delete(TableInfo table, Deadline deadline) {
     switch (table.status()) {
       case CREATING -> {
-// A partly restored table whose job is gone would never become ACTIVE, so it may be deleted.
-if (table.definition().dueAt() != null || new JobRecords(registry).isBeingLoaded(table.definition().id())) { throw TableErrors.inUse(table.name(), "created"); } }
-case UPDATING -> throw TableErrors.inUse(table.name(), "updated"); case DELETING -> {
+        // A partly restored table whose job is gone would never become ACTIVE, so it may be
+        // deleted.
+        if (table.definition().dueAt() != null
+            || new JobRecords(registry).isBeingLoaded(table.definition().id())) {
+          throw TableErrors.inUse(table.name(), "created");
+        }
+      }
+      case UPDATING -> throw TableErrors.inUse(table.name(), "updated");
+      case DELETING -> {
         return description(
             "TableDescription", table, control.sizes().of(table).orElse(UNKNOWN_SIZES));
       }
       case ACTIVE -> {
-        if (new JobRecords(registry).isBeingRead(table.definition().id())) { throw TableErrors.inUse(table.name(), "backed up or exported"); }
+        if (new JobRecords(registry).isBeingRead(table.definition().id())) {
+          throw TableErrors.inUse(table.name(), "backed up or exported");
+        }
       }
     }
     requireNoSwap(table);
