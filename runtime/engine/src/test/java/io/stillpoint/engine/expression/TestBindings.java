@@ -1,7 +1,5 @@
 package io.stillpoint.engine.expression;
 
-import static io.stillpoint.engine.expression.ExpressionKind.CONDITION;
-import static io.stillpoint.engine.expression.ExpressionKind.FILTER;
 import static io.stillpoint.engine.expression.ExpressionKind.KEY_CONDITION;
 import static io.stillpoint.engine.expression.ExpressionKind.PROJECTION;
 import static io.stillpoint.engine.expression.ExpressionKind.UPDATE;
@@ -32,7 +30,7 @@ final class TestBindings {
       case UPDATE -> cache.update(Expression.of(expression), placeholders);
       case PROJECTION -> cache.projection(Expression.of(expression), placeholders);
       case KEY_CONDITION -> cache.keyCondition(Expression.of(expression), placeholders);
-      case CONDITION, FILTER -> cache.condition(kind, Expression.of(expression), placeholders);
+      default -> cache.condition(kind, Expression.of(expression), placeholders);
     }
   }
 
