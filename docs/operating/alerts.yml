@@ -64,11 +64,11 @@ groups:
           summary: "A deleted table has not been dropped for an hour. poller:status shows the lock holder."
 
       - alert: StillpointJobStuck
-        expr: max by (kind) (stillpoint_jobs_with_problems) > 0
+        expr: max(stillpoint_jobs_with_problems) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "A job of kind {{ $labels.kind }} keeps failing. Run job:list."
+          summary: "A backup, restore, import or export cannot proceed. Run job:list."
 
       - alert: StillpointSwapLeftOpen
         expr: max by (account, table) (stillpoint_swap_age_seconds) > 7 * 86400

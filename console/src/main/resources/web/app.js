@@ -14,10 +14,10 @@ const TICK_MILLIS = 100;
 
 /** Each page lists the resources to poll while it is visible. */
 const PAGES = [
-  { title: 'Overview', view: OverviewPage, reads: ['backends', 'swaps', 'jobs'] },
+  { title: 'Overview', view: OverviewPage, reads: ['backends', 'swaps', 'jobs', 'poller'] },
   { title: 'Tables', view: TablesPage, reads: ['tables', 'backends', 'metrics'] },
   { title: 'Backends', view: BackendsPage, reads: ['backends'] },
-  { title: 'Jobs', view: JobsPage, reads: ['swaps', 'jobs'] },
+  { title: 'Jobs', view: JobsPage, reads: ['swaps', 'jobs', 'poller'] },
   { title: 'Poller', view: PollerPage, reads: ['poller'] },
   { title: 'Health', view: HealthPage, reads: [] },
 ];

@@ -4,8 +4,10 @@ import { swapButton } from './dialogs.js';
 import * as format from './format.js';
 import { badge, bar, card, chip, el, empty, problem, table, withData } from './ui.js';
 
+const MAX_ENDED_JOBS = 100;
 const ACTIONS_BY_STATE = { MOVING: ['abort'], CUT_OVER: ['back', 'finish'] };
 
+const kindOf = (job) => (job.kind === 'delete' ? 'Backup deletion' : format.words(job.kind));
 const caption = (...parts) => el('.caption', parts.filter(Boolean).join(' · '));
 
 function progressBar(label, { done, total, perSecond, secondsLeft }) {
@@ -45,22 +47,30 @@ function swapRow(swap, swaps) {
 
 function jobRow(job) {
   return el('.task', { key: job.id },
-    el('div', el('strong', format.tableName(job.account, job.table)), caption(format.words(job.kind))),
+    el('div', el('strong', format.tableName(job.account, job.table)), caption(kindOf(job))),
     badge(job.state),
-    el('div', progressBar(format.words(job.kind), job.progress), problem(job.problem)));
+    el('div', progressBar(format.words(job.state), job.progress), problem(job.problem)));
+}
+
+function backfillRow(backfill) {
+  return el('.task',
+    el('div', el('strong', backfill.table), caption(`Index ${backfill.index}`)),
+    badge(backfill.state),
+    el('div', progressBar('Scanning', { done: backfill.items }), problem(backfill.problem)));
 }
 
 /** Lists the open swaps and the unfinished jobs. */
 export function activity() {
-  return card('Swaps and jobs', null, withData('swaps', (swaps) => withData('jobs', (jobs) => {
+  return card('Swaps and jobs', null, withData(['swaps', 'jobs', 'poller'], (swaps, jobs, poller) => {
     const rows = [
       ...swaps.filter((swap) => swap.state !== 'ENDED').map((swap) => swapRow(swap, swaps)),
-      ...jobs.map(jobRow),
+      ...jobs.filter((job) => !job.finished).map(jobRow),
+      ...poller.backfills.map(backfillRow),
     ];
     return rows.length > 0 ? rows : empty('Nothing is running',
       'Swaps, backups, restores and index backfills appear here. Start a swap under ',
       el('a', { href: '#tables' }, 'Tables'), '.');
-  })));
+  }));
 }
 
 function endedSwaps(swaps) {
@@ -74,4 +84,20 @@ function endedSwaps(swaps) {
   });
 }
 
-export const JobsPage = () => [activity(), card('Ended swaps', 'Last 24 hours', withData('swaps', endedSwaps))];
+function endedJobs(jobs) {
+  const ended = jobs.filter((job) => job.finished).slice(-MAX_ENDED_JOBS).reverse();
+  return ended.length === 0 ? empty('No job ended in the last day') : table(ended, {
+    Table: (job) => [el('strong', format.tableName(job.account, job.table)), problem(job.problem)],
+    Job: kindOf,
+    Outcome: (job) => badge(job.state),
+    '#Items': (job) => format.count(job.progress.done),
+    '#Size': (job) => format.bytes(job.bytes),
+    '#Started': (job) => format.time(job.startedAt),
+  });
+}
+
+export const JobsPage = () => [
+  activity(),
+  card('Ended swaps', 'Last 24 hours', withData('swaps', endedSwaps)),
+  card('Ended jobs', `Last 24 hours, up to ${MAX_ENDED_JOBS}`, withData('jobs', endedJobs)),
+];

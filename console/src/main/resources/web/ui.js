@@ -15,7 +15,7 @@ export function el(selector, ...rest) {
 
 const TONES = {
   good: ['OK', 'SERVING', 'ACTIVE', 'CUT_OVER', 'COMPLETED'],
-  warn: ['WARNING', 'CONNECTING', 'WAITING', 'ABORTING', 'DEGRADED'],
+  warn: ['WARNING', 'CONNECTING', 'WAITING', 'ABORTING', 'STOPPING', 'DEGRADED'],
   bad: ['FAILED', 'REFUSED', 'ABSENT', 'UNAVAILABLE', 'NEEDS_RECOVERY'],
   plain: ['IDLE', 'ENDED', 'QUEUED', 'CANCELED'],
 };
@@ -36,15 +36,17 @@ export const card = (title, aside, ...content) =>
   el('section.card', el('header', el('h2', title), el('.aside', aside)), ...content);
 export const facts = (pairs) => el('dl', pairs.map(([label, value]) => el('div', el('dt', label), el('dd', value))));
 
-/** Shows a resource: a placeholder while it loads, and after an error the last data, dimmed. */
-export function withData(name, view) {
-  const { data, error } = resources[name];
+/** Shows one or more resources: a placeholder while they load, and after an error the last data, dimmed. */
+export function withData(names, view) {
+  const needed = [names].flat().map((name) => resources[name]);
+  const data = needed.every((resource) => resource.data) && needed.map((resource) => resource.data);
+  const error = needed.find((resource) => resource.error)?.error;
   if (!data && !error) return el('.loading', { role: 'status', 'aria-label': 'Loading' }, el('i'), el('i'), el('i'));
   // One banner reports a lost connection for the whole page.
   const explain = error && !(data && resources.session.error);
   return [
     explain && notice('bad', error, data && ' Showing the last known state.'),
-    data && el(error ? '.stale' : 'div', view(data)),
+    data && el(error ? '.stale' : 'div', view(...data)),
   ];
 }
 

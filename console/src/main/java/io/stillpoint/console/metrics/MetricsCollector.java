@@ -38,7 +38,8 @@ public final class MetricsCollector {
         List.of(
             new Probe<>("backends", server::backends),
             new Probe<>("poller", server::poller),
-            new Probe<>("swaps", server::swaps));
+            new Probe<>("swaps", server::swaps),
+            new Probe<>("jobs", server::jobs));
   }
 
   @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -6,6 +6,8 @@ import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.health.HealthMonitor;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.Poller;
 import io.stillpoint.engine.admin.PollerStatus;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Derives metrics from the services that the shell commands use. Methods block as those services
@@ -93,6 +96,12 @@ final class ServerMetrics {
             "Tables being created or deleted",
             Map.of(),
             status.operations().size()));
+    metrics.add(
+        new Metric(
+            "index_backfills",
+            "Index backfills on this server",
+            Map.of(),
+            status.backfills().size()));
     status
         .lastPass()
         .ifPresent(
@@ -138,6 +147,29 @@ final class ServerMetrics {
                 secondsSince(swap.startedAt())));
       }
     }
+    return metrics;
+  }
+
+  List<Metric> jobs() {
+    List<JobSummary> jobs = shell.service(Jobs.class).list();
+    List<Metric> metrics = new ArrayList<>();
+    jobs.stream()
+        .collect(Collectors.groupingBy(job -> Map.of("kind", job.kind(), "state", job.state())))
+        .forEach(
+            (labels, group) ->
+                metrics.add(
+                    new Metric(
+                        "jobs",
+                        "Unfinished jobs and those that ended in the last day",
+                        labels,
+                        group.size())));
+    long waiting = jobs.stream().filter(job -> !job.finished() && !job.problem().isEmpty()).count();
+    metrics.add(
+        new Metric(
+            "jobs_with_problems",
+            "Unfinished jobs that report a problem",
+            Map.of(),
+            (double) waiting));
     return metrics;
   }
 

@@ -8,6 +8,7 @@ import io.stillpoint.console.metrics.MetricsCollector;
 import io.stillpoint.console.probe.Probe;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Poller;
 import io.stillpoint.engine.admin.RequestCounts;
 import io.stillpoint.engine.admin.RequestStatistics;
@@ -69,7 +70,7 @@ final class StatusApi {
               .toList();
       case "tables" -> shell.service(Tables.class).list();
       case "swaps" -> shell.service(Swaps.class).list();
-      case "jobs" -> List.of();
+      case "jobs" -> shell.service(Jobs.class).list();
       case "poller" -> shell.service(Poller.class).status();
       case "health" -> shell.service(HealthMonitor.class).recentResults();
       case "metrics" -> shell.service(MetricsCollector.class).collectContributed();

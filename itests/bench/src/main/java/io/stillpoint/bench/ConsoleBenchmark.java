@@ -34,7 +34,16 @@ final class ConsoleBenchmark {
 
   /** Everything that the overview and the table page read. */
   private static final List<String> CONSOLE_RESOURCES =
-      List.of("session", "requests", "backends", "swaps", "jobs", "health", "metrics", "tables");
+      List.of(
+          "session",
+          "requests",
+          "backends",
+          "swaps",
+          "jobs",
+          "poller",
+          "health",
+          "metrics",
+          "tables");
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

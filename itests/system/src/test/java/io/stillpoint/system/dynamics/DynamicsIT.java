@@ -2,6 +2,7 @@ package io.stillpoint.system.dynamics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.system.AdminClient;
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.ServiceHandle;
 import io.stillpoint.system.Waits;
@@ -94,6 +95,11 @@ class DynamicsIT {
       server = started;
       bundle = new BundleControl(server, symbolicName);
       createTables();
+      // Monitoring loads libraries and starts threads, which must not retain old bundles either.
+      AdminClient admin = new AdminClient(server);
+      for (String path : List.of("/metrics", "/api/tables", server.endpoint().toString())) {
+        assertEquals(200, admin.get(path).statusCode(), path);
+      }
       // Warm up, so that lazily created threads and files are part of the baseline.
       underLoad("first", 1);
       whileStopped(resources::recordBaseline);

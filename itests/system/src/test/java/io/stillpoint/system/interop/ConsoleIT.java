@@ -3,6 +3,7 @@ package io.stillpoint.system.interop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.system.AdminClient;
 import io.stillpoint.system.FelixServer;
@@ -107,7 +108,15 @@ class ConsoleIT {
       load.assertNoErrors();
       load.checkHistory();
     }
-    visit("Tables", "Orders pg Active");
+    admin.shell("backup:create", "Orders");
+    visit("Tables", "Backup age Orders pg Active");
+    String job =
+        new ObjectMapper()
+            .readTree(admin.shell("backup:create", "Orders", "--rate", "5", "--no-wait", "--json"))
+            .get("id")
+            .asText();
+    visit("Jobs", "Orders Backup Copying Copying · \\d+%.*Orders Backup Completed");
+    admin.shell("job:cancel", job);
     visit("Backends", "io.stillpoint.postgres \\d.*Snapshot permits used 0 of");
     try (Connection holder = lockAllRelations("ACCESS SHARE");
         DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Workloads.TIMEOUT, 1)) {

@@ -1,0 +1,101 @@
+package io.stillpoint.system.interop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.postgres.TestServer;
+import io.stillpoint.system.AdminClient;
+import io.stillpoint.system.FelixServer;
+import io.stillpoint.system.PostgresServers;
+import io.stillpoint.system.kill.Workloads;
+import io.stillpoint.tck.history.load.SdkClient;
+import io.stillpoint.tck.history.load.SdkTable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
+
+/** Checks a server's metrics and the example alert rules with Prometheus's own tool. */
+@Tag("interop")
+@Tag("OPS-7")
+class PromtoolIT {
+  private static final Path RULES =
+      Path.of(System.getProperty("stillpoint.root"), "docs/operating/alerts.yml");
+  private static final String TABLE = "Orders";
+
+  @TempDir Path data;
+
+  @Test
+  void acceptsRules() throws Exception {
+    promtool("", "check", "rules", RULES.toString());
+  }
+
+  @Test
+  void acceptsMetricsThatCoverEveryRule() throws Exception {
+    String database = TestServer.createDatabase();
+    try (FelixServer server = PostgresServers.start(data, database);
+        DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Workloads.TIMEOUT, 1)) {
+      AdminClient admin = new AdminClient(server);
+      assertThrows(
+          ResourceNotFoundException.class,
+          () -> sdk.describeTable(request -> request.tableName(TABLE)));
+      SdkTable.create(sdk, TABLE, Workloads.TIMEOUT);
+      sdk.updateContinuousBackups(
+          request ->
+              request
+                  .tableName(TABLE)
+                  .pointInTimeRecoverySpecification(
+                      recovery -> recovery.pointInTimeRecoveryEnabled(true)));
+      sdk.updateTable(
+          request ->
+              request
+                  .tableName(TABLE)
+                  .streamSpecification(
+                      stream -> stream.streamEnabled(true).streamViewType("KEYS_ONLY")));
+      admin.shell("backup:create", TABLE);
+      SdkTable.create(sdk, "Moved", Workloads.TIMEOUT);
+      admin.shell("backend:swap", "Moved", "--to", "local");
+
+      for (String name :
+          Pattern.compile("stillpoint_\\w+")
+              .matcher(Files.readString(RULES))
+              .results()
+              .map(MatchResult::group)
+              .toList()) {
+        Pattern series = Pattern.compile("\n" + name + "[{ ]");
+        Workloads.await(
+            name + " is reported", () -> series.matcher(admin.get("/metrics").body()).find());
+      }
+      promtool(admin.get("/metrics").body(), "check", "metrics");
+    } finally {
+      TestServer.dropDatabase(database);
+    }
+  }
+
+  private void promtool(String input, String... arguments) throws Exception {
+    ProcessBuilder builder =
+        new ProcessBuilder(Programs.require("promtool", "prometheus").toString());
+    builder.command().addAll(List.of(arguments));
+    Path output = data.resolve("output");
+    Process process =
+        builder
+            .redirectInput(Files.writeString(data.resolve("input"), input).toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertTrue(process.waitFor(1, TimeUnit.MINUTES), "promtool exits");
+      assertEquals(0, process.exitValue(), Files.readString(output));
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}
