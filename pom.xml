@@ -42,7 +42,7 @@
   <!-- All versions are defined here. Modules do not declare their own. -->
   <properties>
     <!-- Tags that the default build excludes. Each must also appear in soak.part. -->
-    <soak.only>slow | layouts | failover | bulkheads | guide</soak.only>
+    <soak.only>slow | layouts | failover | ring | bulkheads | guide</soak.only>
     <excluded.tags>interop | ${soak.only}</excluded.tags>
     <!-- Test JVMs are too short-lived to benefit from the C2 compiler or a parallel collector. -->
     <!-- Without C2 the code cache defaults to 48 MB, which tests that reload the engine exhaust. -->
@@ -778,7 +778,7 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
         <unit.test.forks>2</unit.test.forks>
         <integration.test.forks>1</integration.test.forks>
         <!-- A JUnit tag expression. -->
-        <soak.part>kills | restores | cycles | properties | histories | mutants | matrix | slow | layouts | failover | bulkheads | guide</soak.part>
+        <soak.part>kills | restores | cycles | properties | histories | mutants | matrix | slow | layouts | failover | ring | bulkheads | guide</soak.part>
         <soak.only>none</soak.only>
       </properties>
       <build>

@@ -9,6 +9,15 @@ local operations = {
           .. '"},"data":{"S":"' .. string.rep("x", 433) .. '"}}}'
     end,
   },
+  indexed = {
+    target = "PutItem",
+    body = function(partition, sort)
+      -- Random index keys, so that every put changes both indexes. The seed is fixed, so the time varies them between runs.
+      local key = string.format("g%03d", (math.random(0, 999) + os.time()) % 1000)
+      return '{"TableName":"indexed","Item":{"pk":{"S":"' .. partition .. '"},"sk":{"S":"' .. sort
+          .. '"},"a":{"S":"' .. key .. '"},"b":{"S":"' .. key .. '"},"data":{"S":"' .. string.rep("x", 423) .. '"}}}'
+    end,
+  },
   update = {
     target = "UpdateItem",
     body = function(partition, sort)

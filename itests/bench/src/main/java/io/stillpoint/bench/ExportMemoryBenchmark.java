@@ -3,11 +3,14 @@ package io.stillpoint.bench;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.bench.load.BulkLoader;
 import io.stillpoint.bench.measure.Goal;
+import io.stillpoint.bench.server.CassandraServer;
 import io.stillpoint.bench.server.HeapProbe;
 import io.stillpoint.bench.server.MongoServer;
 import io.stillpoint.bench.server.PostgresServer;
 import io.stillpoint.bench.server.Scratch;
 import io.stillpoint.bench.server.ServerProcess;
+import io.stillpoint.cassandra.CassandraInstance;
+import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.mongodb.MongoInstance;
 import io.stillpoint.postgres.PostgresInstance;
@@ -22,7 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Checks that a server with a 128 MB heap can export both many items and very large items. */
-record ExportMemoryBenchmark(Report report, TableLoader loader) {
+record ExportMemoryBenchmark(Report report, TableLoader loader, boolean logical) {
   private static final String HEAP = "-Xmx128m";
   private static final int ITEMS = 1_000_000;
   private static final int FIRST_SAMPLE_AT = 100_000;
@@ -44,6 +47,10 @@ record ExportMemoryBenchmark(Report report, TableLoader loader) {
   interface TableLoader {
     void load(Scratch folder, IntFunction<Map<String, AttributeValue>> items, List<Integer> order)
         throws Exception;
+  }
+
+  ExportMemoryBenchmark(Report report, TableLoader loader) {
+    this(report, loader, false);
   }
 
   static void runOnSqlite(Report report) throws Exception {
@@ -79,6 +86,25 @@ record ExportMemoryBenchmark(Report report, TableLoader loader) {
             }
           };
       new ExportMemoryBenchmark(report, loader).run();
+    }
+  }
+
+  static void runOnCassandra(Report report) throws Exception {
+    try (CassandraServer cassandra = new CassandraServer()) {
+      TableLoader loader =
+          (folder, items, order) -> {
+            cassandra.configureAsDefault(folder);
+            BulkLoader.createTable(folder);
+            try (CassandraInstance instance = cassandra.open(Interceptor.NONE)) {
+              // In key order, the items of a partition share their lightweight transactions.
+              BulkLoader.load(
+                  instance.storage(),
+                  BulkLoader.table(instance.storage()),
+                  items,
+                  BulkLoader.inOrder(order.size()));
+            }
+          };
+      new ExportMemoryBenchmark(report, loader, /* logical= */ true).run();
     }
   }
 
@@ -125,8 +151,13 @@ record ExportMemoryBenchmark(Report report, TableLoader loader) {
               }
             };
         String file = folder.resolve("bench.jsonl").toString();
-        String[] command = {"snapshot:export", "bench", file, "--rate", Integer.toString(rate)};
-        String summary = server.shell().run(sampler, command).get(0);
+        List<String> command =
+            new ArrayList<>(
+                List.of("snapshot:export", "bench", file, "--rate", Integer.toString(rate)));
+        if (logical) {
+          command.add("--logical");
+        }
+        String summary = server.shell().run(sampler, command.toArray(String[]::new)).get(0);
         report.line("%s", summary);
         if (itemCount(summary) != order.size()) {
           throw new IOException("The export is incomplete: " + summary);

@@ -53,6 +53,9 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("mongodb-requests", MongoRequestBenchmark::run);
     benchmarks.put("mongodb-snapshot", SnapshotBenchmark::runOnMongo);
     benchmarks.put("mongodb-export", ExportMemoryBenchmark::runOnMongo);
+    benchmarks.put("cassandra-requests", CassandraRequestBenchmark::run);
+    benchmarks.put("cassandra-scaling", report -> new CassandraScalingBenchmark(report).run());
+    benchmarks.put("cassandra-export", ExportMemoryBenchmark::runOnCassandra);
     benchmarks.put("swap", SwapBenchmark::run);
     benchmarks.put("update", BundleUpdateBenchmark::run);
   }

@@ -91,6 +91,7 @@ class ArchitectureTest {
     "sqlite, api support",
     "postgres, api support",
     "mongodb, api support",
+    "cassandra, api support",
     "vendor, api support",
     "tck, api support format",
     "engine, api support format",

@@ -48,7 +48,11 @@ class ModulesIT {
   @Tag("RT-7")
   void providersPinMinorVersionAndConsumersPinMajorVersion() throws Exception {
     for (String backend :
-        List.of("stillpoint-sqlite.jar", "stillpoint-postgres.jar", "stillpoint-mongodb.jar")) {
+        List.of(
+            "stillpoint-sqlite.jar",
+            "stillpoint-postgres.jar",
+            "stillpoint-mongodb.jar",
+            "stillpoint-cassandra.jar")) {
       assertEquals("[1.0,1.1)", importRange(backend, "io.stillpoint.api.storage"), backend);
       assertEquals("[1.0,2)", importRange(backend, "io.stillpoint.api.bytes"), backend);
     }

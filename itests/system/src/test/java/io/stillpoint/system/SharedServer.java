@@ -1,5 +1,6 @@
 package io.stillpoint.system;
 
+import io.stillpoint.cassandra.testing.CassandraTestServer;
 import io.stillpoint.mongodb.testing.MongoTestServer;
 import io.stillpoint.postgres.TestServer;
 import java.io.IOException;
@@ -21,8 +22,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
  * JUnit extension that injects a server and an SDK client shared between test classes. Tables are
- * on SQLite unless the class is marked {@link OnPostgres} or {@link OnMongo}. Each test must use
- * unique table names.
+ * on SQLite unless the class is marked {@link OnPostgres}, {@link OnMongo} or {@link OnCassandra}.
+ * Each test must use unique table names.
  */
 public final class SharedServer implements BeforeAllCallback, ParameterResolver {
   private static final ExtensionContext.Namespace NAMESPACE =
@@ -54,6 +55,9 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
     }
     if (AnnotationSupport.isAnnotated(context.getTestClass(), OnMongo.class)) {
       return store.getOrComputeIfAbsent("mongodb", key -> Fixture.onMongo(), Fixture.class);
+    }
+    if (AnnotationSupport.isAnnotated(context.getTestClass(), OnCassandra.class)) {
+      return store.getOrComputeIfAbsent("cassandra", key -> Fixture.onCassandra(), Fixture.class);
     }
     return store.getOrComputeIfAbsent("sqlite", key -> Fixture.onSqlite(), Fixture.class);
   }
@@ -103,6 +107,15 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
       String database = TestServer.createDatabase();
       return new Fixture(
           data, PostgresServers.start(data, database), () -> TestServer.dropDatabase(database));
+    }
+
+    static Fixture onCassandra() {
+      String keyspace = CassandraTestServer.newKeyspace();
+      Path data = folder();
+      return new Fixture(
+          data,
+          CassandraServers.start(data, keyspace),
+          () -> CassandraTestServer.releaseKeyspace(keyspace));
     }
 
     static Fixture onMongo() {

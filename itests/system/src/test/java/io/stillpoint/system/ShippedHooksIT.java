@@ -87,7 +87,9 @@ class ShippedHooksIT {
     List<String> findings = new ArrayList<>();
     int classes = 0;
     for (Path jar : jars()) {
-      if (!jar.getFileName().toString().matches("stillpoint-(sqlite|postgres|mongodb)\\.jar")) {
+      if (!jar.getFileName()
+          .toString()
+          .matches("stillpoint-(sqlite|postgres|mongodb|cassandra)\\.jar")) {
         continue;
       }
       try (JarFile file = new JarFile(jar.toFile());

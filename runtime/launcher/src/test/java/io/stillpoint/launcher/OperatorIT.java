@@ -109,7 +109,7 @@ class OperatorIT {
     assertTrue(
         diag.transcript()
             .contains(
-                "begin with io.stillpoint.mongodb- or io.stillpoint.postgres- or io.stillpoint.sqlite-."),
+                "begin with io.stillpoint.cassandra- or io.stillpoint.mongodb- or io.stillpoint.postgres- or io.stillpoint.sqlite-."),
         diag::transcript);
     StillpointProcess list = shell(0, "backend:list");
     assertShows(list, "far +ABSENT");

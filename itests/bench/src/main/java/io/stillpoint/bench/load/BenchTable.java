@@ -34,12 +34,38 @@ public final class BenchTable {
              "KeySchema":[{"AttributeName":"pk","KeyType":"HASH"},
                           {"AttributeName":"sk","KeyType":"RANGE"}]}\
             """);
+    awaitActive(client, "bench");
+  }
+
+  /**
+   * Creates the table {@code indexed}, which also has two global indexes that project all
+   * attributes.
+   */
+  public static void createIndexedTable(Client client) throws IOException, InterruptedException {
+    String unused =
+        client.call(
+            "CreateTable",
+            """
+            {"TableName":"indexed","BillingMode":"PAY_PER_REQUEST",
+             "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"},{"AttributeName":"sk","AttributeType":"S"},
+                                     {"AttributeName":"a","AttributeType":"S"},{"AttributeName":"b","AttributeType":"S"}],
+             "KeySchema":[{"AttributeName":"pk","KeyType":"HASH"},{"AttributeName":"sk","KeyType":"RANGE"}],
+             "GlobalSecondaryIndexes":[
+               {"IndexName":"byA","KeySchema":[{"AttributeName":"a","KeyType":"HASH"}],"Projection":{"ProjectionType":"ALL"}},
+               {"IndexName":"byB","KeySchema":[{"AttributeName":"b","KeyType":"HASH"}],"Projection":{"ProjectionType":"ALL"}}]}
+            """);
+    awaitActive(client, "indexed");
+  }
+
+  private static void awaitActive(Client client, String table)
+      throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (!client
-        .call("DescribeTable", "{\"TableName\":\"bench\"}")
+        .call("DescribeTable", "{\"TableName\":\"" + table + "\"}")
         .contains("\"TableStatus\":\"ACTIVE\"")) {
       if (System.nanoTime() - start > ACTIVE_TIMEOUT.toNanos()) {
-        throw new IOException("Table 'bench' did not become ACTIVE within " + ACTIVE_TIMEOUT);
+        throw new IOException(
+            "Table '" + table + "' did not become ACTIVE within " + ACTIVE_TIMEOUT);
       }
       TimeUnit.MILLISECONDS.sleep(20);
     }

@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 /**
  * Generates HTTP load with the wrk program: one thread, 32 connections, and wrk/dynamodb.lua.
  *
- * @param operation put, update, get, select, query, or mixed (alternating puts and gets); or
- *     {@code @FILE} for prepared HTTP requests, each followed by a form feed
+ * @param operation put, indexed (a put with two index keys), update, get, select, query, or mixed
+ *     (alternating puts and gets); or {@code @FILE} for prepared HTTP requests, each followed by a
+ *     form feed
  * @param partitions the number of partitions from which keys are drawn at random
  */
 public record Wrk(URI endpoint, String operation, int partitions) {

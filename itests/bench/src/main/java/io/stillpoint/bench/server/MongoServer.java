@@ -7,8 +7,6 @@ import io.stillpoint.mongodb.MongoInstances;
 import io.stillpoint.mongodb.database.StepListener;
 import io.stillpoint.mongodb.testing.ReplicaSet;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -25,12 +23,7 @@ public final class MongoServer implements AutoCloseable {
    */
   public void configureAsDefault(Scratch serverFolder) throws IOException {
     databaseCount++;
-    Path etc = Files.createDirectories(ServerKind.dataFolder(serverFolder.path()).resolve("etc"));
-    Files.write(
-        etc.resolve("io.stillpoint.sqlite-local.cfg"),
-        List.of("instance=local", "path=" + serverFolder.sqliteFile()));
-    Files.write(etc.resolve("io.stillpoint.mongodb-main.cfg"), configuration());
-    Files.writeString(etc.resolve("stillpoint.cfg"), "default=main\n");
+    serverFolder.configureDefault("mongodb", configuration());
   }
 
   private List<String> configuration() {

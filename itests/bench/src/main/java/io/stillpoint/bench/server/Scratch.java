@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** A temporary folder on disk. Closing it deletes the folder and its contents. */
@@ -34,6 +35,19 @@ public record Scratch(Path path) implements AutoCloseable {
   /** Returns the default SQLite database of a Stillpoint server started in this folder. */
   public Path sqliteFile() {
     return ServerKind.dataFolder(path).resolve("data/local.db");
+  }
+
+  /**
+   * Configures a server in this folder with its home on SQLite and a backend's instance {@code
+   * main} as the default.
+   */
+  void configureDefault(String backend, List<String> instance) throws IOException {
+    Path etc = Files.createDirectories(ServerKind.dataFolder(path).resolve("etc"));
+    Files.write(
+        etc.resolve("io.stillpoint.sqlite-local.cfg"),
+        List.of("instance=local", "path=" + sqliteFile()));
+    Files.write(etc.resolve("io.stillpoint." + backend + "-main.cfg"), instance);
+    Files.writeString(etc.resolve("stillpoint.cfg"), "default=main\n");
   }
 
   @Override

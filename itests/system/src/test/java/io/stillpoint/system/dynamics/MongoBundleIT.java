@@ -42,13 +42,6 @@ class MongoBundleIT {
     MongoTestServer.dropDatabase(database);
   }
 
-  private static void assertCorrect(TableWorkload load) throws Exception {
-    load.awaitAcknowledged();
-    load.stop();
-    load.assertNoErrors();
-    load.checkHistory();
-  }
-
   @Test
   @Tag("RT-2")
   @Tag("RT-3")
@@ -63,7 +56,7 @@ class MongoBundleIT {
       try (TableWorkload load = TableWorkload.start(server, "rows", 2)) {
         plugins.call("install", BundleJar.inDistribution(JAR));
         server.awaitServing("mongo");
-        assertCorrect(load);
+        load.finishAndCheck();
       }
       assertEquals(
           300_000L,
@@ -81,7 +74,7 @@ class MongoBundleIT {
               "update", BundleJar.withVersion(JAR, jars.resolve(i + ".jar"), "0.1." + i), false);
           assertEquals("0.1." + i, bundle.version());
         }
-        assertCorrect(load);
+        load.finishAndCheck();
       }
       assertEquals(
           1,
@@ -105,9 +98,7 @@ class MongoBundleIT {
   void swapsToMongoAndBackUnderLoad() throws Exception {
     try (ServerProcess server = ServerProcess.start(data, config);
         TableWorkload load = TableWorkload.start(server.endpoint(), "load", CONNECTIONS)) {
-      Workloads.await(
-          "mongo is serving",
-          () -> server.command("backend:list").matches("(?s).*\nmongo [^\n]*SERVING.*"));
+      server.awaitServing("mongo");
       for (String target : List.of("mongo", "local")) {
         load.awaitAcknowledged();
         server.command("backend:swap", "load", "--to", target);
@@ -117,7 +108,7 @@ class MongoBundleIT {
         server.command("swap:finish", "load");
         server.command("swap:status", "load", "--wait");
       }
-      assertCorrect(load);
+      load.finishAndCheck();
     }
   }
 

@@ -92,7 +92,7 @@ public final class TableWorkload implements AutoCloseable {
 
   private static boolean isError(Outcome outcome) {
     if (outcome instanceof Outcome.NotApplied not) {
-      return !not.why().contains("Other writers") && !not.why().startsWith("cancelled");
+      return !not.why().contains("Other writers") && !not.why().startsWith("canceled");
     }
     return outcome instanceof Outcome.Unknown;
   }
@@ -110,6 +110,14 @@ public final class TableWorkload implements AutoCloseable {
   public void stop() throws Exception {
     load.stop();
     load.await(Workloads.TIMEOUT);
+  }
+
+  /** Runs one more step, stops, and requires a correct history without client errors. */
+  void finishAndCheck() throws Exception {
+    awaitAcknowledged();
+    stop();
+    assertNoErrors();
+    checkHistory();
   }
 
   /** Checks the history against the table's contents. Stop the workload first. */

@@ -38,9 +38,7 @@ class MongoFailoverIT {
             ServerProcess.start(
                 data, MongoServers.config(replicas.uri(), "test_" + UUID.randomUUID(), "mongo"));
         DynamoDbClient sdk = Workloads.connect(server)) {
-      Workloads.await(
-          "mongo is serving",
-          () -> server.command("backend:list").matches("(?s).*\nmongo [^\n]*SERVING.*"));
+      server.awaitServing("mongo");
       TableModel table = SdkTable.create(sdk, "load", Workloads.TIMEOUT);
       try (Workload load = Workloads.start(sdk, table, history, seed)) {
         awaitProgress();

@@ -22,31 +22,49 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /** Adds and drops global indexes on a workload's table. */
-final class OnlineIndex {
+public final class OnlineIndex {
   private OnlineIndex() {}
 
   /** Returns the table model extended by the index. */
   static TableModel with(TableModel table, String index) {
+    return with(table, index, WorkloadSchema.GLOBAL_HASH);
+  }
+
+  private static TableModel with(TableModel table, String index, String hashKey) {
     List<IndexModel> indexes = new ArrayList<>(table.indexes());
-    indexes.add(new IndexModel(index, Map.of(WorkloadSchema.GLOBAL_HASH, "S"), null));
+    indexes.add(new IndexModel(index, Map.of(hashKey, "S"), null));
     return new TableModel(table.name(), table.hash(), table.range(), indexes);
+  }
+
+  /**
+   * Adds an index on a string attribute, waits until it is ACTIVE, and returns the extended model.
+   */
+  public static TableModel addAndAwait(
+      ServerProcess server, TableModel table, String index, String hashKey) throws Exception {
+    add(server, table, index, hashKey);
+    awaitTable(
+        server,
+        table.name(),
+        t -> status(t, index) == IndexStatus.ACTIVE && t.tableStatus() == TableStatus.ACTIVE);
+    return with(table, index, hashKey);
   }
 
   /** Adds an index without waiting for its backfill. */
   static void add(ServerProcess server, TableModel table, String index) {
+    add(server, table, index, WorkloadSchema.GLOBAL_HASH);
+  }
+
+  private static void add(ServerProcess server, TableModel table, String index, String hashKey) {
     CreateGlobalSecondaryIndexAction create =
         CreateGlobalSecondaryIndexAction.builder()
             .indexName(index)
             .keySchema(
-                KeySchemaElement.builder()
-                    .attributeName(WorkloadSchema.GLOBAL_HASH)
-                    .keyType(KeyType.HASH)
-                    .build())
+                KeySchemaElement.builder().attributeName(hashKey).keyType(KeyType.HASH).build())
             .projection(Projection.builder().projectionType(ProjectionType.ALL).build())
             .build();
     AttributeDefinition hash =
         AttributeDefinition.builder()
-            .attributeName(WorkloadSchema.GLOBAL_HASH)
+            .attributeName(hashKey)
             .attributeType(ScalarAttributeType.S)
             .build();
     update(server, table, hash, GlobalSecondaryIndexUpdate.builder().create(create).build());

@@ -188,6 +188,16 @@ public final class ServerProcess implements AutoCloseable {
     return result.substring(2);
   }
 
+  /** Waits until an instance serves. A starting server waits only for its home instance. */
+  public void awaitServing(String instance) throws Exception {
+    Workloads.await(
+        instance + " is serving",
+        () ->
+            command("backend:list")
+                .lines()
+                .anyMatch(row -> row.startsWith(instance + " ") && row.contains("SERVING")));
+  }
+
   private List<String> script() {
     return List.of(
         Path.of(System.getProperty("stillpoint.root"), "bin", "stillpoint").toString(),

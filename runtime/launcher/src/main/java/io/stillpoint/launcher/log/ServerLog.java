@@ -37,6 +37,11 @@ public final class ServerLog {
    */
   private static final String MONGODB_DRIVER_LOGGER = "org.mongodb.driver";
 
+  /**
+   * The Cassandra driver warns on every connection attempt. The instance reports outages itself.
+   */
+  private static final String CASSANDRA_DRIVER_LOGGER = "com.datastax";
+
   private final Path file;
   private final LoggerContext context;
   private final TerminalAppender terminal;
@@ -71,6 +76,7 @@ public final class ServerLog {
     root.addAppender(fileAppender(context, file, encoder));
     context.getLogger(HIKARI_POOL_LOGGER).setLevel(Level.ERROR);
     context.getLogger(MONGODB_DRIVER_LOGGER).setLevel(Level.WARN);
+    context.getLogger(CASSANDRA_DRIVER_LOGGER).setLevel(Level.ERROR);
     return new ServerLog(file, context, terminal);
   }
 

@@ -28,17 +28,23 @@ public final class SdkTable {
 
   /** Creates a table with the {@link WorkloadSchema} and waits until it is ACTIVE. */
   public static TableModel create(DynamoDbClient sdk, String name, Duration timeout) {
+    return create(sdk, name, WorkloadSchema.HASH, WorkloadSchema.RANGE, timeout);
+  }
+
+  /** Creates the same table with other names for its two key attributes. */
+  public static TableModel create(
+      DynamoDbClient sdk, String name, String hash, String range, Duration timeout) {
     sdk.createTable(
         r ->
             r.tableName(name)
                 .billingMode(BillingMode.PAY_PER_REQUEST)
                 .attributeDefinitions(
-                    attribute(WorkloadSchema.HASH, ScalarAttributeType.S),
-                    attribute(WorkloadSchema.RANGE, ScalarAttributeType.S),
+                    attribute(hash, ScalarAttributeType.S),
+                    attribute(range, ScalarAttributeType.S),
                     attribute(WorkloadSchema.VALUE, ScalarAttributeType.S),
                     attribute(WorkloadSchema.GLOBAL_HASH, ScalarAttributeType.S),
                     attribute(WorkloadSchema.LOCAL_RANGE, ScalarAttributeType.N))
-                .keySchema(keys(WorkloadSchema.HASH, WorkloadSchema.RANGE))
+                .keySchema(keys(hash, range))
                 .globalSecondaryIndexes(
                     GlobalSecondaryIndex.builder()
                         .indexName(WorkloadSchema.GLOBAL_INDEX)
@@ -48,7 +54,7 @@ public final class SdkTable {
                 .localSecondaryIndexes(
                     LocalSecondaryIndex.builder()
                         .indexName(WorkloadSchema.LOCAL_INDEX)
-                        .keySchema(keys(WorkloadSchema.HASH, WorkloadSchema.LOCAL_RANGE))
+                        .keySchema(keys(hash, WorkloadSchema.LOCAL_RANGE))
                         .projection(
                             p ->
                                 p.projectionType(ProjectionType.INCLUDE)
@@ -66,7 +72,7 @@ public final class SdkTable {
             .build()) {
       waiter.waitUntilTableExists(r -> r.tableName(name));
     }
-    return WorkloadSchema.model(name);
+    return new TableModel(name, hash, range, WorkloadSchema.model(name).indexes());
   }
 
   /**

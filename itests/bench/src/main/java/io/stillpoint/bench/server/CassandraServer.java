@@ -1,0 +1,54 @@
+package io.stillpoint.bench.server;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import io.stillpoint.cassandra.CassandraInstance;
+import io.stillpoint.cassandra.Settings;
+import io.stillpoint.cassandra.cql.Interceptor;
+import io.stillpoint.cassandra.testing.CassandraCluster;
+import io.stillpoint.support.config.InstanceConfiguration;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Runs a temporary Cassandra node that syncs every write. Methods that need a keyspace use the one
+ * most recently chosen by {@link #configureAsDefault}.
+ */
+public final class CassandraServer implements AutoCloseable {
+  private final CassandraCluster cluster = CassandraCluster.startForBenchmark();
+  private int keyspaceCount;
+
+  /**
+   * Makes a new keyspace the default instance of a Stillpoint server. The home instance stays on
+   * SQLite.
+   */
+  public void configureAsDefault(Scratch serverFolder) throws IOException {
+    keyspaceCount++;
+    serverFolder.configureDefault("cassandra", configuration());
+  }
+
+  private List<String> configuration() {
+    return cluster.config("main", "bench" + keyspaceCount);
+  }
+
+  /** Returns a session that bypasses the backend. This object owns it. */
+  public CqlSession session() {
+    return cluster.session();
+  }
+
+  /** Opens the keyspace as a backend instance in this JVM. The caller must close it. */
+  public CassandraInstance open(Interceptor interceptor) throws Exception {
+    Map<String, String> values =
+        configuration().stream()
+            .map(line -> line.split("=", 2))
+            .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+    Settings settings = Settings.parse(new InstanceConfiguration(values));
+    return Instances.open(listener -> CassandraInstance.start(settings, listener, interceptor));
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}
