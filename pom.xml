@@ -806,6 +806,7 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
                 <groups>${soak.part}</groups>
                 <systemPropertyVariables>
                   <stillpoint.kills>${stillpoint.kills}</stillpoint.kills>
+                  <stillpoint.restoreTimes>20</stillpoint.restoreTimes>
                   <stillpoint.cycles>${stillpoint.cycles}</stillpoint.cycles>
                   <stillpoint.workerKills>${stillpoint.workerKills}</stillpoint.workerKills>
                   <junit.jupiter.execution.timeout.mode>disabled</junit.jupiter.execution.timeout.mode>

@@ -77,7 +77,7 @@ public final class Check {
             tables,
             registry,
             operations,
-            new AccountOperations(operations, settings),
+            new AccountOperations(settings),
             settings);
     call(
         engine,

@@ -16,7 +16,7 @@ public final class Spaces {
   /** Keys written during a swap that have yet to be replicated. */
   public static final int DIRTY = 2;
 
-  /** Reserved for stream records that await sequencing. */
+  /** Change records that await sequencing. */
   public static final int PENDING = 3;
 
   /** Client request tokens of TransactWriteItems. */
@@ -25,7 +25,7 @@ public final class Spaces {
   /** Counters by which background jobs detect that the database has lost commits. */
   public static final int WATERMARKS = 5;
 
-  /** Reserved for sequenced stream records. */
+  /** The change log, which streams and point-in-time recovery read. */
   public static final int STREAM = 6;
 
   /** The first index space. Each further index takes the next number. */

@@ -56,6 +56,8 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("cassandra-requests", CassandraRequestBenchmark::run);
     benchmarks.put("cassandra-scaling", report -> new CassandraScalingBenchmark(report).run());
     benchmarks.put("cassandra-export", ExportMemoryBenchmark::runOnCassandra);
+    benchmarks.put("stream", ChangeLogBenchmark::runOnSqlite);
+    benchmarks.put("postgres-stream", ChangeLogBenchmark::runOnPostgres);
     benchmarks.put("swap", SwapBenchmark::run);
     benchmarks.put("update", BundleUpdateBenchmark::run);
   }

@@ -146,4 +146,12 @@ class CassandraIT {
   void movesCitiesThroughAllBackendsUnderLoad(@TempDir Path data) throws Exception {
     Tour.run(data, Places.sample());
   }
+
+  @Nested
+  @OnCassandra
+  class PointInTime extends PointInTimeIT {
+    PointInTime(DynamoDbClient client) {
+      super(client);
+    }
+  }
 }

@@ -106,6 +106,14 @@ class MongoIT {
 
   @Nested
   @OnMongo
+  class PointInTime extends PointInTimeIT {
+    PointInTime(DynamoDbClient client) {
+      super(client);
+    }
+  }
+
+  @Nested
+  @OnMongo
   class Streams extends StreamsIT {
     Streams(DynamoDbClient client) {
       super(client);

@@ -103,6 +103,14 @@ class PostgresIT {
 
   @Nested
   @OnPostgres
+  class PointInTime extends PointInTimeIT {
+    PointInTime(DynamoDbClient client) {
+      super(client);
+    }
+  }
+
+  @Nested
+  @OnPostgres
   class Streams extends StreamsIT {
     Streams(DynamoDbClient client) {
       super(client);

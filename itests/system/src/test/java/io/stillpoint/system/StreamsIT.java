@@ -100,6 +100,8 @@ class StreamsIT {
       List.of(1, 2).forEach(value -> table.put(item("a", value)));
       String second = consumer.await(2).get(1).dynamodb().sequenceNumber();
       String shard = consumer.shardsWithRecords().get(0);
+      Instant between = Instant.now().plusMillis(1);
+      Waits.until("the clock has advanced", () -> Instant.now().isAfter(between));
       table.put(item("a", 3));
       String latest = consumer.iterator(shard, ShardIteratorType.LATEST, null);
       table.put(item("a", 4));
@@ -121,6 +123,16 @@ class StreamsIT {
       assertTrue(
           streams.listStreams().streams().stream()
               .anyMatch(stream -> stream.streamArn().equals(consumer.arn)));
+      String timed =
+          streams
+              .getShardIterator(
+                  g ->
+                      g.streamArn(consumer.arn)
+                          .shardId(shard)
+                          .shardIteratorType("AT_TIMESTAMP")
+                          .timestamp(between))
+              .shardIterator();
+      assertEquals(all.subList(2, 4), streams.getRecords(g -> g.shardIterator(timed)).records());
       String third =
           streams
               .describeStream(d -> d.streamArn(consumer.arn).limit(3))

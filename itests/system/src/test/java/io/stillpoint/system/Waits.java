@@ -1,11 +1,13 @@
 package io.stillpoint.system;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import software.amazon.awssdk.core.waiters.WaiterOverrideConfiguration;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /** Polling helpers for state that tests cannot be notified about. */
 public final class Waits {
@@ -29,5 +31,20 @@ public final class Waits {
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }
+  }
+
+  /** Polls until a table's latest restorable time is after the given one. */
+  public static void untilRestorable(DynamoDbClient client, String table, Instant time) {
+    until(
+        table + " is restorable to " + time,
+        () -> {
+          Instant latest =
+              client
+                  .describeContinuousBackups(d -> d.tableName(table))
+                  .continuousBackupsDescription()
+                  .pointInTimeRecoveryDescription()
+                  .latestRestorableDateTime();
+          return latest != null && latest.isAfter(time);
+        });
   }
 }

@@ -9,13 +9,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongFunction;
 
 /** Sends PutItem requests at a fixed rate until closed, and tracks the maximum latency. */
 public final class PacedPuts implements AutoCloseable {
   private static final int THREADS = 8;
 
   private final URI server;
-  private final int partitions;
+  private final LongFunction<String> requests;
   private final long intervalNanos;
   private final long startNanos = System.nanoTime();
   private final AtomicLong nextPut = new AtomicLong();
@@ -26,10 +27,21 @@ public final class PacedPuts implements AutoCloseable {
 
   /** Starts the client threads, which spread their puts over the given number of partitions. */
   public PacedPuts(URI server, int partitions, int perSecond) {
+    this(
+        server,
+        THREADS,
+        perSecond,
+        number ->
+            BenchTable.putRequest(
+                (int) (number * 7919 % partitions), (int) (number % BenchTable.PER_PARTITION)));
+  }
+
+  /** Starts client threads that build each request from its number, just before they send it. */
+  public PacedPuts(URI server, int connections, int perSecond, LongFunction<String> requests) {
     this.server = server;
-    this.partitions = partitions;
+    this.requests = requests;
     intervalNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
-    for (int i = 0; i < THREADS; i++) {
+    for (int i = 0; i < connections; i++) {
       threads.add(Threads.start("puts-" + i, this::run));
     }
   }
@@ -45,9 +57,7 @@ public final class PacedPuts implements AutoCloseable {
           LockSupport.parkNanos(remaining);
         }
         long sent = System.nanoTime();
-        connection.put(
-            BenchTable.putRequest(
-                (int) (number * 7919 % partitions), (int) (number % BenchTable.PER_PARTITION)));
+        connection.put(requests.apply(number));
         maxLatencyNanos.accumulateAndGet(System.nanoTime() - sent, Math::max);
       }
     } catch (IOException e) {

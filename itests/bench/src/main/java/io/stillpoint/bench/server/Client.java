@@ -38,7 +38,7 @@ public final class Client {
   }
 
   /**
-   * Sends a request and returns the response body.
+   * Sends a request and returns the response body. A Streams operation needs its target prefix.
    *
    * @throws IOException if the status is not 200
    */
@@ -58,7 +58,9 @@ public final class Client {
         HttpRequest.newBuilder(endpoint)
             .timeout(TIMEOUT)
             .header("Content-Type", "application/x-amz-json-1.0")
-            .header("X-Amz-Target", "DynamoDB_20120810." + operation)
+            .header(
+                "X-Amz-Target",
+                operation.contains(".") ? operation : "DynamoDB_20120810." + operation)
             .header("X-Amz-Date", "20261201T000000Z")
             .header(
                 "Authorization",

@@ -55,7 +55,7 @@ public record BackupJob(
     STORE,
     /** The folder of the backup that is restored or deleted. */
     FOLDER,
-    /** The kind of a registered item source, a colon and its argument. */
+    /** The time and archive of a point-in-time restore or export. */
     SOURCE,
     /** The time, in ISO 8601 format, of the data that an export takes from its SOURCE. */
     TIME,

@@ -11,6 +11,7 @@ import io.stillpoint.engine.backup.BackupJob.Parameter;
 import io.stillpoint.engine.backup.config.BackupSettings;
 import io.stillpoint.engine.backup.config.BackupStores;
 import io.stillpoint.engine.backup.config.StoreLocation;
+import io.stillpoint.engine.backup.continuous.ContinuousBackups;
 import io.stillpoint.engine.backup.files.BackupInfo;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -59,6 +60,7 @@ public final class BackupService implements AutoCloseable {
   private final BackupContext context;
   private final SettingsSource settings;
   private final ItemSources sources;
+  private final ContinuousBackups continuous;
   private final LoadSlots slots = new LoadSlots();
 
   /** Compresses blocks and loads batches. Each job limits its own tasks. */
@@ -87,7 +89,13 @@ public final class BackupService implements AutoCloseable {
   private BackupService(BackupContext context, SettingsSource settings, Duration lease) {
     this.context = context;
     this.settings = settings;
-    sources = new ItemSources(context);
+    continuous =
+        new ContinuousBackups(
+            context.backends(),
+            context.registry(),
+            context.control().changeLogs(),
+            context.stores());
+    sources = new ItemSources(context, continuous);
     runner =
         new JobRunner<>(
             context.registry(),
@@ -137,8 +145,8 @@ public final class BackupService implements AutoCloseable {
     return context.stores();
   }
 
-  public ItemSources sources() {
-    return sources;
+  public ContinuousBackups continuous() {
+    return continuous;
   }
 
   public BackupMaintenance maintenance() {
@@ -249,18 +257,24 @@ public final class BackupService implements AutoCloseable {
     return job;
   }
 
-  private BackupJob prepare(BackupJob request) {
-    StoreLocation store = stores().settings().store();
-    if (request.kind() == Kind.EXPORT) {
-      context.store(request);
-      BackupStore.requireInside(request.folder());
-    } else if (request.kind() != Kind.IMPORT
-        && store.isPrivate()
+  /** Rejects a store that the other running servers cannot reach. */
+  public void requireSharedStore() {
+    if (stores().settings().store().isPrivate()
         && new Metadata(context.registry()).call(CoordinationStore::hasOtherServers)) {
       throw new BackupException(
           "Several servers share the metadata store, but each has its own backup store. Set store= in "
               + BackupSettings.FILE
               + " to a bucket or to the absolute path of a shared directory.");
+    }
+  }
+
+  private BackupJob prepare(BackupJob request) {
+    StoreLocation store = stores().settings().store();
+    if (request.kind() == Kind.EXPORT) {
+      context.store(request);
+      BackupStore.requireInside(request.folder());
+    } else if (request.kind() != Kind.IMPORT) {
+      requireSharedStore();
     }
     return request
         .with(Parameter.STORE, store.text())
@@ -273,6 +287,7 @@ public final class BackupService implements AutoCloseable {
   public void close() {
     context.backends().services().removeListener(listener);
     maintenance.close();
+    continuous.close();
     helpers.shutdown();
     runner.close();
   }

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.backup;
 
 import io.stillpoint.engine.backup.BackupJob.Parameter;
+import io.stillpoint.engine.backup.continuous.ContinuousBackups;
 import io.stillpoint.engine.backup.files.BackupReader;
 import io.stillpoint.engine.backup.files.ImportReader;
 import io.stillpoint.engine.backup.files.ItemSource;
@@ -11,25 +12,15 @@ import io.stillpoint.engine.store.DirectoryStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 
 /** Opens the item source that a job's parameters describe. Thread-safe. */
-public final class ItemSources {
+final class ItemSources {
   private final BackupContext context;
-  private final Map<String, Function<String, ItemSource>> factories = new ConcurrentHashMap<>();
+  private final ContinuousBackups archives;
 
-  ItemSources(BackupContext context) {
+  ItemSources(BackupContext context, ContinuousBackups archives) {
+    this.archives = archives;
     this.context = context;
-  }
-
-  /**
-   * Registers the factory for jobs whose {@link Parameter#SOURCE} is {@code kind:argument}. Each
-   * attempt calls it with the argument.
-   */
-  public void register(String kind, Function<String, ItemSource> factory) {
-    factories.put(kind, factory);
   }
 
   ItemSource open(BackupJob job) {
@@ -39,12 +30,7 @@ public final class ItemSources {
     if (job.get(Parameter.SOURCE) == null) {
       return BackupReader.of(context.store(job), job.folder());
     }
-    String[] source = job.get(Parameter.SOURCE).split(":", 2);
-    Function<String, ItemSource> factory = factories.get(source[0]);
-    if (factory == null) {
-      throw new BackupException("The item source '" + source[0] + "' has not started.", true, null);
-    }
-    return factory.apply(source[1]);
+    return archives.open(job.get(Parameter.SOURCE));
   }
 
   private ItemSource openImport(BackupJob job) {

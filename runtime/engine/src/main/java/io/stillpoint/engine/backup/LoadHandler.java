@@ -101,6 +101,9 @@ final class LoadHandler extends BackupJobHandler {
 
   private Step verify() {
     Deadline until = Deadline.after(STEP_DURATION);
+    if (!source.prepare(until)) {
+      return CONTINUE;
+    }
     while (verifiedParts < source.parts()) {
       source.verify(verifiedParts++);
       if (until.hasPassed()) {
@@ -190,6 +193,9 @@ final class LoadHandler extends BackupJobHandler {
   @Override
   public void close() {
     slots.release(this);
+    if (source != null) {
+      source.close();
+    }
     if (cursor != null) {
       cursor.close();
     }

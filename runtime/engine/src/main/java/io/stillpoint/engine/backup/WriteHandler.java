@@ -1,6 +1,7 @@
 package io.stillpoint.engine.backup;
 
 import io.stillpoint.api.error.LimitExceededException;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backup.BackupJob.Parameter;
 import io.stillpoint.engine.backup.JobStatus.Activity;
 import io.stillpoint.engine.backup.JobStatus.Phase;
@@ -39,6 +40,7 @@ final class WriteHandler extends BackupJobHandler {
   private final BackupFolder folder;
   private final String attempt;
   private DataFileWriter writer;
+  private ItemSource source;
   private Supplier<StoredItem> input;
   private Runnable closeInput = () -> {};
   private TableDefinition definition;
@@ -68,6 +70,9 @@ final class WriteHandler extends BackupJobHandler {
       prepareWriter();
     }
     if (input == null) {
+      if (job().get(Parameter.SOURCE) != null && !prepareSource()) {
+        return CONTINUE;
+      }
       try {
         long total = job().get(Parameter.SOURCE) == null ? openSnapshot() : openSource();
         save(status().withActivity(new Activity(Phase.COPYING, Instant.now(), 0, 0, total)));
@@ -135,8 +140,15 @@ final class WriteHandler extends BackupJobHandler {
         "Table '" + job().table().name() + "' was deleted before it could be read.");
   }
 
+  private boolean prepareSource() {
+    if (source == null) {
+      source = sources.open(job());
+      closeInput = source::close;
+    }
+    return source.prepare(Deadline.after(STEP_DURATION));
+  }
+
   private long openSource() {
-    ItemSource source = sources.open(job());
     SourceCursor cursor = new SourceCursor(source, SourceCursor.Checkpoint.START);
     closeInput = cursor::close;
     input = cursor::next;

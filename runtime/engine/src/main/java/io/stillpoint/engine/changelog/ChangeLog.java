@@ -74,6 +74,24 @@ public record ChangeLog(TableHandle table, StorageEngine storage, Supplier<Deadl
     return chunks;
   }
 
+  /**
+   * Returns the first chunk with a record at or after a time, or {@link LogHead#next}. Searches
+   * exponentially from the end of the log, where the result usually is.
+   */
+  public long firstChunkSince(LogHead head, long time) {
+    long low = head.first();
+    long high = head.next();
+    while (low < high) {
+      long probe = Math.max((low + high) / 2, high - Math.max(1, head.next() - high));
+      if (chunks(probe, probe + 1, Fetch.HEADERS).get(0).time() < time) {
+        low = probe + 1;
+      } else {
+        high = probe;
+      }
+    }
+    return low;
+  }
+
   /** Reads a page of any space of the table. */
   public Page range(int space, KeyRange range, int limit, Fetch fetch) {
     return storage.range(

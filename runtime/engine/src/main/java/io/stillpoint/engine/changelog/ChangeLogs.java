@@ -93,7 +93,12 @@ public final class ChangeLogs implements AutoCloseable {
   private final class Maintenance implements TablePoller.Task {
     private final TableDefinition table;
     private volatile Instant sequencedUntil = sequencer.clock().instant();
-    private Deadline nextTrim = Deadline.after(Duration.ZERO);
+
+    /**
+     * Not at once: after a long downtime, crash recovery may deliver records again whose originals
+     * have expired.
+     */
+    private Deadline nextTrim = Deadline.after(TRIM_INTERVAL);
 
     Maintenance(TableDefinition table) {
       this.table = table;

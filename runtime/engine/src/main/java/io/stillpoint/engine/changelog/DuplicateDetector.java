@@ -1,6 +1,5 @@
 package io.stillpoint.engine.changelog;
 
-import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.entry.WriteTimes;
 import java.util.HashSet;
@@ -26,8 +25,8 @@ final class DuplicateDetector {
     }
     // A record's time in the log is never earlier than the writer's timestamp.
     long next =
-        firstChunkSince(
-            log, head, suspects.stream().mapToLong(WriteTimes::timeOf).min().orElseThrow());
+        log.firstChunkSince(
+            head, suspects.stream().mapToLong(WriteTimes::timeOf).min().orElseThrow());
     while (next < head.next() && found.size() < suspects.size()) {
       for (Chunk chunk : log.chunks(next, head.next())) {
         chunk.records().stream()
@@ -38,20 +37,5 @@ final class DuplicateDetector {
       }
     }
     return found;
-  }
-
-  /** Searches exponentially from the end of the log, where the result usually is. */
-  private static long firstChunkSince(ChangeLog log, LogHead head, long time) {
-    long low = head.first();
-    long high = head.next();
-    while (low < high) {
-      long probe = Math.max((low + high) / 2, high - Math.max(1, head.next() - high));
-      if (log.chunks(probe, probe + 1, Fetch.HEADERS).get(0).time() < time) {
-        low = probe + 1;
-      } else {
-        high = probe;
-      }
-    }
-    return low;
   }
 }

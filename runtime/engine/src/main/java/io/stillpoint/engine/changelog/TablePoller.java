@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TablePoller<T extends TablePoller.Task> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TablePoller.class);
-  private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(4);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final int THREADS_PER_INSTANCE = 2;
 

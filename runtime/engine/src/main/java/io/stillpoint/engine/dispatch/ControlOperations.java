@@ -12,7 +12,6 @@ import io.stillpoint.engine.dynamodb.table.TimeToLiveOperations;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.CreateTable;
 import io.stillpoint.engine.model.DeleteTable;
-import io.stillpoint.engine.model.DescribeContinuousBackups;
 import io.stillpoint.engine.model.DescribeTable;
 import io.stillpoint.engine.model.DescribeTimeToLive;
 import io.stillpoint.engine.model.ListTables;
@@ -82,12 +81,7 @@ final class ControlOperations {
     operations.put(
         "UntagResource", operation(TagChange::fromUntagResource, TagChange::table, tags::change));
     operations.putAll(new AwsOnlyOperations(tables).byName());
-    operations.put(
-        "DescribeContinuousBackups",
-        operation(
-            DescribeContinuousBackups::from,
-            DescribeContinuousBackups::table,
-            account::describeContinuousBackups));
+
     return operations;
   }
 

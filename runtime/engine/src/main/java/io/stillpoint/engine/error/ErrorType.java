@@ -15,6 +15,12 @@ public enum ErrorType {
   ACCESS_DENIED(400, "com.amazon.coral.service#AccessDeniedException"),
   RESOURCE_NOT_FOUND(400, "com.amazonaws.dynamodb.v20120810#ResourceNotFoundException"),
   TABLE_NOT_FOUND(400, "com.amazonaws.dynamodb.v20120810#TableNotFoundException"),
+  CONTINUOUS_BACKUPS_UNAVAILABLE(
+      400, "com.amazonaws.dynamodb.v20120810#ContinuousBackupsUnavailableException"),
+  POINT_IN_TIME_RECOVERY_UNAVAILABLE(
+      400, "com.amazonaws.dynamodb.v20120810#PointInTimeRecoveryUnavailableException"),
+  INVALID_RESTORE_TIME(400, "com.amazonaws.dynamodb.v20120810#InvalidRestoreTimeException"),
+  INVALID_EXPORT_TIME(400, "com.amazonaws.dynamodb.v20120810#InvalidExportTimeException"),
   EXPIRED_ITERATOR(400, "com.amazonaws.dynamodb.v20120810#ExpiredIteratorException"),
   TRIMMED_DATA_ACCESS(400, "com.amazonaws.dynamodb.v20120810#TrimmedDataAccessException"),
   GLOBAL_TABLE_NOT_FOUND(400, "com.amazonaws.dynamodb.v20120810#GlobalTableNotFoundException"),

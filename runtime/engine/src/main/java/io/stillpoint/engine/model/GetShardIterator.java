@@ -9,13 +9,16 @@ import static io.stillpoint.engine.validation.Shape.member;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
+import java.time.Instant;
 
 /**
  * A validated GetShardIterator request.
  *
  * @param sequenceNumber null unless the type refers to one
+ * @param timestamp null unless the type is AT_TIMESTAMP
  */
-public record GetShardIterator(StreamRef stream, String shardId, Type type, String sequenceNumber) {
+public record GetShardIterator(
+    StreamRef stream, String shardId, Type type, String sequenceNumber, Instant timestamp) {
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "GetShardIteratorInput",
@@ -25,13 +28,19 @@ public record GetShardIterator(StreamRef stream, String shardId, Type type, Stri
               "ShardIteratorType",
               Shape.Scalar.STRING,
               present(),
-              oneOf("AFTER_SEQUENCE_NUMBER", "LATEST", "AT_SEQUENCE_NUMBER", "TRIM_HORIZON")),
+              oneOf(
+                  "AFTER_SEQUENCE_NUMBER",
+                  "LATEST",
+                  "AT_TIMESTAMP",
+                  "AT_SEQUENCE_NUMBER",
+                  "TRIM_HORIZON")),
           member("SequenceNumber", Shape.Scalar.STRING, minLength(21), maxLength(40)));
 
   /** The values of ShardIteratorType. */
   public enum Type {
     TRIM_HORIZON,
     LATEST,
+    AT_TIMESTAMP,
     AT_SEQUENCE_NUMBER,
     AFTER_SEQUENCE_NUMBER
   }
@@ -43,9 +52,15 @@ public record GetShardIterator(StreamRef stream, String shardId, Type type, Stri
    *     invalid
    */
   public static GetShardIterator from(Json.Obj request) {
+    Instant timestamp = BackupShapes.time(new Input(request), "Timestamp");
     Input input = Input.validate(request, SHAPE);
     Type type = input.enumValue("ShardIteratorType", Type.class, null);
-    if (input.has("SequenceNumber") == (type == Type.TRIM_HORIZON || type == Type.LATEST)) {
+    if ((timestamp != null) != (type == Type.AT_TIMESTAMP)) {
+      throw ServiceException.validation(
+          "Timestamp must be specified for AT_TIMESTAMP, and for no other ShardIteratorType");
+    }
+    if (input.has("SequenceNumber")
+        != (type == Type.AT_SEQUENCE_NUMBER || type == Type.AFTER_SEQUENCE_NUMBER)) {
       throw ServiceException.validation(
           "Must either specify (1) AT_SEQUENCE_NUMBER or AFTER_SEQUENCE_NUMBER and a SequenceNumber or (2) TRIM_HORIZON or LATEST and no SequenceNumber");
     }
@@ -53,6 +68,7 @@ public record GetShardIterator(StreamRef stream, String shardId, Type type, Stri
         StreamRef.of(input.text("StreamArn")),
         input.text("ShardId"),
         type,
-        input.text("SequenceNumber"));
+        input.text("SequenceNumber"),
+        timestamp);
   }
 }

@@ -12,6 +12,7 @@ import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.GetShardIterator;
 import io.stillpoint.engine.model.ShardIterator;
 import io.stillpoint.engine.model.StreamRef;
+import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.format.table.TableDefinition;
@@ -104,6 +105,7 @@ public final class StreamReader {
         switch (request.type()) {
           case TRIM_HORIZON -> Chunk.firstPosition(span().start());
           case LATEST -> latestPosition();
+          case AT_TIMESTAMP -> positionAt(request.timestamp());
           case AT_SEQUENCE_NUMBER -> position(shard, request.sequenceNumber());
           case AFTER_SEQUENCE_NUMBER -> position(shard, request.sequenceNumber()) + 1;
         };
@@ -117,6 +119,22 @@ public final class StreamReader {
     }
     head = log.head();
     return Chunk.firstPosition(endChunk());
+  }
+
+  private long positionAt(Instant timestamp) {
+    if (timestamp.isAfter(now) || timestamp.isBefore(Instant.EPOCH)) {
+      throw ServiceException.validation("Timestamp must be between 1970 and the current time");
+    }
+    long latest = latestPosition();
+    long time = WriteTimes.of(timestamp);
+    long chunk = Math.max(span().start(), log.firstChunkSince(head, time));
+    return chunk >= endChunk()
+        ? latest
+        : log.chunks(chunk, chunk + 1).get(0).records().stream()
+            .filter(record -> record.time() >= time)
+            .findFirst()
+            .orElseThrow()
+            .position();
   }
 
   private long position(Shard shard, String sequenceNumber) {

@@ -62,7 +62,7 @@ class WholeEngineTest {
             tables,
             registry,
             operations,
-            new AccountOperations(operations, settings),
+            new AccountOperations(settings),
             settings);
     client = new Client(engine);
     Map<String, Object> properties =

@@ -6,11 +6,33 @@ import java.util.List;
 /** Mutants that lose, repeat or reorder change records. */
 final class ChangeLogMutants {
   private static final String LOG = "io.stillpoint.engine.dispatch.ChangeLogTest#";
+  private static final String ARCHIVE = "io.stillpoint.engine.backup.continuous.ArchiverTest#";
 
   private ChangeLogMutants() {}
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.ofEngine(
+                "claims a time that is not archived",
+                ARCHIVE + "claimsOnlyWhatStoreHoldsAndLosesNothingInOutage",
+                "DDB-6/latest")
+            .edit(
+                "backup/continuous/ArchivePass.java",
+                "latest = record.time();",
+                "latest = WriteTimes.of(Instant.now());"),
+        Mutant.ofEngine(
+                "continues an archive after a database restore",
+                ARCHIVE + "startsAnotherArchiveAfterDatabaseIsRestored",
+                "DDB-6/fork")
+            .edit(
+                "backup/continuous/Archiver.java",
+                "published.version() <= archive.version()",
+                "true"),
+        Mutant.ofEngine(
+                "restores superseded versions",
+                ARCHIVE + "keepsRecoveryPeriodAndDeletesOlderFiles",
+                "DDB-6/restored")
+            .edit("backup/continuous/LatestVersions.java", "live.clear(superseded);", ""),
         Mutant.ofEngine(
                 "ignores the time of a deletion",
                 LOG + "keepsOrderAcrossDeletionWhenAnotherClockIsAhead",

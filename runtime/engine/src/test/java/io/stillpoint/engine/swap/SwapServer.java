@@ -96,7 +96,7 @@ final class SwapServer implements AutoCloseable {
             directory,
             registry,
             operations,
-            new AccountOperations(operations, settings),
+            new AccountOperations(settings),
             settings);
     client = new Client(engine);
     recovery = new RecoveryAdmin(backends, registry, directory);

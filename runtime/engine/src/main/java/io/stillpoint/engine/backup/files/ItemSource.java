@@ -1,5 +1,6 @@
 package io.stillpoint.engine.backup.files;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.model.StoredItem;
 
 /**
@@ -18,6 +19,17 @@ public interface ItemSource {
     @Override
     default void close() {}
   }
+
+  /**
+   * Works on what must precede {@link #open} in each attempt, until about the given time. Returns
+   * true once it is done.
+   */
+  default boolean prepare(Deadline until) {
+    return true;
+  }
+
+  /** Releases what an unfinished preparation holds. */
+  default void close() {}
 
   int parts();
 

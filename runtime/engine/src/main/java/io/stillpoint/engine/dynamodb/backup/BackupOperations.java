@@ -7,6 +7,7 @@ import io.stillpoint.engine.backup.BackupJob;
 import io.stillpoint.engine.backup.BackupJob.Kind;
 import io.stillpoint.engine.backup.BackupJob.Parameter;
 import io.stillpoint.engine.backup.BackupService;
+import io.stillpoint.engine.backup.continuous.RecoveryWindow;
 import io.stillpoint.engine.backup.files.BackupInfo;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
@@ -14,10 +15,12 @@ import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.json.JsonFields;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.model.CreateBackup;
 import io.stillpoint.engine.model.ListBackups;
 import io.stillpoint.engine.model.ResourceArn;
+import io.stillpoint.engine.model.RestoreTableToPointInTime;
 import io.stillpoint.engine.model.RestoreTarget;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.transfer.TableData;
@@ -25,9 +28,11 @@ import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TimeToLive;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -41,12 +46,14 @@ public final class BackupOperations {
   private final BackupService service;
   private final TableOperations tables;
   private final TransferOperations transfers;
+  private final ContinuousBackupOperations continuous;
 
   @Activate
   public BackupOperations(@Reference BackupService service, @Reference TableOperations tables) {
     this.service = service;
     this.tables = tables;
-    transfers = new TransferOperations(service, tables);
+    continuous = new ContinuousBackupOperations(service, tables);
+    transfers = new TransferOperations(service, tables, continuous);
   }
 
   /** Returns the operations by API name. */
@@ -64,6 +71,8 @@ public final class BackupOperations {
             this::deleteBackup,
             "RestoreTableFromBackup",
             this::restoreTable));
+    operations.putAll(continuous.operations());
+    operations.put("RestoreTableToPointInTime", this::restoreToPointInTime);
     return operations;
   }
 
@@ -134,6 +143,21 @@ public final class BackupOperations {
                   backups.size() > limit ? backups.get(limit - 1).info().arn() : null)
               .endObject()
               .toBytes();
+        });
+  }
+
+  private Call restoreToPointInTime(Caller caller, Json.Obj json) {
+    RestoreTableToPointInTime request = RestoreTableToPointInTime.from(json);
+    return Call.control(
+        List.of(request.source(), request.target().table()),
+        (deadline, memory) -> {
+          RecoveryWindow window = continuous.forRestore(caller, request, deadline);
+          Instant time = Objects.requireNonNullElse(request.time(), window.latest());
+          String arn = new JsonFields(tables.describe(window.table())).text("TableArn");
+          BackupJob job =
+              planRestore(window.table(), request.target(), new RestoreSummary("", arn, time));
+          return describeRestored(
+              startRestore(job.with(Parameter.SOURCE, window.source(time)), null));
         });
   }
 

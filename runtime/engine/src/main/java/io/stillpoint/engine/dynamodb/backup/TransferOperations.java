@@ -6,6 +6,7 @@ import io.stillpoint.engine.backup.BackupJob.Kind;
 import io.stillpoint.engine.backup.BackupJob.Parameter;
 import io.stillpoint.engine.backup.BackupService;
 import io.stillpoint.engine.backup.JobStatus;
+import io.stillpoint.engine.backup.continuous.RecoveryWindow;
 import io.stillpoint.engine.backup.files.AmazonManifests;
 import io.stillpoint.engine.backup.files.Digests;
 import io.stillpoint.engine.dynamodb.Call;
@@ -46,9 +47,12 @@ final class TransferOperations {
 
   private final BackupService service;
   private final TableOperations tables;
+  private final ContinuousBackupOperations continuous;
   private final Set<String> tokensInFlight = ConcurrentHashMap.newKeySet();
 
-  TransferOperations(BackupService service, TableOperations tables) {
+  TransferOperations(
+      BackupService service, TableOperations tables, ContinuousBackupOperations continuous) {
+    this.continuous = continuous;
     this.service = service;
     this.tables = tables;
   }
@@ -80,8 +84,10 @@ final class TransferOperations {
                   .with(Parameter.BUCKET, request.bucket())
                   .with(Parameter.PREFIX, request.prefix());
           if (request.time() != null) {
-            throw ServiceException.validation(
-                "ExportTime is not supported by this version. Omit it to export the current data.");
+            RecoveryWindow window = continuous.forExport(job.table(), request.time());
+            job =
+                job.with(Parameter.SOURCE, window.source(request.time()))
+                    .with(Parameter.TIME, request.time().toString());
           }
           return describe(
               startOnce(

@@ -1,0 +1,184 @@
+package io.stillpoint.bench;
+
+import io.stillpoint.bench.load.BenchTable;
+import io.stillpoint.bench.load.PacedPuts;
+import io.stillpoint.bench.load.Wrk;
+import io.stillpoint.bench.measure.Contender;
+import io.stillpoint.bench.measure.Goal;
+import io.stillpoint.bench.server.Client;
+import io.stillpoint.bench.server.PostgresServer;
+import io.stillpoint.bench.server.Scratch;
+import io.stillpoint.bench.server.ServerProcess;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/**
+ * Measures what a stream costs writers, and how far streams and point-in-time recovery trail them.
+ */
+record ChangeLogBenchmark(Report report, Client client, String backend) {
+  private static final String STREAMS = "DynamoDBStreams_20120810.";
+  private static final int PARTITIONS = 100;
+  private static final int CONNECTIONS = 32;
+  private static final Duration RUN =
+      Duration.ofSeconds(Integer.getInteger("stillpoint.bench.seconds", 2));
+  private static final Duration LONG_RUN = RUN.multipliedBy(4);
+  private static final long POLL_MILLIS = 50;
+  private static final Pattern SENT = Pattern.compile("\"NewImage\":\\{\"at\":\\{\"N\":\"(-?\\d+)");
+
+  static void runOnSqlite(Report report) throws Exception {
+    try (Scratch folder = Scratch.create("stream")) {
+      run(report, folder, "SQLite");
+    }
+  }
+
+  static void runOnPostgres(Report report) throws Exception {
+    try (Scratch folder = Scratch.create("stream");
+        PostgresServer postgres = new PostgresServer()) {
+      postgres.configureAsHome(folder);
+      run(report, folder, "PostgreSQL");
+    }
+  }
+
+  private static void run(Report report, Scratch folder, String backend) throws Exception {
+    report.heading("stream on %s: 450-byte items, new and old images", backend);
+    try (ServerProcess server = ServerProcess.startOn(folder, "")) {
+      BenchTable.createTable(server.client());
+      BenchTable.load(server.client(), PARTITIONS);
+      new ChangeLogBenchmark(report, server.client(), backend).measure();
+    }
+  }
+
+  private void measure() throws Exception {
+    report.evaluate(
+        Goal.atLeast("UpdateItem with a stream on " + backend, "without", 0.5),
+        Contender.timed("stream", LONG_RUN, RUN, time -> updates(true, time)),
+        Contender.timed("no stream", RUN, RUN, time -> updates(false, time)));
+    int rate = (int) (updates(true, RUN).value() / 2);
+    try (PacedPuts puts =
+        new PacedPuts(client.endpoint(), CONNECTIONS, rate, ChangeLogBenchmark::timedPut)) {
+      readLatencyMillis(RUN); // Warm up.
+      report.evaluate(
+          Goal.atMost("Request to GetRecords p99 on " + backend, "ms", 250),
+          readLatencyMillis(LONG_RUN));
+      report.line("sustained %,.0f of %,d puts/s", puts.rate(), rate);
+      report.evaluate(
+          Goal.atMost("Longest lag of the latest restorable time on " + backend, "s", 10),
+          restorableLagSeconds());
+      puts.throwIfFailed();
+    }
+  }
+
+  /** Measures updates, including the time to sequence the backlog that they leave. */
+  private Contender.Measurement updates(boolean stream, Duration time) throws Exception {
+    if (describe().contains("StreamEnabled") != stream) {
+      String unused =
+          client.call(
+              "UpdateTable",
+              json(
+                  "{'TableName':'bench','StreamSpecification':{'StreamEnabled':%s,'StreamViewType':'NEW_AND_OLD_IMAGES'}}",
+                  stream));
+    }
+    long start = System.nanoTime();
+    double perSecond = new Wrk(client.endpoint(), "update", PARTITIONS).run(time).perSecond();
+    double count = perSecond * (System.nanoTime() - start) / 1e9;
+    if (stream) {
+      latestIterators();
+    }
+    return Contender.Measurement.rate((long) count, start);
+  }
+
+  private double readLatencyMillis(Duration time) throws Exception {
+    List<String> iterators = latestIterators();
+    List<Long> nanos = new ArrayList<>();
+    long start = System.nanoTime();
+    while (System.nanoTime() - start < time.toNanos()) {
+      long next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS);
+      for (int i = 0; i < iterators.size(); i++) {
+        String page =
+            client.call(STREAMS + "GetRecords", json("{'ShardIterator':'%s'}", iterators.get(i)));
+        long received = System.nanoTime();
+        SENT.matcher(page)
+            .results()
+            .map(match -> Long.valueOf(match.group(1)))
+            .filter(sent -> sent - start > 0)
+            .forEach(sent -> nanos.add(received - sent));
+        iterators.set(i, values("NextShardIterator", page).get(0));
+      }
+      TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
+    }
+    Collections.sort(nanos);
+    return nanos.get(nanos.size() * 99 / 100) / 1e6;
+  }
+
+  private double restorableLagSeconds() throws Exception {
+    double latest = System.currentTimeMillis() / 1e3;
+    String unused =
+        client.call(
+            "UpdateContinuousBackups",
+            json(
+                "{'TableName':'bench','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true}}"));
+    double longest = 0;
+    // Observe for longer than the goal, so that a stalled archive misses it.
+    Instant end = Instant.now().plusSeconds(11);
+    while (Instant.now().isBefore(end)) {
+      for (String time :
+          values(
+              "LatestRestorableDateTime",
+              client.call("DescribeContinuousBackups", json("{'TableName':'bench'}")))) {
+        latest = Double.parseDouble(time);
+      }
+      longest = Math.max(longest, System.currentTimeMillis() / 1e3 - latest);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+    return longest;
+  }
+
+  private List<String> latestIterators() throws Exception {
+    String arn = values("LatestStreamArn", describe()).get(0);
+    List<String> iterators = new ArrayList<>();
+    for (String shard :
+        values(
+            "ShardId", client.call(STREAMS + "DescribeStream", json("{'StreamArn':'%s'}", arn)))) {
+      iterators.addAll(
+          values(
+              "ShardIterator",
+              client.call(
+                  STREAMS + "GetShardIterator",
+                  json(
+                      "{'StreamArn':'%s','ShardId':'%s','ShardIteratorType':'LATEST'}",
+                      arn, shard))));
+    }
+    return iterators;
+  }
+
+  private String describe() throws Exception {
+    return client.call("DescribeTable", json("{'TableName':'bench'}"));
+  }
+
+  private static String timedPut(long number) {
+    return json(
+        "{'TableName':'bench','Item':{'pk':{'S':'p%04d'},'sk':{'S':'s%03d'},'at':{'N':'%d'},'data':{'S':'%s'}}}",
+        number % PARTITIONS,
+        number / PARTITIONS % BenchTable.PER_PARTITION,
+        System.nanoTime(),
+        "x".repeat(422));
+  }
+
+  private static String json(String template, Object... values) {
+    return String.format(Locale.ROOT, template.replace('\'', '"'), values);
+  }
+
+  private static List<String> values(String member, String json) {
+    return Pattern.compile('"' + member + "\":\"?([^\",}]+)")
+        .matcher(json)
+        .results()
+        .map(match -> match.group(1))
+        .toList();
+  }
+}

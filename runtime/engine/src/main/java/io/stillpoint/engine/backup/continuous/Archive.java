@@ -1,0 +1,142 @@
+package io.stillpoint.engine.backup.continuous;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.json.JsonFields;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.store.BackupStore;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The manifest of one uninterrupted history of a table.
+ *
+ * @param id the start time in epoch milliseconds and a random suffix
+ * @param version increases with each update
+ * @param latest the generations hold every write before this time, and no such write can still
+ *     commit
+ * @param generations at least one, oldest first
+ */
+record Archive(
+    String id, long version, TableDefinition table, Instant latest, List<Generation> generations) {
+  static final String ROOT = "continuous/";
+  static final String MANIFEST = "archive.json";
+  private static final int FORMAT = 1;
+
+  /** How long files outlive the recovery period, so that a running restore can finish. */
+  private static final Duration GRACE = Duration.ofDays(1);
+
+  static Archive start(TableDefinition table, Instant now) {
+    return new Archive(
+        now.toEpochMilli() + "-" + UUID.randomUUID(),
+        0,
+        table,
+        now,
+        List.of(Generation.start(now)));
+  }
+
+  static String tableFolder(String account, String table) {
+    return ROOT + account + "/" + table + "/";
+  }
+
+  String folder() {
+    return tableFolder(table.account(), table.name()) + id + "/";
+  }
+
+  Generation newest() {
+    return generations.get(generations.size() - 1);
+  }
+
+  /** Returns empty until the first base is usable, and after the whole archive has expired. */
+  Optional<RecoveryWindow> window(Instant now) {
+    Instant earliest = Collections.max(List.of(generations.get(0).ready(), periodStart(now)));
+    return earliest.isAfter(latest)
+        ? Optional.empty()
+        : Optional.of(new RecoveryWindow(folder(), table, earliest, latest));
+  }
+
+  private Instant periodStart(Instant now) {
+    return now.minus(Duration.ofDays(ChangeLogSettings.of(table).recoveryDays()))
+        .truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  boolean isExpired(Instant now) {
+    return latest.isBefore(periodStart(now).minus(GRACE));
+  }
+
+  /** Returns a mutable list of the generations that the recovery period still needs. */
+  List<Generation> retained(Instant now) {
+    return new ArrayList<>(
+        generations.subList(
+            Math.max(0, generationAt(periodStart(now).minus(GRACE))), generations.size()));
+  }
+
+  /** Returns the index of the newest generation whose base serves a time, or -1. */
+  int generationAt(Instant time) {
+    return (int) generations.stream().takeWhile(each -> !each.ready().isAfter(time)).count() - 1;
+  }
+
+  void publish(BackupStore store) {
+    store.put(folder() + MANIFEST, write(new JsonWriter()).toBytes());
+  }
+
+  /**
+   * Reads the manifest in a folder, or returns empty if there is none.
+   *
+   * @throws BackupException if it is damaged, belongs elsewhere or has an unknown format
+   */
+  static Optional<Archive> load(BackupStore store, String folder) {
+    try {
+      Optional<Archive> archive =
+          store.get(folder + MANIFEST).map(JsonFields::parse).map(Archive::read);
+      if (archive.isPresent() && !archive.get().folder().equals(folder)) {
+        throw new IllegalArgumentException("it belongs to another folder");
+      }
+      return archive;
+    } catch (IllegalArgumentException e) {
+      throw new BackupException(
+          "Cannot read " + folder + MANIFEST + ": " + e.getMessage(), false, e);
+    }
+  }
+
+  JsonWriter write(JsonWriter out) {
+    JsonWriter body = new JsonWriter().object().member("id", id).member("version", version);
+    body.member("table", TableDocument.encode(table).utf8())
+        .member("latest", latest.toString())
+        .name("generations")
+        .array();
+    generations.forEach(generation -> generation.write(body));
+    Bytes content = body.endArray().endObject().toBytes();
+    return out.object()
+        .member("format", FORMAT)
+        .member("sha256", content.sha256().hex())
+        .member("content", content.utf8())
+        .endObject();
+  }
+
+  static Archive read(JsonFields envelope) {
+    if (envelope.number("format") != FORMAT) {
+      throw new IllegalArgumentException("this version reads only format " + FORMAT);
+    }
+    Bytes content = Bytes.utf8(envelope.text("content"));
+    if (!content.sha256().hex().equals(envelope.text("sha256"))) {
+      throw new IllegalArgumentException("its checksum does not match");
+    }
+    JsonFields in = JsonFields.parse(content);
+    return new Archive(
+        in.text("id"),
+        in.number("version"),
+        TableDocument.decode(Bytes.utf8(in.text("table"))),
+        in.time("latest"),
+        in.children("generations").stream().map(Generation::read).toList());
+  }
+}

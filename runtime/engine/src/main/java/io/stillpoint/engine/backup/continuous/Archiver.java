@@ -1,0 +1,182 @@
+package io.stillpoint.engine.backup.continuous;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.engine.changelog.ArchiveCheckpoint;
+import io.stillpoint.engine.changelog.LogHead;
+import io.stillpoint.engine.changelog.TablePoller;
+import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.store.BackupStore;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one table's archive up to date. Each pass writes files, commits the new manifest to the
+ * table's database, and then publishes it. The commit is conditional, so archivers on several
+ * servers cannot fork an archive.
+ */
+final class Archiver implements TablePoller.Task {
+  private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /**
+   * How long another server's checkpoint must stay unchanged before this server continues its work.
+   */
+  private static final Duration TAKEOVER_DELAY = Duration.ofSeconds(6);
+
+  private final ArchiverContext context;
+  private final TableDefinition table;
+  private volatile Archive published;
+
+  /** A new archive whose first commit failed. Reusing it keeps retries from filling the store. */
+  private Archive starting;
+
+  private Expectation lastSeen;
+  private Deadline takeover;
+  private Deadline nextCopy = Deadline.after(Duration.ZERO);
+
+  private record Observation(TableDefinition table, ArchiveCheckpoint checkpoint, LogHead head) {}
+
+  Archiver(ArchiverContext context, TableDefinition table) {
+    this.context = context;
+    this.table = table;
+  }
+
+  /** Returns the manifest that this archiver last saw in the store. Thread-safe. */
+  Optional<Archive> published() {
+    return Optional.ofNullable(published);
+  }
+
+  @Override
+  public Duration run() {
+    Observation seen =
+        context
+            .logs()
+            .withLog(
+                table,
+                log ->
+                    new Observation(
+                        log.table().definition(), ArchiveCheckpoint.read(log), log.head()));
+    if (!ChangeLogSettings.of(seen.table()).hasRecovery()) {
+      return INTERVAL;
+    }
+    if (!seen.checkpoint().expectation().equals(lastSeen)) {
+      lastSeen = seen.checkpoint().expectation();
+      takeover = Deadline.after(TAKEOVER_DELAY);
+      starting = null;
+    }
+    String location = context.stores().settings().store().text();
+    BackupStore store = context.stores().store(location);
+    ArchiverState state =
+        seen.checkpoint().state().isEmpty()
+            ? null
+            : ArchiverState.decode(seen.checkpoint().state());
+    boolean resumable = state != null && canResume(state, seen, store, location);
+    if (state != null && isRunningElsewhere(state)) {
+      return INTERVAL;
+    }
+    return resumable
+        ? advance(state, seen.checkpoint(), store, location)
+        : start(seen, store, location);
+  }
+
+  private boolean isRunningElsewhere(ArchiverState state) {
+
+    return context.registry().isShared()
+        && !state.server().equals(context.server())
+        && !takeover.hasPassed();
+  }
+
+  /**
+   * Returns whether the table's log continues the archive in the store.
+   *
+   * @throws BackupException if the store lacks files; it may only be unmounted, so the log is kept
+   *     for it
+   */
+  private boolean canResume(
+      ArchiverState state, Observation seen, BackupStore store, String location) {
+    Archive archive = state.archive();
+    if (ChangeLogSettings.of(archive.table()).recoveryId()
+        != ChangeLogSettings.of(seen.table()).recoveryId()) {
+      return false;
+    }
+    Optional<Archive> stored = Archive.load(store, archive.folder());
+    if (stored.isEmpty()) {
+      if (state.store().equals(location) && !archive.isExpired(context.clock().instant())) {
+        throw new BackupException(
+            "The store has no "
+                + archive.folder()
+                + Archive.MANIFEST
+                + ". Bring the files back, or disable and enable point-in-time recovery.");
+      }
+      return false;
+    }
+    published = stored.get();
+    if (published.version() < archive.version()) {
+      requireFiles(archive, store);
+    }
+    // A store that is ahead means that the database was restored. Its history now differs from the
+    // archive's.
+    return published.version() <= archive.version()
+        && seen.checkpoint().nextChunk() <= seen.head().next();
+  }
+
+  /**
+   * Distinguishes a manifest that was not published from a store that has lost its newest files.
+   */
+  private void requireFiles(Archive archive, BackupStore store) {
+    for (Generation generation : archive.generations()) {
+      if (!published.generations().contains(generation)) {
+        generation.base().files(store, archive.folder());
+        generation.log().files(store, archive.folder());
+      }
+    }
+  }
+
+  private Duration start(Observation seen, BackupStore store, String location) {
+    boolean retry = starting != null;
+    Archive archive = retry ? starting : Archive.start(seen.table(), context.clock().instant());
+    archive.publish(store);
+    starting = archive;
+    if (commit(
+        seen.checkpoint(),
+        seen.head().next(),
+        new ArchiverState(archive, location, context.server(), null))) {
+      LOG.info("Started the archive {} for point-in-time recovery", archive.folder());
+    } else if (!retry) {
+      // After a retry, the earlier commit may be the one that won.
+      ArchiveCleaner.delete(store, archive.folder());
+    }
+    return Duration.ZERO;
+  }
+
+  private Duration advance(
+      ArchiverState state, ArchiveCheckpoint checkpoint, BackupStore store, String location) {
+    int rate = context.stores().settings().rate();
+    int maxItems = rate == 0 ? Integer.MAX_VALUE : nextCopy.hasPassed() ? rate : 0;
+    ArchivePass pass = new ArchivePass(context.logs(), store, state, checkpoint.nextChunk());
+    ArchiverState next = pass.run(location, context.server(), maxItems, context.clock().instant());
+    if (!commit(checkpoint, pass.nextChunk(), next)) {
+      return INTERVAL;
+    }
+    next.archive().publish(store);
+    published = next.archive();
+    if (rate > 0 && maxItems > 0) {
+      nextCopy = Deadline.after(Duration.ofSeconds(pass.copiedItems()).dividedBy(rate));
+    }
+    if (!pass.isCaughtUp()) {
+      return Duration.ZERO;
+    }
+    return state.archive().newest().isCopying()
+        ? Duration.ofNanos(nextCopy.remainingNanos())
+        : INTERVAL;
+  }
+
+  private boolean commit(ArchiveCheckpoint checkpoint, long nextChunk, ArchiverState state) {
+    return context.logs().withLog(table, log -> checkpoint.replace(log, nextChunk, state.encode()));
+  }
+}

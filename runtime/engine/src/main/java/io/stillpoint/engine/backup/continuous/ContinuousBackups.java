@@ -1,0 +1,130 @@
+package io.stillpoint.engine.backup.continuous;
+
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backup.config.BackupStores;
+import io.stillpoint.engine.backup.files.ItemSource;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.changelog.TablePoller;
+import io.stillpoint.engine.store.BackupStore;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.concurrent.Threads;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Archives the tables that have point-in-time recovery, and finds what the store can restore.
+ * Thread-safe.
+ */
+public final class ContinuousBackups implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackups.class);
+  private static final long FIRST_CLEANUP_MINUTES = 5;
+  private static final long CLEANUP_INTERVAL_MINUTES = 60;
+
+  private final BackupStores stores;
+  private final TablePoller<Archiver> poller;
+  private final ScheduledExecutorService cleaner =
+      Threads.scheduler("stillpoint-archive-cleanup", 1);
+
+  /**
+   * The state of one table's archive.
+   *
+   * @param lag the age of the latest restorable time or, if none is known, of the setting
+   * @param problem why the last pass failed, or empty
+   */
+  public record Status(TableDefinition table, Duration lag, String problem) {}
+
+  public ContinuousBackups(
+      BackendDirectory backends, NameRegistry registry, ChangeLogs logs, BackupStores stores) {
+    this.stores = stores;
+    ArchiverContext context =
+        new ArchiverContext(
+            logs, registry, stores, UUID.randomUUID().toString(), InstantSource.system());
+    poller =
+        new TablePoller<>(
+            "archiver",
+            backends,
+            table -> ChangeLogSettings.of(table).hasRecovery(),
+            table -> new Archiver(context, table));
+    Future<?> unused =
+        cleaner.scheduleWithFixedDelay(
+            this::clean, FIRST_CLEANUP_MINUTES, CLEANUP_INTERVAL_MINUTES, TimeUnit.MINUTES);
+  }
+
+  /** Looks for tables whose setting has changed. Does not block. */
+  public void wake() {
+    poller.wake();
+  }
+
+  /**
+   * Reads from the store the windows of all tables that have had a name, newest first. Blocks.
+   *
+   * @throws BackupException if the store fails or a manifest is damaged
+   */
+  public List<RecoveryWindow> windows(String account, String table) {
+    BackupStore store = stores.store();
+    return store.folders(Archive.tableFolder(account, table)).stream()
+        .sorted(Comparator.reverseOrder())
+        .flatMap(
+            folder ->
+                Archive.load(store, folder)
+                    .flatMap(archive -> archive.window(Instant.now()))
+                    .stream())
+        .toList();
+  }
+
+  /** Opens the items that a {@link RecoveryWindow#source} names. Blocks. */
+  public ItemSource open(String argument) {
+    String[] timeAndFolder = argument.split(" ", 2);
+    return new PointInTimeSource(stores.store(), timeAndFolder[1], Instant.parse(timeAndFolder[0]));
+  }
+
+  /** Returns the state of each table with point-in-time recovery. Does not block. */
+  public List<Status> status() {
+    return poller.status().stream().map(ContinuousBackups::toStatus).toList();
+  }
+
+  private static Status toStatus(TablePoller.Status<Archiver> archiver) {
+    Instant now = Instant.now();
+    Instant latest =
+        archiver
+            .task()
+            .published()
+            .flatMap(archive -> archive.window(now))
+            .map(RecoveryWindow::latest)
+            .orElse(Instant.ofEpochMilli(ChangeLogSettings.of(archiver.table()).recoveryId()));
+    return new Status(archiver.table(), Duration.between(latest, now), archiver.problem());
+  }
+
+  private void clean() {
+    try {
+      Set<String> active =
+          poller.status().stream()
+              .flatMap(status -> status.task().published().stream())
+              .map(Archive::folder)
+              .collect(Collectors.toSet());
+      ArchiveCleaner.clean(stores.store(), active, Instant.now());
+    } catch (RuntimeException e) {
+      LOG.warn("Cannot delete expired archives; will retry: {}", e.toString());
+    }
+  }
+
+  @Override
+  public void close() {
+    poller.close();
+    cleaner.shutdownNow();
+  }
+}

@@ -1,0 +1,208 @@
+package io.stillpoint.engine.dynamodb.backup;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backup.BackupService;
+import io.stillpoint.engine.backup.continuous.RecoveryWindow;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.error.ErrorType;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.model.DescribeContinuousBackups;
+import io.stillpoint.engine.model.RestoreTableToPointInTime;
+import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.model.UpdateContinuousBackups;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/**
+ * Implements UpdateContinuousBackups and DescribeContinuousBackups, and selects the archive for a
+ * restore or export. Thread-safe.
+ */
+final class ContinuousBackupOperations {
+  /** How long enabling waits for the first base, so that a small table is restorable at once. */
+  private static final Duration FIRST_WINDOW_WAIT = Duration.ofSeconds(2);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
+
+  private final BackupService service;
+  private final TableOperations tables;
+
+  ContinuousBackupOperations(BackupService service, TableOperations tables) {
+    this.service = service;
+    this.tables = tables;
+  }
+
+  Map<String, Operation> operations() {
+    return Map.of(
+        "UpdateContinuousBackups", this::update, "DescribeContinuousBackups", this::describe);
+  }
+
+  private Call describe(Caller caller, Json.Obj json) {
+    TableRef ref = DescribeContinuousBackups.from(json).table();
+    return Call.control(
+        List.of(ref),
+        (deadline, memory) -> description(find(caller, ref, deadline), Duration.ZERO));
+  }
+
+  private Call update(Caller caller, Json.Obj json) {
+    UpdateContinuousBackups request = UpdateContinuousBackups.from(json);
+    return Call.control(
+        List.of(request.table()),
+        (deadline, memory) -> {
+          find(caller, request.table(), deadline);
+          if (request.enabled()) {
+            service.requireSharedStore();
+          }
+          TableInfo updated =
+              tables.alter(
+                  caller.account(), request.table(), deadline, table -> apply(table, request));
+          service.continuous().wake();
+          return description(updated.definition(), FIRST_WINDOW_WAIT);
+        });
+  }
+
+  private static TableDefinition apply(TableInfo table, UpdateContinuousBackups request) {
+    if (table.status() == TableStatus.CREATING || table.status() == TableStatus.DELETING) {
+      throw new ServiceException(
+          ErrorType.CONTINUOUS_BACKUPS_UNAVAILABLE,
+          "Continuous backups cannot be changed while table "
+              + table.name()
+              + " is "
+              + table.status());
+    }
+    ChangeLogSettings current = ChangeLogSettings.of(table.definition());
+    ChangeLogSettings next =
+        request.enabled()
+            ? current.withRecovery(request.days(), Instant.now())
+            : current.withoutRecovery();
+    return next.equals(current)
+        ? table.definition()
+        : table.definition().with(ChangeLogSettings.SETTING, next);
+  }
+
+  private Bytes description(TableDefinition table, Duration wait) {
+    ChangeLogSettings settings = ChangeLogSettings.of(table);
+    JsonWriter out = new JsonWriter().object().name("ContinuousBackupsDescription").object();
+    out.member("ContinuousBackupsStatus", "ENABLED")
+        .name("PointInTimeRecoveryDescription")
+        .object();
+    out.member("PointInTimeRecoveryStatus", settings.hasRecovery() ? "ENABLED" : "DISABLED");
+    if (settings.hasRecovery()) {
+      out.member("RecoveryPeriodInDays", settings.recoveryDays());
+      awaitWindow(table, Deadline.after(wait))
+          .ifPresent(
+              window ->
+                  out.time("EarliestRestorableDateTime", window.earliest())
+                      .time("LatestRestorableDateTime", window.latest()));
+    }
+    return out.endObject().endObject().endObject().toBytes();
+  }
+
+  private Optional<RecoveryWindow> awaitWindow(TableDefinition table, Deadline until) {
+    try {
+      while (true) {
+        List<RecoveryWindow> windows = windowsOf(table);
+        if (!windows.isEmpty() || until.hasPassed()) {
+          return windows.stream().findFirst();
+        }
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      }
+    } catch (BackupException e) {
+      // Nothing is restorable while the store fails. The health check reports the cause.
+      return Optional.empty();
+    }
+  }
+
+  private List<RecoveryWindow> windowsOf(TableDefinition table) {
+    return service.continuous().windows(table.account(), table.name()).stream()
+        .filter(window -> window.table().id().equals(table.id()) && !wasDisabled(window, table))
+        .toList();
+  }
+
+  private static boolean wasDisabled(RecoveryWindow window, TableDefinition current) {
+    return window.table().id().equals(current.id())
+        && ChangeLogSettings.of(window.table()).recoveryId()
+            != ChangeLogSettings.of(current).recoveryId();
+  }
+
+  /** Returns the window from which an existing table is exported. */
+  RecoveryWindow forExport(TableDefinition table, Instant time) {
+    return select(windowsOf(table), table.name(), time, ErrorType.INVALID_EXPORT_TIME);
+  }
+
+  /**
+   * Returns the window for a restore. Earlier tables with the source's name count, and the source
+   * need not exist or be available.
+   */
+  RecoveryWindow forRestore(Caller caller, RestoreTableToPointInTime request, Deadline deadline) {
+    TableRef ref = request.source();
+    List<RecoveryWindow> windows = new ArrayList<>();
+    if (ref.account() == null || ref.account().equals(caller.account())) {
+      windows.addAll(service.continuous().windows(caller.account(), ref.name()));
+    }
+    try {
+      TableDefinition current = find(caller, ref, deadline);
+      windows.removeIf(window -> wasDisabled(window, current));
+    } catch (ServiceException | StorageException e) {
+      if (windows.isEmpty()) {
+        throw e;
+      }
+    }
+    return select(windows, ref.name(), request.time(), ErrorType.INVALID_RESTORE_TIME);
+  }
+
+  private static RecoveryWindow select(
+      List<RecoveryWindow> windows, String table, Instant time, ErrorType invalidTime) {
+    if (windows.isEmpty()) {
+      throw new ServiceException(
+          ErrorType.POINT_IN_TIME_RECOVERY_UNAVAILABLE,
+          "Point in time recovery is not enabled for table '"
+              + table
+              + "', or its first base copy is not complete");
+    }
+    String ranges =
+        windows.stream()
+            .map(window -> window.earliest() + " to " + window.latest())
+            .collect(Collectors.joining(", "));
+    return windows.stream()
+        .filter(window -> time == null || window.contains(time))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new ServiceException(
+                    invalidTime,
+                    "Table '"
+                        + table
+                        + "' cannot be read as of "
+                        + time
+                        + ". Restorable times: "
+                        + ranges));
+  }
+
+  private TableDefinition find(Caller caller, TableRef ref, Deadline deadline) {
+    try {
+      return tables.find(caller.account(), ref, deadline).definition();
+    } catch (ServiceException e) {
+      throw e.type() == ErrorType.RESOURCE_NOT_FOUND
+          ? new ServiceException(ErrorType.TABLE_NOT_FOUND, "Table not found: " + ref.name())
+          : e;
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.stillpoint.engine.model;
+
+import static io.stillpoint.engine.validation.Constraint.atLeast;
+import static io.stillpoint.engine.validation.Constraint.atMost;
+import static io.stillpoint.engine.validation.Constraint.present;
+import static io.stillpoint.engine.validation.Shape.member;
+
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.validation.Shape;
+
+/**
+ * A validated UpdateContinuousBackups request.
+ *
+ * @param days the recovery period: 1 to 35, and 35 by default
+ */
+public record UpdateContinuousBackups(TableRef table, boolean enabled, int days) {
+  private static final int MAX_DAYS = 35;
+  private static final String SPECIFICATION = "PointInTimeRecoverySpecification";
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "UpdateContinuousBackupsInput",
+          Shapes.TABLE_NAME,
+          member(
+              SPECIFICATION,
+              Shape.struct(
+                  SPECIFICATION,
+                  member("PointInTimeRecoveryEnabled", Shape.Scalar.BOOLEAN, present()),
+                  member(
+                      "RecoveryPeriodInDays", Shape.Scalar.INTEGER, atLeast(1), atMost(MAX_DAYS))),
+              present()));
+
+  /** Validates and decodes a request body, or throws DynamoDB's error. */
+  public static UpdateContinuousBackups from(Json.Obj request) {
+    Input input = Input.validate(request, SHAPE);
+    Input specification = input.struct(SPECIFICATION);
+    return new UpdateContinuousBackups(
+        input.table("TableName"),
+        specification.bool("PointInTimeRecoveryEnabled", false),
+        specification.clampedInt("RecoveryPeriodInDays", MAX_DAYS));
+  }
+}
