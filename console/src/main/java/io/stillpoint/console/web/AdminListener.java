@@ -69,7 +69,7 @@ public final class AdminListener {
     }
   }
 
-  private void configure(Map<String, Object> configuration) {
+  private synchronized void configure(Map<String, Object> configuration) {
     try {
       restart(AdminSettings.of(configuration, shell.context()::getProperty));
       problem = "";
@@ -127,7 +127,7 @@ public final class AdminListener {
   }
 
   /** Returns the listener's URL, or throws {@link AdminException} if it is not running. */
-  String address() {
+  synchronized String address() {
     AdminServer running = server;
     if (running == null) {
       throw new AdminException("The admin listener is not running: " + problem);

@@ -30,6 +30,7 @@ public final class Exports {
             table,
             file,
             itemsPerSecond,
+            false,
             false);
     Object unused = snapshots.call("export", request, shouldContinue);
   }
