@@ -76,10 +76,10 @@ public record PendingDrops(Database database, CatalogRows rows, Catalog catalog,
       try {
         remaining.addAll(deletePage(range, deadline));
       } catch (TransientException e) {
-        if (!CqlErrors.isRangeTooWide(e) || range.halves().isEmpty()) {
+        if (!CqlErrors.isRangeTooWide(e) || range.first() == range.last()) {
           throw e;
         }
-        range.halves().forEach(remaining::push);
+        range.splitTokens().forEach(remaining::push);
       }
     }
   }

@@ -93,7 +93,29 @@ public final class CommitProtocol implements AutoCloseable {
     }
   }
 
-  /** Turns a row that was read at QUORUM into the result of a linearizable read. */
+  /**
+   * Reads lockable rows, each linearizably.
+   *
+   * <p>A read that overlaps a publication can merge the old entry from one replica with a later
+   * lock or release from a replica that missed the publication. By then the publication has reached
+   * a quorum, so a second read returns it.
+   */
+  public Map<RowKey, StoredRow> read(List<RowKey> keys, Deadline deadline) {
+    Map<RowKey, StoredRow> rows = StoredRow.readAll(database, keys, true, deadline);
+    rows.replaceAll((key, row) -> resolve(row, deadline));
+    rows.putAll(
+        StoredRow.readAll(
+            database,
+            keys.stream().filter(key -> !rows.get(key).justPublished()).toList(),
+            true,
+            deadline));
+    return rows;
+  }
+
+  /**
+   * Returns the state of a row that was read at QUORUM, after finishing any committed batch that
+   * has locked it.
+   */
   public StoredRow resolve(StoredRow row, Deadline deadline) {
     return resolver.resolve(row, deadline);
   }

@@ -88,11 +88,16 @@ public sealed interface RowRange {
     }
 
     @Override
-    public List<Tokens> halves() {
-      long middle = first + ((last - first) >>> 1);
+    public List<? extends RowRange> halves() {
       return first == last
-          ? List.of()
-          : List.of(new Tokens(space, first, middle), new Tokens(space, middle + 1, last));
+          ? new Slice(space.partition(first), Bytes.EMPTY, null, false).halves()
+          : splitTokens();
+    }
+
+    /** Splits a range of more than one token. */
+    public List<Tokens> splitTokens() {
+      long middle = first + ((last - first) >>> 1);
+      return List.of(new Tokens(space, first, middle), new Tokens(space, middle + 1, last));
     }
   }
 
@@ -127,8 +132,8 @@ public sealed interface RowRange {
 
     @Override
     public List<Slice> halves() {
-      Bytes middle = to == null ? null : middle();
-      if (middle == null || middle.compareTo(to) >= 0) {
+      Bytes middle = middle();
+      if (to != null && middle.compareTo(to) >= 0) {
         return List.of();
       }
       Slice lower = new Slice(partition, from, middle, backwards);
@@ -138,10 +143,12 @@ public sealed interface RowRange {
 
     /** Averages the bounds as binary fractions. */
     private Bytes middle() {
-      int length = Math.max(from.length(), to.length()) + 1;
-      BigInteger sum =
-          new BigInteger(1, Arrays.copyOf(from.array(), length))
-              .add(new BigInteger(1, Arrays.copyOf(to.array(), length)));
+      int length = Math.max(from.length(), to == null ? 0 : to.length()) + 1;
+      BigInteger end =
+          to == null
+              ? BigInteger.ONE.shiftLeft(length * Byte.SIZE)
+              : new BigInteger(1, Arrays.copyOf(to.array(), length));
+      BigInteger sum = new BigInteger(1, Arrays.copyOf(from.array(), length)).add(end);
       // The extra high bit preserves leading zero bytes.
       return Bytes.wrap(sum.shiftRight(1).setBit(length * Byte.SIZE).toByteArray())
           .slice(1, length + 1);

@@ -20,8 +20,9 @@ import java.util.Map;
  * @param cell the published entry in the form of {@link #encode}, or null if there is none
  * @param lock identifies the batch that has locked the row, or null if it is not locked
  * @param writeTime Cassandra's timestamp, in microseconds, of the lock or else of the entry
+ * @param justPublished whether the last write to the row was the publication of a put
  */
-public record StoredRow(RowKey key, Bytes cell, Bytes lock, long writeTime) {
+public record StoredRow(RowKey key, Bytes cell, Bytes lock, long writeTime, boolean justPublished) {
   /**
    * The columns that {@link #of} expects first. Read repair copies only selected columns, so no
    * query may select the lock without the entry.
@@ -37,15 +38,23 @@ public record StoredRow(RowKey key, Bytes cell, Bytes lock, long writeTime) {
   /** Decodes a row, which is null if it does not exist. */
   public static StoredRow of(RowKey key, Row row) {
     if (row == null) {
-      return new StoredRow(key, null, null, 0);
+      return new StoredRow(key, null, null, 0, false);
     }
     Bytes lock = Cql.blob(row, 1);
-    return new StoredRow(key, Cql.blob(row, 0), lock, row.getLong(lock == null ? 2 : 3));
+    return new StoredRow(
+        key,
+        Cql.blob(row, 0),
+        lock,
+        row.getLong(lock == null ? 2 : 3),
+        lock == null && !row.isNull(3));
   }
 
   /** Reads rows concurrently, without resolving their locks. The result has every key. */
   public static Map<RowKey, StoredRow> readAll(
       Database database, Collection<RowKey> keys, boolean consistent, Deadline deadline) {
+    if (keys.isEmpty()) {
+      return new HashMap<>();
+    }
     Iterator<AsyncResultSet> replies =
         database
             .executeAll(

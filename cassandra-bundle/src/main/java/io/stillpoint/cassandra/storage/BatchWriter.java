@@ -10,25 +10,52 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.LoadedItem;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.cassandra.commit.CommitProtocol;
-import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.StoredRow;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Commits batches and bulk loads through the {@link CommitProtocol}. Thread-safe. */
-record BatchWriter(Database database, CommitProtocol protocol) {
+record BatchWriter(PointReader points, CommitProtocol protocol) {
   private static final int LOAD_ITEMS = 100;
   private static final long LOAD_BYTES = 1 << 20;
+
+  /** How a change takes part in the protocol. */
+  private enum Role {
+    /** Locks its own row. */
+    LOCKED,
+    /** Is written under its owner's lock. */
+    DERIVED,
+    /** Is checked under its owner's lock. */
+    GUARDED,
+    /** Deletes the version of a queue entry that it finds. */
+    CONSUMED;
+
+    static Role of(Change change) {
+      boolean check = change.kind() == Change.Kind.CHECK;
+      if (!Spaces.isDerived(change.space())) {
+        return check && !change.owner().equals(change.key()) ? GUARDED : LOCKED;
+      } else if (Spaces.isQueue(change.space()) && change.kind() == Change.Kind.DELETE) {
+        return CONSUMED;
+      } else if (check || needsEntry(change)) {
+        throw new UnsupportedException(
+            "The cassandra backend cannot check an entry of derived space "
+                + change.space()
+                + ". Check its owner.");
+      }
+      return DERIVED;
+    }
+  }
 
   /**
    * Returns {@code Applied}, or a {@code Mismatch} for which the caller must still check the
@@ -36,50 +63,49 @@ record BatchWriter(Database database, CommitProtocol protocol) {
    */
   CommitOutcome commit(Tables tables, Batch batch, Deadline deadline) {
     IntentBuilder intents = new IntentBuilder(tables);
-    Map<Change, RowKey> checked = new IdentityHashMap<>();
-    List<Change> derived = new ArrayList<>();
-    List<Change> consumed = new ArrayList<>();
-    for (Change change : batch.changes()) {
-      boolean readsEntry = change.wantOld() || !change.expectation().equals(Expectation.any());
-      if (readsEntry) {
-        checked.put(change, tables.row(change));
-      }
-      if (!Spaces.isDerived(change.space())) {
-        intents.add(change, batch.writeId());
-      } else if (Spaces.isQueue(change.space()) && change.kind() == Change.Kind.DELETE) {
-        consumed.add(change);
-      } else if (readsEntry || change.kind() == Change.Kind.CHECK) {
-        throw new UnsupportedException(
-            "The cassandra backend cannot check an entry of derived space "
-                + change.space()
-                + ". Check its owner.");
-      } else {
-        derived.add(change);
-      }
+    Map<Role, List<Change>> changes =
+        batch.changes().stream().collect(Collectors.groupingBy(Role::of));
+    for (Role role : List.of(Role.LOCKED, Role.DERIVED)) {
+      changes.getOrDefault(role, List.of()).forEach(change -> intents.add(change, batch.writeId()));
     }
-    derived.forEach(change -> intents.add(change, batch.writeId()));
-    Map<RowKey, StoredRow> queued =
-        StoredRow.readAll(database, consumed.stream().map(tables::row).toList(), true, deadline);
-    for (Change delete : consumed) {
-      StoredRow version = queued.get(tables.row(delete));
-      if (version.cell() != null) {
-        intents.addConsumed(delete, version, batch.writeId());
-      }
-    }
-    Function<Map<RowKey, StoredRow>, CommitOutcome> evaluate =
-        locked ->
-            batch.evaluate(
-                change -> {
-                  RowKey row = checked.get(change);
-                  return row == null ? null : locked.getOrDefault(row, queued.get(row)).entry();
-                });
-    return evaluate.apply(
-        protocol.commitIf(
-            tables.revisions(),
-            intents.build(),
-            Set.copyOf(checked.values()),
-            locked -> evaluate.apply(locked) instanceof CommitOutcome.Applied,
-            deadline));
+    List<Change> guarded = changes.getOrDefault(Role.GUARDED, List.of());
+    guarded.forEach(intents::lockOwner);
+    List<Change> consumed = changes.getOrDefault(Role.CONSUMED, List.of());
+    Map<RowKey, StoredRow> rows = read(tables, consumed, deadline);
+    consumed.forEach(
+        delete -> intents.addConsumed(delete, rows.get(tables.row(delete)), batch.writeId()));
+    Function<Change, Entry> current =
+        change -> needsEntry(change) ? rows.get(tables.row(change)).entry() : null;
+    Set<RowKey> wanted =
+        batch.changes().stream()
+            .filter(BatchWriter::needsEntry)
+            .map(tables::row)
+            .collect(Collectors.toSet());
+    protocol.commitIf(
+        tables.revisions(),
+        intents.build(),
+        wanted,
+        locked -> {
+          rows.putAll(locked);
+          rows.putAll(read(tables, guarded, deadline));
+          return batch.evaluate(current) instanceof CommitOutcome.Applied;
+        },
+        deadline);
+    return batch.evaluate(current);
+  }
+
+  private static boolean needsEntry(Change change) {
+    return change.wantOld() || !change.expectation().equals(Expectation.any());
+  }
+
+  private Map<RowKey, StoredRow> read(Tables tables, List<Change> changes, Deadline deadline) {
+    return points.read(
+        tables,
+        changes.stream()
+            .map(change -> new ReadKey(change.table(), change.space(), change.key()))
+            .toList(),
+        true,
+        deadline);
   }
 
   /**

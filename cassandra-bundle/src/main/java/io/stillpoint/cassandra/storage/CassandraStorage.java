@@ -88,8 +88,8 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
     protocol = new CommitProtocol(database, definitions, pool);
     catalog = new Catalog(database, rows, pool, protocol::fence);
     drops = new PendingDrops(database, rows, catalog, pool);
-    writer = new BatchWriter(database, protocol);
     points = new PointReader(database, protocol);
+    writer = new BatchWriter(points, protocol);
     ranges = new RangeReader(database, protocol);
   }
 

@@ -45,14 +45,20 @@ final class IntentBuilder {
           intent,
           (old, added) -> change.space() == Spaces.ITEMS ? added : old);
     } else {
-      Intent owner =
-          owners.computeIfAbsent(
-              new Owner(change.table(), change.owner()),
-              absent -> lockOnly(absent.table(), Spaces.ITEMS, absent.key()));
-      owner
+      lockOwner(change)
           .derived()
           .add(new DerivedWrite(row, cell, phase(change.space()), DerivedWrite.LOCK_TIME));
     }
+  }
+
+  /**
+   * Returns the intent of a change's owner. If the batch does not change the owner, it locks that
+   * item.
+   */
+  Intent lockOwner(Change change) {
+    return owners.computeIfAbsent(
+        new Owner(change.table(), change.owner()),
+        absent -> lockOnly(absent.table(), Spaces.ITEMS, absent.key()));
   }
 
   /**
@@ -60,6 +66,9 @@ final class IntentBuilder {
    * any lock of the table can carry it through the fence.
    */
   void addConsumed(Change delete, StoredRow version, WriteId writeId) {
+    if (version.cell() == null) {
+      return;
+    }
     Intent carrier =
         firstOfTable.computeIfAbsent(
             delete.table(),

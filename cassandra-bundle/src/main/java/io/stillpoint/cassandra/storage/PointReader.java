@@ -20,7 +20,7 @@ record PointReader(Database database, CommitProtocol protocol) {
   /** Reads each entry as of its own instant. */
   List<Entry> readEach(Tables tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     List<RowKey> rows = keys.stream().map(tables::row).toList();
-    return entries(rows, read(rows, consistent, deadline));
+    return entries(rows, read(tables, keys, consistent, deadline));
   }
 
   /** Reads all entries except derived ones as of one instant, locking them only if necessary. */
@@ -33,7 +33,7 @@ record PointReader(Database database, CommitProtocol protocol) {
             .distinct()
             .sorted()
             .toList();
-    Map<RowKey, StoredRow> found = read(rows, true, deadline);
+    Map<RowKey, StoredRow> found = read(tables, keys, true, deadline);
     if (primary.size() > 1 && !areUnchanged(primary, found, deadline)) {
       found.putAll(
           protocol.commitIf(
@@ -60,15 +60,21 @@ record PointReader(Database database, CommitProtocol protocol) {
   }
 
   private boolean stillMatch(List<RowKey> rows, Map<RowKey, StoredRow> before, Deadline deadline) {
-    return read(rows, true, deadline).values().stream()
+    return protocol.read(rows, deadline).values().stream()
         .allMatch(row -> Objects.equals(row.cell(), before.get(row.key()).cell()));
   }
 
-  private Map<RowKey, StoredRow> read(List<RowKey> rows, boolean consistent, Deadline deadline) {
-    Map<RowKey, StoredRow> found = StoredRow.readAll(database, rows, consistent, deadline);
-    if (consistent) {
-      found.replaceAll((key, row) -> protocol.resolve(row, deadline));
-    }
+  /** Returns a mutable map with a row for every key. */
+  Map<RowKey, StoredRow> read(
+      Tables tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    Map<Boolean, List<RowKey>> heedsLocks =
+        keys.stream()
+            .collect(
+                Collectors.partitioningBy(
+                    key -> consistent && !Spaces.isDerived(key.space()),
+                    Collectors.mapping(tables::row, Collectors.toList())));
+    Map<RowKey, StoredRow> found = protocol.read(heedsLocks.get(true), deadline);
+    found.putAll(StoredRow.readAll(database, heedsLocks.get(false), consistent, deadline));
     return found;
   }
 

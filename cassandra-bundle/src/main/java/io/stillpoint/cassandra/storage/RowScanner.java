@@ -25,7 +25,6 @@ final class RowScanner {
   private static final int FIRST_FETCH_ROWS = 32;
   private static final int MAX_FETCH_ROWS = 256;
   private static final int FETCH_BYTES = 1 << 20;
-  private static final int MAX_SPLITS = 200;
 
   private final Database database;
   private final Space space;
@@ -34,7 +33,9 @@ final class RowScanner {
   private final List<RowRange> remaining;
   private final Deque<StoredRow> fetched = new ArrayDeque<>();
   private int fetchRows = FIRST_FETCH_ROWS;
-  private int splits;
+
+  /** The last failure that split a range, which explains a timeout better than the timeout does. */
+  private TransientException rejection;
 
   RowScanner(
       Database database, Space space, KeyRange range, boolean consistent, Deadline deadline) {
@@ -72,10 +73,11 @@ final class RowScanner {
         fetchRows = Math.max(1, limit / 8);
         return List.of(range);
       }
-      if (CqlErrors.isRangeTooWide(e) && splits++ < MAX_SPLITS && !range.halves().isEmpty()) {
+      if (CqlErrors.isRangeTooWide(e) && !range.halves().isEmpty()) {
+        rejection = e;
         return range.halves();
       }
-      throw e;
+      throw rejection != null && deadline.hasPassed() ? rejection : e;
     }
   }
 

@@ -54,6 +54,14 @@ public interface BackendUnderTest extends AutoCloseable {
     return Comparator.naturalOrder();
   }
 
+  /**
+   * Returns how often a test repeats a sequence of commits. A backend with slow commits may lower
+   * the number.
+   */
+  default int repetitions(int usual) {
+    return usual;
+  }
+
   /** Returns whether committed data survives closing and reopening the instance. */
   boolean isDurable();
 

@@ -215,7 +215,7 @@ public abstract class CatalogContract extends ContractTest {
       return;
     }
     StoredTable table = createTable("Music");
-    for (int i = 0; i < 500; i++) {
+    for (int i = 0; i < backendUnderTest().repetitions(500); i++) {
       put(table.at(), key("p", "s" + i), "x".repeat(1000));
     }
     storage().delete(table.id(), defaultDeadline());

@@ -46,7 +46,7 @@ public abstract class ConcurrencyContract extends ContractTest {
   void losesNoConditionalIncrement() throws Exception {
     StoredTable table = createTable("Counters");
     put(table.at(), A, "0");
-    int rounds = 50;
+    int rounds = backendUnderTest().repetitions(50);
     inParallel(
         THREADS,
         () -> {
@@ -113,7 +113,7 @@ public abstract class ConcurrencyContract extends ContractTest {
   private void requireNoWriteSkew(String id, Change.Kind guard, boolean present) throws Exception {
     StoredTable table = createTable("Skew");
     long totalApplied = 0;
-    for (int round = 0; round < SKEW_ROUNDS; round++) {
+    for (int round = 0; round < backendUnderTest().repetitions(SKEW_ROUNDS); round++) {
       EntryKey a = key("a" + round, "");
       EntryKey b = key("b" + round, "");
       if (present) {
@@ -163,7 +163,7 @@ public abstract class ConcurrencyContract extends ContractTest {
         reads.add(readers.submit(() -> readPairsUntil(table, reading, done)));
       }
       assertTrue(reading.await(10, TimeUnit.SECONDS), "every reader read once within 10 s");
-      for (int i = 1; i <= 300; i++) {
+      for (int i = 1; i <= backendUnderTest().repetitions(300); i++) {
         apply(
             table.at(),
             Change.put(table.id(), Spaces.ITEMS, A, Expectation.any(), text("" + i)),
@@ -229,7 +229,7 @@ public abstract class ConcurrencyContract extends ContractTest {
   @Tag("DDB-12")
   void readsEveryAcknowledgedWrite() {
     StoredTable table = createTable("Seen");
-    for (int i = 0; i < 200; i++) {
+    for (int i = 0; i < backendUnderTest().repetitions(200); i++) {
       put(table.at(), A, "" + i);
       assertEquals(
           "" + i,

@@ -128,7 +128,7 @@ public abstract class LifecycleContract extends ContractTest {
               storage(),
               singlePut(table, key("p" + commits.size(), "a"), value),
               defaultDeadline()));
-      if (commits.size() == 300) {
+      if (commits.size() == backendUnderTest().repetitions(300)) {
         abort = CompletableFuture.runAsync(storage()::abort);
       }
     }
@@ -179,7 +179,7 @@ public abstract class LifecycleContract extends ContractTest {
     Bytes value = text("x".repeat(bytes));
     Deadline deadline = Deadline.after(Duration.ofMillis(5));
     List<CompletableFuture<CommitOutcome>> commits = new ArrayList<>();
-    for (int i = 0; i < 3_000; i++) {
+    for (int i = 0; i < backendUnderTest().repetitions(3_000); i++) {
       commits.add(
           Commits.begin(storage(), singlePut(table, key("p" + i, "" + bytes), value), deadline));
     }

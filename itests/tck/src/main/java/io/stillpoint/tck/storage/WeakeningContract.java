@@ -179,6 +179,15 @@ public abstract class WeakeningContract extends ContractTest {
   }
 
   @Test
+  void evaluatesCheckThatNamesAnOwner() {
+    Change absent = Change.check(table.id(), Spaces.STREAM, B, Expectation.absent()).ownedBy(A);
+    apply(table.at(), put(Spaces.ITEMS, A, 1), absent);
+    apply(table.at(), put(Spaces.ITEMS, A, 2), put(Spaces.STREAM, B, 2));
+    assertInstanceOf(
+        CommitOutcome.Mismatch.class, commit(table.at(), put(Spaces.ITEMS, A, 3), absent));
+  }
+
+  @Test
   void deletesOnlyTheQueueVersionThatWasRead() {
     write(0);
     for (int version = 1; version <= ROUNDS; version++) {

@@ -32,7 +32,9 @@ class CassandraContractTest implements BackendSource {
 
   @AfterAll
   static void releaseKeyspace() {
-    CassandraTestServer.releaseKeyspace(keyspace);
+    if (keyspace != null) {
+      CassandraTestServer.releaseKeyspace(keyspace);
+    }
   }
 
   @Override

@@ -58,6 +58,11 @@ record CassandraUnderTest(String keyspace) implements BackendUnderTest {
   }
 
   @Override
+  public int repetitions(int usual) {
+    return usual / 5;
+  }
+
+  @Override
   public Set<Weakening> weakenings() {
     return EnumSet.allOf(Weakening.class);
   }

@@ -39,6 +39,13 @@ final class FaultyNetwork implements Interceptor {
 
   private final Map<String, CompletableFuture<Held>> traps = new ConcurrentHashMap<>();
 
+  private volatile boolean disconnected;
+
+  /** Discards all later requests. Those already held can still be delivered. */
+  void disconnect() {
+    disconnected = true;
+  }
+
   /** Holds the next request with the given statement name, other than a heartbeat. */
   CompletableFuture<Held> hold(String name) {
     CompletableFuture<Held> trap = new CompletableFuture<>();
@@ -49,6 +56,9 @@ final class FaultyNetwork implements Interceptor {
   @Override
   public CompletableFuture<AsyncResultSet> intercept(
       Request request, Supplier<CompletableFuture<AsyncResultSet>> send) {
+    if (disconnected) {
+      return new CompletableFuture<>();
+    }
     String name = request.statement().name();
     boolean heartbeat =
         name.equals("decide")

@@ -108,6 +108,7 @@ abstract class KeyspaceCases extends ContractTest {
         .sum();
   }
 
+  @Tag("slow")
   @Test
   @Tag("DROP-3")
   void dropsCqlTableOfLargeTable() {
@@ -139,6 +140,7 @@ abstract class KeyspaceCases extends ContractTest {
     }
   }
 
+  @Tag("slow")
   @Test
   @Tag("DDB-3")
   void readsLargeItemsThatFollowSmallOnes() {

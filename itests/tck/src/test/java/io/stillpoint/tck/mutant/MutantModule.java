@@ -13,6 +13,7 @@ public enum MutantModule {
   SQLITE("sqlite", "sqlite-bundle"),
   POSTGRES("postgres", "postgres-bundle"),
   MONGODB("mongodb", "mongodb-bundle"),
+  CASSANDRA("cassandra", "cassandra-bundle"),
   ENGINE("engine", "runtime/engine");
 
   /** The project root. Modules that run mutants are two folders below it. */
@@ -24,6 +25,7 @@ public enum MutantModule {
    */
   static final Set<String> SHARED =
       Set.of(
+          "io.stillpoint.cassandra.testing.CassandraTestServer",
           "io.stillpoint.mongodb.testing.FailPoint",
           "io.stillpoint.mongodb.testing.MongoBinaries",
           "io.stillpoint.mongodb.testing.MongoTestServer",

@@ -57,11 +57,15 @@ public final class MutantTable {
   /**
    * Starts running mutants in the background and returns one test for each. Runs those that {@code
    * -Dstillpoint.mutants} selects or, without that property, the first of each list as a sample.
+   * The sample omits Cassandra, whose node starts slowly.
    */
   public Stream<DynamicTest> tests(List<List<Mutant>> lists) {
     List<Mutant> mutants =
         Mutant.FILTER == null
-            ? lists.stream().map(list -> list.get(0)).toList()
+            ? lists.stream()
+                .map(list -> list.get(0))
+                .filter(mutant -> mutant.module() != MutantModule.CASSANDRA)
+                .toList()
             : lists.stream().flatMap(List::stream).filter(Mutant::matchesFilter).toList();
     ExecutorService runners = Executors.newFixedThreadPool(PARALLELISM);
     List<DynamicTest> tests = new ArrayList<>();

@@ -29,6 +29,7 @@ class MutantsTest {
           VendorMutants.all(),
           CoordinationMutants.all(),
           MongoMutants.all(),
+          CassandraMutants.all(),
           PostgresBatchMutants.all(),
           PostgresCoordinationMutants.all(),
           PostgresSnapshotMutants.all(),

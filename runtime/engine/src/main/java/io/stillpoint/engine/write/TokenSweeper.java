@@ -2,7 +2,6 @@ package io.stillpoint.engine.write;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Change;
-import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
@@ -20,6 +19,7 @@ import io.stillpoint.engine.model.TableRef;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -90,6 +90,8 @@ public final class TokenSweeper {
       return true;
     }
     Instant now = Instant.ofEpochMilli(clock.millis());
+    // During a swap, each delete also writes a dirty key.
+    int limit = Math.max(1, Math.min(PAGE_ENTRIES, storage.limits().maxBatchEntries() / 2));
     EntryKey from = null;
     boolean tokensRemain = false;
     while (true) {
@@ -99,31 +101,27 @@ public final class TokenSweeper {
                   table.at(),
                   Spaces.TOKENS,
                   new KeyRange.OfSpace(from, null),
-                  PAGE_ENTRIES,
+                  limit,
                   PAGE_BYTES,
                   Fetch.VALUES,
                   false),
               deadline);
+      List<Change> deletes = new ArrayList<>();
       for (Entry entry : page.entries()) {
-        if (!TokenEntry.decode(entry).isExpired(now)) {
-          tokensRemain = true;
-        } else if (!remove(table, storage, entry, deadline)) {
+        if (TokenEntry.decode(entry).isExpired(now)) {
+          deletes.add(
+              Change.delete(table.id(), Spaces.TOKENS, entry.key(), Expectation.unchanged(entry)));
+        } else {
           tokensRemain = true;
         }
         from = entry.key().next();
       }
+      tokensRemain |=
+          !deletes.isEmpty()
+              && !MaintenanceWrites.commit(storage, table, deletes, deadline).isEmpty();
       if (!page.more() || page.entries().isEmpty()) {
         return tokensRemain;
       }
     }
-  }
-
-  private static boolean remove(
-      TableHandle table, StorageEngine storage, Entry entry, Deadline deadline) {
-    Expectation unchanged = Expectation.writtenBy(entry.writeId());
-    Change delete = Change.delete(table.id(), Spaces.TOKENS, entry.key(), unchanged);
-    CommitOutcome outcome =
-        Commits.commit(storage, WritePlan.of(table, List.of(delete)).batch(), deadline);
-    return outcome instanceof CommitOutcome.Applied;
   }
 }

@@ -50,7 +50,8 @@ final class TombstoneContributor implements WriteContributor {
                 ? Change.check(table.id(), Spaces.STREAM, key, Expectation.unchanged(known))
                 : Change.put(table.id(), Spaces.STREAM, key, Expectation.any(), Bytes.EMPTY),
             table,
-            key);
+            // The item guards the check, which saves Cassandra a lock on every insert.
+            write.oldImage() == null ? write.key() : key);
       }
     }
   }

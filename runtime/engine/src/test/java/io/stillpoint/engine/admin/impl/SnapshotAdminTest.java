@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.SnapshotExpiredException;
+import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
@@ -21,8 +23,10 @@ import io.stillpoint.engine.admin.ExportSummary;
 import io.stillpoint.engine.admin.SnapshotSummary;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.SnapshotDirectory;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.snapshot.LogicalCopy;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
@@ -42,6 +46,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -51,6 +56,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -173,6 +179,40 @@ class SnapshotAdminTest {
     assertEquals(List.of(), snapshots.list());
     assertEquals(1, snapshots.capacities().get(0).freePermits());
     assertEquals(List.of("numbers.jsonl"), files());
+  }
+
+  @Test
+  @Tag("CASS-1")
+  void exportsWithoutSnapshotsOnlyAsLabeledLogicalCopy() {
+    table("Numbers", 3000);
+    directory.removeSnapshots(backend.snapshots());
+    ExportRequest request = ExportRequest.of(ACCOUNT, "Numbers", null);
+    String refusal =
+        assertThrows(AdminException.class, () -> snapshots.export(request, progress -> true))
+            .getMessage();
+    assertTrue(refusal.contains("--logical"), refusal);
+    ExportSummary done = snapshots.export(request.asLogicalCopy(), progress -> true);
+    assertEquals(3000, done.items());
+    assertEquals("logical copy (not of one instant)", done.marker());
+  }
+
+  @Test
+  @Tag("CASS-1")
+  void logicalCopySurvivesAlterButNotDelete() {
+    table("Numbers", 5000);
+    StoredTable table = backend.storage().tables(defaultDeadline()).get(0);
+    try (EntryCursor items = new LogicalCopy(backends, LocatedTable.of("local", table)).items()) {
+      Set<Entry> seen = new HashSet<>(Set.of(items.next()));
+      backend
+          .storage()
+          .alter(table.id(), table.revision(), table.document(), table.spaces(), defaultDeadline());
+      Stream.generate(items::next).limit(2999).forEach(seen::add);
+      assertEquals(3000, seen.size());
+      backend.storage().delete(table.id(), defaultDeadline());
+      assertThrows(
+          SnapshotExpiredException.class,
+          () -> Stream.generate(items::next).limit(2000).forEach(seen::add));
+    }
   }
 
   /** Two configurations use instance=local, and the first is rejected. */

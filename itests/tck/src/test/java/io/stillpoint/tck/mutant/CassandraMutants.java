@@ -1,0 +1,49 @@
+package io.stillpoint.tck.mutant;
+
+import java.util.List;
+
+/** Defects in the Cassandra backend's commit protocol. */
+final class CassandraMutants {
+  private CassandraMutants() {}
+
+  private static Mutant mutant(String name, String test, String id) {
+    return new Mutant(
+        MutantModule.CASSANDRA,
+        name,
+        List.of(),
+        "CassandraContractTest$CommitFaults#" + test,
+        id,
+        null);
+  }
+
+  static List<Mutant> all() {
+    return List.of(
+        mutant("fence raises no epoch", "fenceRejectsPausedWriter", "DDB-5/paused-writer")
+            .edit(
+                "commit/CommitProtocol.java",
+                "commits.raise(row.server(), row.epoch(), deadline);",
+                ""),
+        mutant(
+                "fence leaves committed batches",
+                "fenceFinishesCommittedBatch",
+                "DDB-5/fence-finishes")
+            .edit("commit/CommitProtocol.java", "finisher.recover(batch, locked, deadline);", ""),
+        mutant("reads ignore locks", "readerFinishesCommittedBatchOfCrashedWriter", "DDB-11/faults")
+            .edit("commit/CommitProtocol.java", "resolver.resolve(row, deadline)", "row"),
+        mutant(
+                "derived writes share a timestamp",
+                "ignoresRequestThatArrivesAfterLaterWrite",
+                "DDB-11/faults")
+            .edit("commit/DerivedWrite.java", "? lockTime :", "? 1 :"),
+        mutant(
+                "consumer deletes any version",
+                "pausedConsumerKeepsNewerQueueEntry",
+                "RT-5/queue-version")
+            .edit("storage/IntentBuilder.java", "version.writeTime()", "DerivedWrite.LOCK_TIME"),
+        mutant(
+                "retired row counts as an abort",
+                "reportsUnknownIfCommitRowWasRetiredBeforeTheReply",
+                "DDB-12/retired")
+            .edit("commit/Decider.java", "decision.batch() != null && row == null", "false"));
+  }
+}
