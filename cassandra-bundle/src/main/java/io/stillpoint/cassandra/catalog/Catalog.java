@@ -9,7 +9,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.cassandra.catalog.CatalogRows.Key;
+import io.stillpoint.cassandra.catalog.CatalogRows.RowName;
 import io.stillpoint.cassandra.catalog.CatalogRows.Update;
 import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.cql.KeyedLocks;
@@ -36,7 +36,7 @@ public final class Catalog {
   private final CatalogRows rows;
   private final TablePool pool;
   private final BiConsumer<TableRecord, Deadline> fence;
-  private final KeyedLocks<Key> locks = new KeyedLocks<>();
+  private final KeyedLocks<RowName> locks = new KeyedLocks<>();
   private final SecureRandom random = new SecureRandom();
 
   /**
@@ -57,10 +57,10 @@ public final class Catalog {
 
   /** Implements {@link StorageEngine#join}. */
   public String join(String cluster, Deadline deadline) {
-    if (rows.get(Key.CLUSTER, deadline) == null) {
-      rows.applyOnce(List.of(new Update(Key.CLUSTER, null, Bytes.utf8(cluster))), deadline);
+    if (rows.get(RowName.CLUSTER, deadline) == null) {
+      rows.applyOnce(List.of(new Update(RowName.CLUSTER, null, Bytes.utf8(cluster))), deadline);
     }
-    return rows.get(Key.CLUSTER, deadline).utf8();
+    return rows.get(RowName.CLUSTER, deadline).utf8();
   }
 
   /** Implements {@link StorageEngine#create}. */
@@ -71,7 +71,7 @@ public final class Catalog {
       if (existing != null) {
         return existing.table();
       }
-      if (locks.withLocks(List.of(Key.POOL), deadline, () -> insert(table, deadline))) {
+      if (locks.withLocks(List.of(RowName.POOL), deadline, () -> insert(table, deadline))) {
         return table;
       }
       database.backOff(retries, deadline);
@@ -80,11 +80,11 @@ public final class Catalog {
 
   private boolean insert(StoredTable table, Deadline deadline) {
     Bytes id = Bytes.utf8(table.id().toString());
-    Bytes holder = rows.get(Key.reservation(table), deadline);
+    Bytes holder = rows.get(RowName.reservation(table), deadline);
     if (holder != null && !holder.equals(id)) {
       throw new TableInUseException("Table " + table.name() + " already exists.");
     }
-    Bytes lastRevision = rows.get(Key.deleted(table.id()), deadline);
+    Bytes lastRevision = rows.get(RowName.deleted(table.id()), deadline);
     if (lastRevision != null && Long.parseLong(lastRevision.utf8()) >= table.revision()) {
       throw new TableInUseException(
           "Table " + table.name() + " was deleted, and its ID needs a higher revision.");
@@ -93,9 +93,9 @@ public final class Catalog {
     TableRecord record =
         new TableRecord(table, random.nextLong(), assignment.placements(), false, 0, 0);
     List<Update> updates = new ArrayList<>();
-    updates.add(new Update(Key.table(table.id()), null, record.encode()));
-    updates.add(new Update(Key.reservation(table), null, id));
-    updates.add(new Update(Key.deleted(table.id()), lastRevision, null));
+    updates.add(new Update(RowName.table(table.id()), null, record.encode()));
+    updates.add(new Update(RowName.reservation(table), null, id));
+    updates.add(new Update(RowName.deleted(table.id()), lastRevision, null));
     updates.addAll(assignment.updates());
     return rows.apply(updates, deadline);
   }
@@ -108,7 +108,7 @@ public final class Catalog {
     TableRecord record = rows.table(id, deadline);
     return record == null || !record.pending()
         ? record
-        : locks.withLocks(List.of(Key.table(id)), deadline, () -> settle(id, deadline));
+        : locks.withLocks(List.of(RowName.table(id)), deadline, () -> settle(id, deadline));
   }
 
   /** Implements {@link StorageEngine#tables}. */
@@ -130,7 +130,7 @@ public final class Catalog {
   public StoredTable change(
       TableId id, UnaryOperator<StoredTable> change, Duration dropDelay, Deadline deadline) {
     return locks.withLocks(
-        List.of(Key.table(id)),
+        List.of(RowName.table(id)),
         deadline,
         () -> {
           for (int retries = 0; ; retries++) {
@@ -202,9 +202,9 @@ public final class Catalog {
         record.isDeleting()
             ? List.of(
                 Update.of(record, null),
-                new Update(Key.reservation(table), Bytes.utf8(table.id().toString()), null),
+                new Update(RowName.reservation(table), Bytes.utf8(table.id().toString()), null),
                 new Update(
-                    Key.deleted(table.id()), null, Bytes.utf8(Long.toString(table.revision()))))
+                    RowName.deleted(table.id()), null, Bytes.utf8(Long.toString(table.revision()))))
             : List.of(Update.of(record, record.withoutRemovedSpaces())),
         deadline);
   }

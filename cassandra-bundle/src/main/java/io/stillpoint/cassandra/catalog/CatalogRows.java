@@ -33,30 +33,30 @@ public final class CatalogRows {
   private static final String TABLE = "table";
 
   /** Identifies a row. */
-  record Key(String kind, String name) {
-    static final Key CLUSTER = new Key("instance", "cluster");
-    static final Key POOL = new Key("instance", "pool");
+  record RowName(String kind, String name) {
+    static final RowName CLUSTER = new RowName("instance", "cluster");
+    static final RowName POOL = new RowName("instance", "pool");
 
-    static Key table(TableId id) {
-      return new Key(TABLE, id.toString());
+    static RowName table(TableId id) {
+      return new RowName(TABLE, id.toString());
     }
 
     /** Returns the row that reserves a table's name. */
-    static Key reservation(StoredTable table) {
-      return new Key("name", table.account() + "/" + table.name());
+    static RowName reservation(StoredTable table) {
+      return new RowName("name", table.account() + "/" + table.name());
     }
 
     /** Returns the row that holds a deleted table's last revision. */
-    static Key deleted(TableId id) {
-      return new Key("deleted", id.toString());
+    static RowName deleted(TableId id) {
+      return new RowName("deleted", id.toString());
     }
   }
 
   /** Replaces an expected value. Null stands for an absent row. */
-  record Update(Key key, Bytes expected, Bytes value) {
+  record Update(RowName key, Bytes expected, Bytes value) {
     static Update of(TableRecord old, TableRecord next) {
       return new Update(
-          Key.table(old.table().id()), old.encode(), next == null ? null : next.encode());
+          RowName.table(old.table().id()), old.encode(), next == null ? null : next.encode());
     }
 
     private Request request() {
@@ -71,20 +71,20 @@ public final class CatalogRows {
     this.database = database;
   }
 
-  CompletableFuture<Bytes> beginGet(Key key, Deadline deadline) {
+  CompletableFuture<Bytes> beginGet(RowName key, Deadline deadline) {
     return database
         .send(SELECT.on(Schema.CATALOG, PARTITION, key.kind(), key.name()), deadline)
         .thenApply(reply -> reply.remaining() == 0 ? null : Cql.blob(reply.one(), 0));
   }
 
   /** Returns a value, or null. */
-  Bytes get(Key key, Deadline deadline) {
+  Bytes get(RowName key, Deadline deadline) {
     return Database.await(beginGet(key, deadline), deadline);
   }
 
   /** Returns a record, which may be pending, or null. */
   TableRecord table(TableId id, Deadline deadline) {
-    return TableRecord.decode(get(Key.table(id), deadline));
+    return TableRecord.decode(get(RowName.table(id), deadline));
   }
 
   List<TableRecord> tables(Deadline deadline) {

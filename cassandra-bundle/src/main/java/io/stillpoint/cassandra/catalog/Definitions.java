@@ -124,7 +124,7 @@ public final class Definitions {
   private void start(TableId table, CompletableFuture<TableRecord> result) {
     Deadline recentUntil = Deadline.after(RECENT);
     var unused =
-        rows.beginGet(CatalogRows.Key.table(table), Deadline.after(READ_TIMEOUT))
+        rows.beginGet(CatalogRows.RowName.table(table), Deadline.after(READ_TIMEOUT))
             .thenApply(TableRecord::decode)
             .whenComplete(
                 (record, failure) -> {

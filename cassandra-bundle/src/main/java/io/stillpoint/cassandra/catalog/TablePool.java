@@ -3,7 +3,7 @@ package io.stillpoint.cassandra.catalog;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.cassandra.catalog.CatalogRows.Key;
+import io.stillpoint.cassandra.catalog.CatalogRows.RowName;
 import io.stillpoint.cassandra.catalog.CatalogRows.Update;
 import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.layout.BlobReader;
@@ -49,7 +49,7 @@ public record TablePool(Database database, CatalogRows rows, int limit) {
 
     Update changeTo(long nextCreated, List<String> nextTables) {
       return new Update(
-          Key.POOL, encode(), new State(version + 1, nextCreated, nextTables).encode());
+          RowName.POOL, encode(), new State(version + 1, nextCreated, nextTables).encode());
     }
   }
 
@@ -116,7 +116,7 @@ public record TablePool(Database database, CatalogRows rows, int limit) {
   }
 
   private State state(Deadline deadline) {
-    Bytes blob = rows.get(Key.POOL, deadline);
+    Bytes blob = rows.get(RowName.POOL, deadline);
     if (blob == null) {
       return new State(0, 0, List.of());
     }

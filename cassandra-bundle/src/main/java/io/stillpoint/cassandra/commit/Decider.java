@@ -53,7 +53,7 @@ final class Decider implements AutoCloseable {
 
     @Override
     public Object conflictKey() {
-      return committed;
+      return batch;
     }
 
     @Override

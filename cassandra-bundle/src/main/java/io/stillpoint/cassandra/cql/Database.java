@@ -46,6 +46,7 @@ public final class Database implements AutoCloseable {
 
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(1), Duration.ofMillis(32));
   private static final Duration MIN_DRIVER_TIMEOUT = Duration.ofMillis(100);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   private record StatementKey(Cql statement, String table) {}
 
@@ -98,6 +99,7 @@ public final class Database implements AutoCloseable {
         deadline, () -> interceptor.intercept(request, () -> prepareAndSend(request, deadline)));
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   private <T> CompletableFuture<T> track(Deadline deadline, Supplier<CompletionStage<T>> start) {
     CompletableFuture<T> reply = new CompletableFuture<>();
     inFlight.add(reply);
@@ -279,7 +281,6 @@ public final class Database implements AutoCloseable {
   @Override
   public void close() {
     abort();
-    session.forceCloseAsync();
-    session.close();
+    await(session.forceCloseAsync().toCompletableFuture(), Deadline.after(CLOSE_TIMEOUT));
   }
 }
