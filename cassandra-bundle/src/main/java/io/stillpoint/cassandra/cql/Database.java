@@ -9,6 +9,8 @@ import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.metadata.Node;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
@@ -119,8 +121,20 @@ public final class Database implements AutoCloseable {
     } catch (RuntimeException e) {
       inFlight.remove(reply);
       reply.completeExceptionally(CqlErrors.translate(e));
+    } finally {
+      clearThreadLocals();
     }
     return reply;
+  }
+
+  /**
+   * Removes Netty's state from a caller's thread, where it would keep this bundle in memory after
+   * an update.
+   */
+  private static void clearThreadLocals() {
+    if (!(Thread.currentThread() instanceof FastThreadLocalThread)) {
+      FastThreadLocal.removeAll();
+    }
   }
 
   private CompletableFuture<AsyncResultSet> prepareAndSend(Request request, Deadline deadline) {
