@@ -33,7 +33,8 @@ final class Faults {
   }
 
   private Object call(Object target, Method method, Object[] arguments) throws Throwable {
-    switch (fault + ": " + method.getName()) {
+    String operation = method.getName().replace("readEach", "read");
+    switch (fault + ": " + operation) {
       case "hang: read", "hang: commit" -> released.await();
       case "throw an Error: read" -> throw new StackOverflowError("injected fault");
       // Open an extra snapshot that is never closed.
@@ -47,7 +48,7 @@ final class Faults {
     } catch (InvocationTargetException e) {
       throw e.getCause();
     }
-    return switch (fault + ": " + method.getName()) {
+    return switch (fault + ": " + operation) {
       case "return wrong key: read" -> List.of(withWrongKey(((List<?>) result).get(0)));
       case "send out of order: next" -> result == null ? null : withWrongKey(result);
       default ->

@@ -31,10 +31,14 @@ final class CassandraMutants {
         mutant("reads ignore locks", "readerFinishesCommittedBatchOfCrashedWriter", "DDB-11/faults")
             .edit("commit/CommitProtocol.java", "resolver.resolve(row, deadline)", "row"),
         mutant(
-                "derived writes share a timestamp",
+                "derived writes take the time of sending",
                 "ignoresRequestThatArrivesAfterLaterWrite",
                 "DDB-11/faults")
-            .edit("commit/DerivedWrite.java", "? lockTime :", "? 1 :"),
+            .edit(
+                "commit/DerivedWrite.java",
+                "\"UPDATE %s USING TIMESTAMP ? SET entry = ?\"",
+                "\"UPDATE %s SET entry = ?\"")
+            .edit("commit/DerivedWrite.java", "List.of(time, cell)", "List.of(cell)"),
         mutant(
                 "consumer deletes any version",
                 "pausedConsumerKeepsNewerQueueEntry",

@@ -91,7 +91,7 @@ final class MutantRun {
     } catch (ExecutionException e) {
       throw new IllegalStateException("the launcher failed", e.getCause());
     }
-    return new Verdict(listener.tests.get() == 1, false, listener.failure);
+    return new Verdict(listener.tests.get() > 0, false, listener.failure);
   }
 
   /** Finds the mutant's target test, which may be inherited. */

@@ -110,7 +110,10 @@ final class SwapMutants {
                 TEST + "exportReadsServingCopy",
                 "RT-5/export")
             .edit("admin/impl/SnapshotAdmin.java", "swap == null || swap.serves()", "true")
-            .edit("admin/impl/SnapshotAdmin.java", "= servingInstance(row)", "= row.instance()"),
+            .edit(
+                "admin/impl/SnapshotAdmin.java",
+                "= servingCopy(row).instance()",
+                "= row.instance()"),
         Mutant.ofEngine(
                 "treats a new target as complete",
                 TEST + "rejectsRecoveryFromIncompleteCopy",
