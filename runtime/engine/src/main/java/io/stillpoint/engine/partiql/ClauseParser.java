@@ -192,7 +192,7 @@ record ClauseParser(Tokens tokens, ValueParser values) {
       throw ServiceException.validation(
           "The first argument to SET_" + kind + " must equal the assignment value");
     }
-    return clause(kind, target, tokens.enclosed(",", ")", values::placeholder));
+    return clause(kind, target, tokens.enclosed(",", ")", values::setPlaceholder));
   }
 
   private Syntax sum() {

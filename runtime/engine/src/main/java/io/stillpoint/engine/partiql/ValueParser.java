@@ -44,8 +44,26 @@ final class ValueParser {
 
   /** Parses a value and returns a new placeholder for it. */
   Syntax.ValuePlaceholder placeholder() {
+    return register(value());
+  }
+
+  /** Like {@link #placeholder}, for a value that must be a set. */
+  Syntax.ValuePlaceholder setPlaceholder() {
+    ValueTemplate template = value();
+    return register(
+        parameters -> {
+          Json.Obj value = template.expand(parameters);
+          if (value.get("SS") == null && value.get("NS") == null && value.get("BS") == null) {
+            throw ServiceException.validation(
+                "The second argument to SET_ADD or SET_DELETE must be a set");
+          }
+          return value;
+        });
+  }
+
+  private Syntax.ValuePlaceholder register(ValueTemplate template) {
     String name = ":" + templates.size();
-    templates.put(name, value());
+    templates.put(name, template);
     return new Syntax.ValuePlaceholder(name);
   }
 
