@@ -34,6 +34,8 @@ final class CommandRunner implements AutoCloseable {
     session = processor.createSession(InputStream.nullInputStream(), this.out, this.err);
     // By default Gogo searches all scopes, so 'stop' could mean server:stop or backend:stop.
     session.put(SCOPE, "help");
+    // Otherwise Gogo would expand a table pattern such as cart-* to the names of files.
+    session.currentDir(null);
   }
 
   /**

@@ -93,7 +93,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Returns the output of all runs so far. */
-  String output() {
+  public String output() {
     return String.join("\n", outputLines);
   }
 

@@ -95,6 +95,12 @@ public final class KeyRing {
     return isLoaded() ? state.problems() : List.of();
   }
 
+  /** Returns whether there are active keys but none could be decrypted. Does not block. */
+  public boolean lacksMasterKey() {
+    State current = state;
+    return current != null && current.usable().isEmpty() && !current.undecryptable().isEmpty();
+  }
+
   /** Returns whether requests must be signed. Blocks only until the keys are loaded. */
   public boolean signaturesRequired() {
     return state().signaturesRequired();

@@ -32,7 +32,7 @@ final class Authorizer {
     if (resources.isEmpty()
         && operation.scope() == ApiOperation.Scope.TABLES
         && !grant.tablePatterns().isEmpty()) {
-      throw denied(caller, operation, "because the request names none of its tables");
+      throw denied(caller, operation, "because it is limited to specific tables");
     }
     for (TableRef table : resources) {
       boolean foreign = table.account() != null && !table.account().equals(caller.account());

@@ -160,6 +160,7 @@ class KeyRingTest {
     create(server("a"), "app");
     KeyRing ring = server("b");
     assertEquals(Set.of(), usable(ring));
+    assertTrue(ring.lacksMasterKey());
     assertTrue(ring.problems().get(0).startsWith("Cannot decrypt the key 'app'"));
     assertThrows(ServiceException.class, () -> create(ring, "other"));
     ring.revoke("app");

@@ -9,7 +9,9 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** Reports access keys that this server cannot use, usually because its master key differs. */
-@Component(service = HealthCheck.class, property = "hc.name=access keys")
+@Component(
+    service = HealthCheck.class,
+    property = {"hc.name=access keys", "hc.tags=ready"})
 public final class AccessKeyCheck implements HealthCheck {
   private final KeyRing ring;
 
@@ -22,7 +24,8 @@ public final class AccessKeyCheck implements HealthCheck {
   public Result execute() {
     List<String> problems = ring.problems();
     if (!problems.isEmpty()) {
-      return new Result(Result.Status.CRITICAL, problems.get(0));
+      return new Result(
+          ring.lacksMasterKey() ? Result.Status.CRITICAL : Result.Status.WARN, problems.get(0));
     }
     if (!ring.isLoaded()) {
       return new Result(Result.Status.OK, "not read yet");

@@ -1,0 +1,309 @@
+package io.stillpoint.system.security;
+
+import static io.stillpoint.system.security.SecuredServer.ACCOUNT;
+import static io.stillpoint.system.security.SecuredServer.OTHER_ACCOUNT;
+import static io.stillpoint.system.security.SecuredServer.PLANTED;
+import static io.stillpoint.system.security.SecuredServer.ROLES;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
+import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
+
+/** Attacks every operation of the API, and then searches the server's output for secrets. */
+@Tag("DDB-10")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class SecurityIT {
+  private static final String INVALID = "InvalidSignature";
+  private static final String DENIED = "AccessDenied";
+
+  @TempDir static Path data;
+  private static SecuredServer server;
+
+  @BeforeAll
+  static void start() throws Exception {
+    server = new SecuredServer(data);
+    server.createKeys();
+    server.createResources();
+  }
+
+  @AfterAll
+  static void stop() {
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  private static AwsCredentialsIdentity key(String name) {
+    return server.keys.get(name);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> everyOperationIsProtected() throws IOException {
+    Map<String, List<Sample>> samples =
+        Sample.load().stream().collect(Collectors.groupingBy(Sample::operation));
+    for (String operation : server.targets.keySet()) {
+      if (!samples.containsKey(operation)) {
+        ApiRequest request = server.request(operation, "{}");
+        assertAuthenticates(request);
+        assertEquals(
+            "UnknownOperation",
+            request.signed(key("owner")).outcome(),
+            operation + " needs a row in security/operations.tsv");
+      }
+    }
+    return server.targets.keySet().stream()
+        .flatMap(operation -> samples.getOrDefault(operation, List.of()).stream())
+        .map(
+            sample ->
+                DynamicTest.dynamicTest(
+                    sample.operation() + " " + sample.body(),
+                    () -> {
+                      ApiRequest request = server.request(sample.operation(), sample.body());
+                      assertAuthenticates(request);
+                      if (sample.namesResource()) {
+                        assertGuardsResource(sample, request);
+                      } else {
+                        assertFiltersResponse(request);
+                      }
+                      assertRequiresRole(sample, request);
+                    }));
+  }
+
+  private static void assertAuthenticates(ApiRequest request) {
+    ApiRequest signed = request.signed(key("owner"));
+    assertEquals("MissingAuthenticationToken", request.outcome());
+    assertEquals(INVALID, signed.withBody(request.body() + " ").outcome(), "tampered body");
+    assertEquals(
+        INVALID,
+        signed.withHeader("Content-Type", "application/x-amz-json-1.1").outcome(),
+        "tampered header");
+    assertEquals(INVALID, request.signed(key("owner"), 16).outcome(), "expired");
+    assertEquals("UnrecognizedClient", request.signed(key("revoked")).outcome());
+  }
+
+  private static void assertGuardsResource(Sample sample, ApiRequest request) {
+    assertEquals(DENIED, request.signed(key("restricted")).outcome(), "outside the table patterns");
+    String body = request.body();
+    if (body.contains(ACCOUNT)) {
+      assertEquals(DENIED, request.signed(key("other")).outcome(), "ARN of another account");
+    }
+
+    // A name, or an ARN that is relabeled as the caller's, must not lead to the owner's resource.
+    ApiRequest relabeled =
+        request.withBody(body.replace(ACCOUNT, OTHER_ACCOUNT)).signed(key("other"));
+    if (sample.operation().equals("CreateTable")) {
+      assertTrue(relabeled.send().contains(OTHER_ACCOUNT + ":table/fresh"));
+    } else {
+      assertFindsNothing(relabeled);
+    }
+    String moved = body.replaceAll("table/hidden2?/", "table/public/");
+    if (!moved.equals(body)) {
+      assertFindsNothing(request.withBody(moved).signed(key("restricted")));
+    }
+  }
+
+  private static void assertFindsNothing(ApiRequest request) {
+    String response = request.send();
+    assertTrue(
+        response.matches(
+            ".*(NotFound|exists only in AWS|Invalid ShardIterator|not configured for this account).*"),
+        response);
+  }
+
+  private static void assertFiltersResponse(ApiRequest request) {
+    for (String name : List.of("restricted", "other")) {
+      String response = request.signed(key(name)).send();
+      assertFalse(response.contains("hidden") || response.contains("__type"), response);
+    }
+  }
+
+  private static void assertRequiresRole(Sample sample, ApiRequest request) {
+    // A key with patterns may never import, since a bucket can hold exports of other tables.
+    String sufficient = sample.operation().equals("ImportTable") ? "owner" : sample.role();
+    for (String role : ROLES.subList(0, ROLES.indexOf(sample.role()))) {
+      String response = request.signed(key(role)).send();
+      assertTrue(response.contains(DENIED) && response.contains("its role is " + role), response);
+    }
+    String outcome = request.signed(key(sufficient)).outcome();
+    assertFalse(Set.of(DENIED, INVALID, "InternalServerError").contains(outcome), outcome);
+  }
+
+  @Test
+  void filtersListsBeforePaging() {
+    for (String operation :
+        List.of("ListTables", "ListStreams", "ListBackups", "ListExports", "ListImports")) {
+      assertTrue(server.asOwner(operation, "{}").contains("hidden"), operation);
+    }
+    assertEquals(
+        "{\"TableNames\":[\"public\"]}",
+        server.request("ListTables", "{'Limit':1}").signed(key("restricted")).send());
+  }
+
+  @Test
+  void verifiesSignatureInQueryString() {
+    ApiRequest request =
+        server
+            .request("ListTables", "{}")
+            .with(
+                head ->
+                    head.putRawQueryParameter("a", List.of("z *~+/", "b"))
+                        .putRawQueryParameter("a-b", ""));
+    assertEquals("OK", request.presigned(key("owner"), 50).outcome());
+    assertEquals(INVALID, request.presigned(key("owner"), 0).withBody("{ }").outcome());
+    ApiRequest expired = request.presigned(key("owner"), 61);
+    assertEquals(INVALID, expired.outcome());
+    assertEquals(
+        INVALID,
+        expired.with(head -> head.putRawQueryParameter("X-Amz-Expires", "7200")).outcome());
+    assertEquals("UnrecognizedClient", request.presigned(key("revoked"), 0).outcome());
+  }
+
+  @Test
+  void acceptsVariationsOfValidRequests() {
+    ApiRequest request = server.request("ListTables", "{}");
+    for (ApiRequest valid :
+        List.of(
+            request.signed(key("owner"), 14),
+            request.signed(key("owner"), -14),
+            request.signed(
+                key("owner"),
+                0,
+                signing -> signing.putProperty(AwsV4HttpSigner.REGION_NAME, "eu-west-1")),
+            request
+                .with(head -> head.putHeader("X-Note", List.of("b   c", "a")))
+                .signed(key("owner")),
+            request.withBody("{" + " ".repeat(100_000) + "}").signed(key("owner")))) {
+      assertEquals("OK", valid.outcome());
+    }
+  }
+
+  @Test
+  void rejectsSignaturesMadeForSomethingElse() {
+    ApiRequest request = server.request("ListTables", "{}");
+    String target = server.targets.get("DescribeLimits");
+    for (ApiRequest invalid :
+        List.of(
+            request.signed(key("owner"), -17),
+            request.signed(
+                AwsCredentialsIdentity.create(
+                    key("owner").accessKeyId(), key("other").secretAccessKey())),
+            request.signed(
+                key("owner"),
+                0,
+                signing -> signing.putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")),
+            request.signed(key("owner")).withHeader("X-Amz-Target", target),
+            request
+                .with(head -> head.removeHeader("X-Amz-Target"))
+                .signed(key("owner"))
+                .withHeader("X-Amz-Target", target))) {
+      assertEquals(INVALID, invalid.outcome());
+    }
+  }
+
+  @Test
+  void rejectsTruncatedSignatures() {
+    ApiRequest signed = server.request("ListTables", "{}").signed(key("owner"));
+    for (String header : List.of("Authorization", "X-Amz-Date")) {
+      String value = signed.head().firstMatchingHeader(header).orElseThrow();
+      for (int length = 0; length < value.length(); length++) {
+        String outcome = signed.withHeader(header, value.substring(0, length)).outcome();
+        assertTrue(
+            Set.of("MissingAuthenticationToken", "IncompleteSignature", INVALID).contains(outcome),
+            outcome);
+      }
+    }
+  }
+
+  @Test
+  @Tag("OPS-5")
+  @Order(Integer.MAX_VALUE)
+  void revealsNoSecret() throws Exception {
+    Map<String, String> outputs = new TreeMap<>();
+    ApiRequest request = server.request("ListTables", "{}");
+    outputs.put(
+        "secret as key ID", request.signed(AwsCredentialsIdentity.create(PLANTED, "x")).send());
+    outputs.put(
+        "secret as header",
+        request.withHeader("Authorization", "AWS4-HMAC-SHA256 " + PLANTED).send());
+    outputs.put(
+        "secret as operation",
+        request.withHeader("X-Amz-Target", "DynamoDB_20120810." + PLANTED).send());
+    outputs.put(
+        "shell",
+        server.process.command(
+            "exec",
+            "key:list; key:list --json; backend:list --json; backend:diag unreachable; backend:diag literal"));
+    String admin =
+        Pattern.compile("console +(http\\S+)")
+            .matcher(server.process.output())
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group(1);
+    for (String path :
+        List.of(
+            "/",
+            "/metrics",
+            "/health/live",
+            "/health/ready",
+            "/api/requests",
+            "/api/backends",
+            "/api/tables",
+            "/api/swaps",
+            "/api/jobs",
+            "/api/poller",
+            "/api/health",
+            "/api/metrics")) {
+      HttpResponse<String> page =
+          ApiRequest.exchange(HttpRequest.newBuilder(URI.create(admin).resolve(path)));
+      assertEquals(200, page.statusCode(), path + ": " + page.body());
+      outputs.put(path, page.body());
+    }
+    outputs.put("terminal", server.process.output());
+    // Kill the server, so that no file disappears during the search.
+    server.close();
+    for (String folder : List.of("log", "data", "keys", "store")) {
+      try (Stream<Path> files = Files.walk(data.resolve(folder))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          outputs.put(
+              data.relativize(file).toString(),
+              Files.readString(file, StandardCharsets.ISO_8859_1));
+        }
+      }
+    }
+    String log = outputs.get("log/stillpoint.log");
+    assertTrue(
+        log.contains("key:create") && log.contains("Slow request") && log.contains("literal"), log);
+    Stream.concat(
+            Stream.of(PLANTED),
+            server.keys.values().stream().map(AwsCredentialsIdentity::secretAccessKey))
+        .forEach(
+            secret -> outputs.forEach((place, text) -> assertFalse(text.contains(secret), place)));
+  }
+}
