@@ -45,7 +45,10 @@ class AdminIT {
           "/api/poller",
           "/api/health",
           "/api/metrics");
+
+  @SuppressWarnings("JdkObsolete") // Server threads append while a test reads.
   private static final StringBuffer LOG = new StringBuffer();
+
   private static final AppenderBase<ILoggingEvent> APPENDER =
       new AppenderBase<>() {
         @Override
