@@ -25,7 +25,7 @@ class ProductionGuideIT {
     try (DirectoryStream<Path> archives =
         Files.newDirectoryStream(ROOT.resolve("runtime/launcher/target"), "*.tar.gz")) {
       for (Path archive : archives) {
-        Files.createSymbolicLink(folder.resolve(archive.getFileName()), archive.toRealPath());
+        Files.copy(archive, folder.resolve(archive.getFileName()));
       }
     }
     String port;

@@ -127,6 +127,7 @@ public final class HttpComponent {
       }
       if (running != null && sameAddress(running.settings(), requested)) {
         running.apply(requested);
+        LOG.info("Applied the new settings. The DynamoDB API listens on {}.", running.address());
         if (running.settings().threads() != requested.threads()) {
           LOG.info("threads={} takes effect at the next restart.", requested.threads());
         }
