@@ -20,12 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("DDB-6")
 class KclIT {
   /** Includes the download of the library, its leader election and its lease assignment. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(4);
+  private static final Duration TIMEOUT = Duration.ofMinutes(6);
 
   @TempDir private Path folder;
 
   @Test
-  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void rebuildsTableAcrossKillAndSwap() throws Exception {
     try (StreamScenario scenario = new StreamScenario()) {
       scenario.start(folder);

@@ -124,7 +124,7 @@ public final class StreamScenario implements AutoCloseable {
     servers.get(0).command("backend:swap", TABLE, "--to", "other");
     String status = servers.get(0).command("swap:status", TABLE, "--wait", "--json");
     assertTrue(status.contains("\"servingInstance\":\"other\""), status);
-    System.out.println(status);
+
     awaitWrites();
     stopped = true;
     for (Future<?> writer : writers) {

@@ -2,13 +2,19 @@ package io.stillpoint.engine.swap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.cassandra.CassandraInstance;
+import io.stillpoint.cassandra.CassandraInstances;
+import io.stillpoint.cassandra.cql.Interceptor;
+import io.stillpoint.cassandra.testing.CassandraTestServer;
 import io.stillpoint.engine.testing.TestBackend;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -18,23 +24,44 @@ import org.junit.jupiter.api.Test;
 class StreamSwapTest {
   private static final String TABLE = "Orders";
 
-  private final Map<String, TestBackend> instances =
-      Map.of(
-          "local",
-          TestBackend.inMemory(),
-          "left",
-          TestBackend.inMemory(),
-          "right",
-          TestBackend.inMemory());
   private final List<String> written = new CopyOnWriteArrayList<>();
-  private final SwapServer reader = new SwapServer(instances, this::write);
-  private final SwapServer writer = new SwapServer(instances, this::write);
+  private SwapServer reader;
+  private SwapServer writer;
 
-  @AfterEach
-  void stop() {
-    reader.close();
-    writer.close();
-    instances.values().forEach(TestBackend::close);
+  @Test
+  void iteratorsSurviveSwapAndReturnEachChangeOnce() {
+    run(UnaryOperator.identity());
+  }
+
+  @Test
+  @Tag("slow")
+  void iteratorsSurviveSwapToCassandra() {
+    String keyspace = CassandraTestServer.newKeyspace();
+    try (CassandraInstance cassandra =
+        CassandraInstances.open(
+            CassandraInstances.settings(CassandraTestServer.config("token", keyspace)),
+            Interceptor.NONE)) {
+      run(unused -> cassandra.storage());
+    } finally {
+      CassandraTestServer.releaseKeyspace(keyspace);
+    }
+  }
+
+  private void run(UnaryOperator<StorageEngine> targetStorage) {
+    try (TestBackend home = TestBackend.inMemory();
+        TestBackend left = TestBackend.inMemory();
+        TestBackend target = TestBackend.inMemory()) {
+      Map<String, TestBackend> instances =
+          Map.of("local", home, "left", left, "token", target.decorate(targetStorage));
+      try (SwapServer first = new SwapServer(instances, this::write);
+          SwapServer second = new SwapServer(instances, this::write)) {
+        reader = first;
+        writer = second;
+        List.of(first, second)
+            .forEach(server -> server.setProperty("token", BackendProperties.PAUSE_BUDGET, 2_000L));
+        swapThereAndBack();
+      }
+    }
   }
 
   private synchronized void write(String table, SwapStep step) {
@@ -46,8 +73,7 @@ class StreamSwapTest {
     }
   }
 
-  @Test
-  void iteratorsSurviveSwapAndReturnEachChangeOnce() {
+  private void swapThereAndBack() {
     writer.create(TABLE);
     String arn =
         values(
@@ -69,8 +95,8 @@ class StreamSwapTest {
                       .formatted(arn, shard))));
     }
     List<String> read = new ArrayList<>();
-    writer.swap(TABLE, "right");
-    assertAllReadAfterCutover("right", iterators, read);
+    writer.swap(TABLE, "token");
+    assertAllReadAfterCutover("token", iterators, read);
     writer.swaps.back(SwapServer.ACCOUNT, List.of(TABLE));
     assertAllReadAfterCutover("left", iterators, read);
   }
