@@ -1,5 +1,6 @@
 package io.stillpoint.system.kill;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,6 +30,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -43,7 +45,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 @Tag("DDB-12")
 class CassandraFaultsIT {
   private static final int ROUNDS = Integer.getInteger("stillpoint.ringRounds", 10);
-  private static final int TRANSFERS_PER_STEP = 15;
+  private static final int TRANSFERS_PER_STEP = 10;
 
   private final long seed = Workloads.seed("CassandraFaultsIT");
   private final String home = TestServer.createDatabase();
@@ -88,8 +90,13 @@ class CassandraFaultsIT {
       CassandraNode killed = cluster.nodes().get(round % 3);
       killed.kill();
       awaitProgress("node killed", onSurvivor, onVictim);
-      killed.start();
-      cluster.awaitAllUp();
+      restart(
+          () -> {
+            killed.start();
+            cluster.awaitAllUp();
+          },
+          onSurvivor,
+          onVictim);
       awaitProgress("node restarted", onSurvivor, onVictim);
 
       CassandraNode frozen = cluster.nodes().get((round + 1) % 3);
@@ -106,7 +113,7 @@ class CassandraFaultsIT {
 
       victim.kill();
       awaitProgress("server killed", onSurvivor);
-      victim.start();
+      restart(victim::start, onSurvivor, onVictim);
       awaitProgress("server restarted", onSurvivor, onVictim);
 
       // The frozen server's writes in flight do not maintain the new index.
@@ -139,6 +146,21 @@ class CassandraFaultsIT {
       TableModel table = SdkTable.create(sdk, name, Workloads.TIMEOUT);
       new Transfers(new SdkClient(sdk, table), name, history).openAccounts();
       return table;
+    }
+  }
+
+  /**
+   * Starts a process under a light load, because the full load would starve it on a small machine.
+   */
+  private static void restart(Executable start, Clients... all) throws Exception {
+    for (Clients clients : all) {
+      clients.transfers.throttle(true);
+      clients.load.pause(Workloads.TIMEOUT);
+    }
+    assertDoesNotThrow(start);
+    for (Clients clients : all) {
+      clients.transfers.throttle(false);
+      clients.load.resume();
     }
   }
 

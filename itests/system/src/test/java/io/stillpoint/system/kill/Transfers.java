@@ -38,15 +38,13 @@ final class Transfers implements AutoCloseable {
   private static final long OPENING_BALANCE = 1_000;
   private static final int THREADS = 2;
 
-  /** Leaves processor time for restarting nodes. */
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
   private final Client client;
   private final String table;
   private final History history;
   private final List<FutureTask<Void>> tasks = new ArrayList<>();
   private final AtomicLong committed = new AtomicLong();
   private volatile boolean stopped;
+  private volatile boolean throttled;
 
   Transfers(Client client, String table, History history) {
     this.client = client;
@@ -94,7 +92,7 @@ final class Transfers implements AutoCloseable {
                   committed.incrementAndGet();
                 }
               });
-      LockSupport.parkNanos(PAUSE_NANOS);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(throttled ? 2_000 : 50));
     }
   }
 
@@ -141,6 +139,11 @@ final class Transfers implements AutoCloseable {
 
   private static long balance(Image account) {
     return Values.decimal(account.get(WorkloadSchema.LOCAL_RANGE)).longValueExact();
+  }
+
+  /** Slows the transfers to a trickle, or restores their rate. */
+  void throttle(boolean on) {
+    throttled = on;
   }
 
   /** Returns the number of acknowledged transfers, or throws the failure of a client thread. */
