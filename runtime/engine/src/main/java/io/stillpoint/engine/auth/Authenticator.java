@@ -19,4 +19,12 @@ public interface Authenticator {
   default boolean mayBlock() {
     return false;
   }
+
+  /**
+   * Returns false if valid signatures cannot be verified, so that clients should use another
+   * server. Does not block.
+   */
+  default boolean isReady() {
+    return true;
+  }
 }

@@ -21,6 +21,11 @@ public final class SignatureAuthenticator implements Authenticator {
   }
 
   @Override
+  public boolean isReady() {
+    return !ring.lacksMasterKey();
+  }
+
+  @Override
   public boolean mayBlock() {
     return !ring.isLoaded();
   }

@@ -51,6 +51,7 @@ public final class EngineService implements RequestHandler, RequestStatistics {
   private final NameRegistry registry;
   private final RequestRecorder recorder;
   private final ReadinessMonitor readiness;
+  private final Authenticator authenticator;
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(Threads.factory("stillpoint-token-sweep"));
 
@@ -73,6 +74,7 @@ public final class EngineService implements RequestHandler, RequestStatistics {
     ClassPreloader.load();
     this.registry = registry;
     recorder = new RequestRecorder(() -> settings.current().slowRequest());
+    this.authenticator = authenticator;
     readiness = new ReadinessMonitor(registry);
     engine =
         new EngineAssembly(
@@ -107,7 +109,7 @@ public final class EngineService implements RequestHandler, RequestStatistics {
 
   @Override
   public boolean isReady() {
-    return readiness.isReady();
+    return readiness.isReady() && authenticator.isReady();
   }
 
   @Override
