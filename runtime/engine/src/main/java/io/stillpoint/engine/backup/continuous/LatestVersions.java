@@ -53,7 +53,11 @@ final class LatestVersions implements AutoCloseable {
                 StandardOpenOption.DELETE_ON_CLOSE);
       }
       partition.offsets().add(spill.position());
-      Channels.newOutputStream(spill).write(block.clear().array());
+      block.flip();
+      while (block.hasRemaining()) {
+        spill.write(block);
+      }
+      block.clear();
     }
   }
 
