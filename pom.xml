@@ -96,6 +96,7 @@
     <fastcsv.version>4.1.0</fastcsv.version>
     <awssdk.version>2.57.8</awssdk.version>
     <awssdk.v1.version>1.12.797</awssdk.v1.version>
+    <s3proxy.version>4.1.0</s3proxy.version>
     <pax.exam.version>4.14.0</pax.exam.version>
     <junit.version>5.13.4</junit.version>
     <archunit.version>1.4.1</archunit.version>

@@ -149,6 +149,20 @@
       <artifactId>stillpoint-cassandra-server</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The fixture that starts an S3-compatible server. -->
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-s3</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- The MongoDB backend, and the fixture that installs and starts a mongod. -->
     <dependency>
       <groupId>io.stillpoint</groupId>

@@ -1,5 +1,6 @@
 package io.stillpoint.system.backup;
 
+import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -137,7 +138,11 @@ record BackupClient(DynamoDbClient sdk) {
     return details.backupArn();
   }
 
-  void restore(String arn, String table) {
+  /** Returns all backup ARNs. A new server responds with 503 until it has read the store. */
+List<String> awaitListing() { Waits.until("the server has read the store", () -> { try { return sdk.listBackups().hasBackupSummaries(); } catch (DynamoDbException e) { assertEquals(503, e.statusCode(), e::getMessage); return false; } });
+return sdk.listBackups().backupSummaries().stream().map(backup -> backup.backupArn()).toList(); }
+
+void restore(String arn, String table) {
     assertTrue(
         sdk.restoreTableFromBackup(r -> r.backupArn(arn).targetTableName(table))
             .tableDescription()

@@ -148,7 +148,7 @@ class DiskIT {
     }
   }
 
-  private static void assumeMounts() {
+  static void assumeMounts() {
     assumeTrue(
         succeeds("unshare", "-m", "mount", "-t", "tmpfs", "none", "/mnt"),
         "not run: needs root for unshare -m and mount");

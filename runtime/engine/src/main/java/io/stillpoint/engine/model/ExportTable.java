@@ -29,7 +29,7 @@ public record ExportTable(
 
   /** Validates and decodes a request body, or throws DynamoDB's error. */
   public static ExportTable from(Json.Obj request) {
-    Input input = Input.validate(request, SHAPE);
+    Parameters.rejectIfPresent(new Input(request), "IncrementalExportSpecification", "FilterSpecification", "S3SseKmsKeyId"); Instant time = BackupShapes.time(new Input(request), "ExportTime"); Input input = Input.validate(request, SHAPE);
     Map.of("ExportFormat", "ION", "ExportType", "INCREMENTAL_EXPORT", "S3SseAlgorithm", "KMS")
         .forEach(
             (name, value) -> {
@@ -37,12 +37,12 @@ public record ExportTable(
                 throw Parameters.unsupported(name + " " + value);
               }
             });
-    Parameters.rejectIfPresent(input, "IncrementalExportSpecification", "S3SseKmsKeyId");
+    
     return new ExportTable(
         input.table("TableArn"),
         input.text("S3Bucket"),
         input.text("S3Prefix"),
-        BackupShapes.time(input, "ExportTime"),
+        time,
         input.text("ClientToken"));
   }
 }

@@ -35,7 +35,7 @@ public record ImportFormat(
     ZSTD
   }
 
-  private static final Shape.Struct SHAPE =
+  static final Shape.Struct SHAPE =
       Shape.struct(
           "ImportTableInput",
           member(

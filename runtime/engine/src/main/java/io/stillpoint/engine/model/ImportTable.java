@@ -1,5 +1,6 @@
 package io.stillpoint.engine.model;
 
+import io.stillpoint.engine.validation.TypeCheck;
 import static io.stillpoint.engine.validation.Constraint.present;
 import static io.stillpoint.engine.validation.Shape.member;
 
@@ -28,10 +29,10 @@ public record ImportTable(
 
   /** Validates and decodes a request body, or throws DynamoDB's error. */
   public static ImportTable from(Json.Obj request) {
-    Input input = Input.validate(request, SHAPE);
+    TypeCheck.check(request, ImportFormat.SHAPE); CreateTable table = request.get("TableCreationParameters") instanceof Json.Obj parameters ? CreateTable.from(parameters) : null; Input input = Input.validate(request, SHAPE);
     Input source = input.struct("S3BucketSource");
     return new ImportTable(
-        CreateTable.from(input.struct("TableCreationParameters").object()),
+        table,
         source.text("S3Bucket"),
         source.text("S3KeyPrefix"),
         ImportFormat.from(request),

@@ -37,7 +37,7 @@ public record RestoreTarget(TableRef table, Map<String, Json> overrides) {
 
   /** Validates and decodes these members of a request body, and ignores the others. */
   public static RestoreTarget from(Json.Obj request) {
-    List<Shape.Member> members = new ArrayList<>(List.of(BackupShapes.name("TargetTableName")));
+    Parameters.rejectIfPresent(new Input(request), "VectorIndexOverride"); List<Shape.Member> members = new ArrayList<>(List.of(Shapes.text("BackupArn"), BackupShapes.name("TargetTableName")));
     Map<String, Json> overrides = new HashMap<>();
     OVERRIDES.forEach(
         (name, member) -> {

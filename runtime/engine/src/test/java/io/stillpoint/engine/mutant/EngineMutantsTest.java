@@ -27,7 +27,7 @@ class EngineMutantsTest {
       List.of(
           WriteMutants.all(),
           ChangeLogMutants.all(),
-          JobMutants.all(),
+          JobMutants.all(), BackupMutants.all(),
           ExpiryMutants.all(),
           StatementMutants.all(),
           SharedHomeMutants.all(),

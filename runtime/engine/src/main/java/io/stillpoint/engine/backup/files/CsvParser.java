@@ -1,4 +1,8 @@
 package io.stillpoint.engine.backup.files;
+import java.util.UUID;
+import java.io.ByteArrayInputStream;
+import io.stillpoint.api.bytes.Bytes;
+import java.io.SequenceInputStream;
 
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
@@ -30,14 +34,17 @@ import java.util.stream.Stream;
 final class CsvParser implements ItemParser {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
-  private final Iterator<CsvRecord> records;
+  /** A final line that reveals an unclosed quote, which the library would extend to the end of the file. */
+private final String sentinel = UUID.randomUUID().toString();
+
+private final Iterator<CsvRecord> records;
   private final Map<String, AttributeValue.Type> keyTypes = new HashMap<>();
   private List<String> header;
-  private long line = 1;
+  private long line;
 
   CsvParser(InputStream in, ImportFormat format, TableDefinition table) throws IOException {
-    PushbackReader reader =
-        new PushbackReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()));
+    InputStream terminated = new SequenceInputStream(in, new ByteArrayInputStream(Bytes.utf8("\n" + sentinel).array())); PushbackReader reader =
+        new PushbackReader(new InputStreamReader(terminated, StandardCharsets.UTF_8.newDecoder()));
     int first = reader.read();
     if (first >= 0 && first != BYTE_ORDER_MARK) {
       reader.unread(first);
@@ -63,15 +70,9 @@ final class CsvParser implements ItemParser {
 
   @Override
   public StoredItem next() {
-    if (header.isEmpty() && records.hasNext()) {
-      header = records.next().getFields();
-    }
     line++;
-    if (!records.hasNext()) {
-      return null;
-    }
     CsvRecord record = records.next();
-    line = record.getStartingLineNumber();
+    line = record.getStartingLineNumber(); String last = record.getField(record.getFieldCount() - 1); if (last.equals(sentinel)) { return null; } if (last.endsWith(sentinel)) { throw new IllegalArgumentException("a quote is not closed"); } if (header.isEmpty()) { header = record.getFields(); return next(); }
     if (record.getFieldCount() != header.size()) {
       throw new IllegalArgumentException(
           "expected " + header.size() + " columns, found " + record.getFieldCount());
