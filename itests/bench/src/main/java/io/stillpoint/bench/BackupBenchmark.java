@@ -1,133 +1,238 @@
 package io.stillpoint.bench;
 
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.bench.load.BenchTable;
-import io.stillpoint.bench.server.PostgresServer;
-import io.stillpoint.bench.measure.Goal;
+import io.stillpoint.bench.load.BulkLoader;
 import io.stillpoint.bench.load.Wrk;
 import io.stillpoint.bench.measure.Contender;
-import java.util.concurrent.TimeUnit;
-import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.bench.measure.Contender.Measurement;
+import io.stillpoint.bench.measure.Goal;
+import io.stillpoint.bench.server.PostgresServer;
 import io.stillpoint.bench.server.Scratch;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.Optional;
+import io.stillpoint.bench.server.ServerProcess;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.postgres.PostgresInstance;
+import io.stillpoint.postgres.snapshot.StepListener;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.UUID;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
-import java.time.Duration;
-import java.nio.file.Path;
-import java.io.IOException;
-import io.stillpoint.bench.load.BulkLoader;
-import io.stillpoint.bench.server.ServerProcess;
-import io.stillpoint.bench.measure.Contender.Measurement;
-import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.postgres.snapshot.StepListener;
-import io.stillpoint.postgres.PostgresInstance;
-import io.stillpoint.api.storage.Deadline;
+import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
 /**
- * Measures backups and restores on PostgreSQL. {@code PG_BIN} names a folder with client programs at least as new as the server, and {@code BENCH_ITEMS} overrides the table size.
+ * Measures backups and restores on PostgreSQL. {@code PG_BIN} names a folder with client programs
+ * at least as new as the server, and {@code BENCH_ITEMS} overrides the table size.
  */
-record BackupBenchmark(Report report, PostgresServer postgres, Scratch folder, ServerProcess server, String relation, int items) {
-private static final Duration TIMEOUT = Duration.ofMinutes(20);
-private static final Duration RUN = Duration.ofSeconds(5);
-private static final String RATE = "5000";
+record BackupBenchmark(
+    Report report,
+    PostgresServer postgres,
+    Scratch folder,
+    ServerProcess server,
+    String relation,
+    int items) {
+  private static final Duration TIMEOUT = Duration.ofMinutes(20);
+  private static final Duration RUN = Duration.ofSeconds(5);
+  private static final String RATE = "5000";
 
-private interface Scenario { void run(BackupBenchmark benchmark) throws Exception; }
-
-static void runSpeed(Report report) throws Exception { run(report, "postgres-backup", 200_000, "", BackupBenchmark::compareSpeed); }
-
-static void runMemory(Report report) throws Exception { run(report, "postgres-backup-heap", 5_000_000, "-Xmx128m -XX:+ExitOnOutOfMemoryError", BackupBenchmark::runOnce); }
-
-static void runPaced(Report report) throws Exception { run(report, "postgres-backup-paced", 100_000, "", BackupBenchmark::compareLatency); }
-
-private static void run(Report report, String name, int defaultItems, String javaOptions, Scenario scenario) throws Exception {
- int items = Optional.ofNullable(System.getenv("BENCH_ITEMS")).map(Integer::parseInt).orElse(defaultItems);
- report.heading("%s: %,d items of about 220 bytes, gzip level 6 %s", name, items, javaOptions);
- try (PostgresServer postgres = new PostgresServer(); Scratch folder = Scratch.create("backup")) {
-  postgres.configureAsHome(folder);
-  BulkLoader.createTable(folder);
-  StoredTable table;
-  try (PostgresInstance instance = postgres.open(StepListener.NONE)) {
-   table = BulkLoader.table(instance.storage());
-   BulkLoader.load(instance.storage(), table, BackupBenchmark::item, BulkLoader.shuffled(items));
+  private interface Scenario {
+    void run(BackupBenchmark benchmark) throws Exception;
   }
-  try (ServerProcess server = ServerProcess.startOn(folder, javaOptions)) { scenario.run(new BackupBenchmark(report, postgres, folder, server, BulkLoader.postgresRelation(table), items)); }
- }
-}
 
-/** Creates an item that is half random, so that compression has work to do. */
-private static Map<String, AttributeValue> item(int number) {
- byte[] random = new byte[50];
- new Random(number).nextBytes(random);
- Map<String, AttributeValue> item = new HashMap<>(BulkLoader.item(number, 100));
- item.put("id", AttributeValue.s(HexFormat.of().formatHex(random)));
- return item;
-}
+  static void runSpeed(Report report) throws Exception {
+    run(report, "postgres-backup", 200_000, "", BackupBenchmark::compareSpeed);
+  }
 
-private void compareSpeed() throws Exception {
- String dump = folder.resolve("bench.dump").toString();
- report.evaluate(Goal.atLeast("Backup", "pg_dump -Fc", 1.0), contender("backup", () -> time(this::backUp)), contender("pg_dump", () -> time(() -> runProgram("pg_dump", "-Fc", "-Z6", "-t", relation, "-f", dump, postgres.database()))));
- String arn = backUp();
- report.evaluate(Goal.atLeast("Restore", "pg_restore", 0.6), contender("restore", () -> time(() -> restore(arn))), contender("pg_restore", () -> {
-  runProgram("psql", "-qc", "SET client_min_messages = warning; DROP SCHEMA IF EXISTS stillpoint CASCADE; CREATE SCHEMA stillpoint", "postgres");
-  return time(() -> runProgram("pg_restore", "-d", "postgres", dump)); }));
-}
+  static void runMemory(Report report) throws Exception {
+    run(
+        report,
+        "postgres-backup-heap",
+        5_000_000,
+        "-Xmx128m -XX:+ExitOnOutOfMemoryError",
+        BackupBenchmark::runOnce);
+  }
 
-private void runOnce() throws Exception {
- long start = System.nanoTime();
- String arn = backUp();
- report.line("backup: %s", Measurement.rate(items, start).text());
- report.line("restore: %s", time(() -> restore(arn)).text());
- server.shell().run("job:list").forEach(line -> report.line("%s", line));
-}
+  static void runPaced(Report report) throws Exception {
+    run(report, "postgres-backup-paced", 100_000, "", BackupBenchmark::compareLatency);
+  }
 
-private void compareLatency() throws Exception {
- Wrk puts = new Wrk(server.client().endpoint(), "put", items / BenchTable.PER_PARTITION);
- Contender idle = Contender.timed("no backup", RUN.multipliedBy(2), RUN, time -> puts.run(time).tailLatency());
- report.evaluate(Goal.atMost("PutItem p99 during a backup at " + RATE + " items/s", "x no backup", 1.5), contender("backup", () -> {
-  String id = member(String.join("", server.shell().run("backup:create", "bench", "--rate", RATE, "--no-wait", "--json")), "id");
-  Measurement latency = puts.run(RUN).tailLatency();
-  // This fails if the backup ended before the load did.
-  server.shell().run("job:cancel", id);
-  TimeUnit.SECONDS.sleep(1);
-  return latency; }), idle);
-}
+  private static void run(
+      Report report, String name, int defaultItems, String javaOptions, Scenario scenario)
+      throws Exception {
+    int items =
+        Optional.ofNullable(System.getenv("BENCH_ITEMS"))
+            .map(Integer::parseInt)
+            .orElse(defaultItems);
+    report.heading("%s: %,d items of about 220 bytes, gzip level 6 %s", name, items, javaOptions);
+    try (PostgresServer postgres = new PostgresServer();
+        Scratch folder = Scratch.create("backup")) {
+      postgres.configureAsHome(folder);
+      BulkLoader.createTable(folder);
+      StoredTable table;
+      try (PostgresInstance instance = postgres.open(StepListener.NONE)) {
+        table = BulkLoader.table(instance.storage());
+        BulkLoader.load(
+            instance.storage(), table, BackupBenchmark::item, BulkLoader.shuffled(items));
+      }
+      try (ServerProcess server = ServerProcess.startOn(folder, javaOptions)) {
+        scenario.run(
+            new BackupBenchmark(
+                report, postgres, folder, server, BulkLoader.postgresRelation(table), items));
+      }
+    }
+  }
 
-private static Contender contender(String name, Callable<Measurement> measure) { return new Contender(name, measure, measure); }
+  /** Creates an item that is half random, so that compression has work to do. */
+  private static Map<String, AttributeValue> item(int number) {
+    byte[] random = new byte[50];
+    new Random(number).nextBytes(random);
+    Map<String, AttributeValue> item = new HashMap<>(BulkLoader.item(number, 100));
+    item.put("id", AttributeValue.s(HexFormat.of().formatHex(random)));
+    return item;
+  }
 
-private Measurement time(Callable<?> work) throws Exception { long start = System.nanoTime(); work.call(); return Measurement.rate(items, start); }
+  private void compareSpeed() throws Exception {
+    String dump = folder.resolve("bench.dump").toString();
+    report.evaluate(
+        Goal.atLeast("Backup", "pg_dump -Fc", 1.0),
+        contender("backup", () -> time(this::backUp)),
+        contender(
+            "pg_dump",
+            () ->
+                time(
+                    () ->
+                        runProgram(
+                            "pg_dump",
+                            "-Fc",
+                            "-Z6",
+                            "-t",
+                            relation,
+                            "-f",
+                            dump,
+                            postgres.database()))));
+    String arn = backUp();
+    report.evaluate(
+        Goal.atLeast("Restore", "pg_restore", 0.6),
+        contender("restore", () -> time(() -> restore(arn))),
+        contender(
+            "pg_restore",
+            () -> {
+              runProgram(
+                  "psql",
+                  "-qc",
+                  "SET client_min_messages = warning; DROP SCHEMA IF EXISTS stillpoint CASCADE; CREATE SCHEMA stillpoint",
+                  "postgres");
+              return time(() -> runProgram("pg_restore", "-d", "postgres", dump));
+            }));
+  }
 
-private String backUp() throws Exception {
- String arn = member(server.client().call("CreateBackup", "{\"TableName\":\"bench\",\"BackupName\":\"bench\"}"), "BackupArn");
- await("DescribeBackup", "{\"BackupArn\":\"" + arn + "\"}", "\"ItemCount\":" + items + ",");
- return arn;
-}
+  private void runOnce() throws Exception {
+    long start = System.nanoTime();
+    String arn = backUp();
+    report.line("backup: %s", Measurement.rate(items, start).text());
+    report.line("restore: %s", time(() -> restore(arn)).text());
+    server.shell().run("job:list").forEach(line -> report.line("%s", line));
+  }
 
-private String restore(String arn) throws Exception {
- String table = UUID.randomUUID().toString();
- server.client().call("RestoreTableFromBackup", "{\"BackupArn\":\"%s\",\"TargetTableName\":\"%s\"}".formatted(arn, table));
- await("DescribeTable", "{\"TableName\":\"" + table + "\"}", "\"TableStatus\":\"ACTIVE\"");
- return table;
-}
+  private void compareLatency() throws Exception {
+    Wrk puts = new Wrk(server.client().endpoint(), "put", items / BenchTable.PER_PARTITION);
+    Contender idle =
+        Contender.timed(
+            "no backup", RUN.multipliedBy(2), RUN, time -> puts.run(time).tailLatency());
+    report.evaluate(
+        Goal.atMost("PutItem p99 during a backup at " + RATE + " items/s", "x no backup", 1.5),
+        contender(
+            "backup",
+            () -> {
+              String id =
+                  member(
+                      String.join(
+                          "",
+                          server
+                              .shell()
+                              .run(
+                                  "backup:create", "bench", "--rate", RATE, "--no-wait", "--json")),
+                      "id");
+              Measurement latency = puts.run(RUN).tailLatency();
+              // This fails if the backup ended before the load did.
+              server.shell().run("job:cancel", id);
+              TimeUnit.SECONDS.sleep(1);
+              return latency;
+            }),
+        idle);
+  }
 
-private void await(String operation, String request, String expected) throws Exception {
- Deadline deadline = Deadline.after(TIMEOUT);
- while (!server.client().call(operation, request).contains(expected)) {
-  if (deadline.hasPassed()) { throw new IOException(operation + " never returned " + expected); }
-  TimeUnit.MILLISECONDS.sleep(50);
- }
-}
+  private static Contender contender(String name, Callable<Measurement> measure) {
+    return new Contender(name, measure, measure);
+  }
 
-private static String member(String json, String name) { return json.replaceFirst(".*?\"" + name + "\":\"([^\"]*)\".*", "$1"); }
+  private Measurement time(Callable<?> work) throws Exception {
+    long start = System.nanoTime();
+    work.call();
+    return Measurement.rate(items, start);
+  }
 
-private Void runProgram(String name, String... arguments) throws Exception {
- List<String> command = new ArrayList<>(List.of(Path.of(System.getenv().getOrDefault("PG_BIN", ""), name).toString(), "-h", "localhost", "-p", Integer.toString(postgres.port()), "-U", "postgres"));
- command.addAll(List.of(arguments));
- if (new ProcessBuilder(command).inheritIO().start().waitFor() != 0) { throw new IOException(name + " failed. Set PG_BIN to a folder with the client programs of PostgreSQL 17 or newer."); }
- return null;
-}
+  private String backUp() throws Exception {
+    String arn =
+        member(
+            server
+                .client()
+                .call("CreateBackup", "{\"TableName\":\"bench\",\"BackupName\":\"bench\"}"),
+            "BackupArn");
+    await("DescribeBackup", "{\"BackupArn\":\"" + arn + "\"}", "\"ItemCount\":" + items + ",");
+    return arn;
+  }
+
+  private String restore(String arn) throws Exception {
+    String table = UUID.randomUUID().toString();
+    server
+        .client()
+        .call(
+            "RestoreTableFromBackup",
+            "{\"BackupArn\":\"%s\",\"TargetTableName\":\"%s\"}".formatted(arn, table));
+    await("DescribeTable", "{\"TableName\":\"" + table + "\"}", "\"TableStatus\":\"ACTIVE\"");
+    return table;
+  }
+
+  private void await(String operation, String request, String expected) throws Exception {
+    Deadline deadline = Deadline.after(TIMEOUT);
+    while (!server.client().call(operation, request).contains(expected)) {
+      if (deadline.hasPassed()) {
+        throw new IOException(operation + " never returned " + expected);
+      }
+      TimeUnit.MILLISECONDS.sleep(50);
+    }
+  }
+
+  private static String member(String json, String name) {
+    return json.replaceFirst(".*?\"" + name + "\":\"([^\"]*)\".*", "$1");
+  }
+
+  private Void runProgram(String name, String... arguments) throws Exception {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getenv().getOrDefault("PG_BIN", ""), name).toString(),
+                "-h",
+                "localhost",
+                "-p",
+                Integer.toString(postgres.port()),
+                "-U",
+                "postgres"));
+    command.addAll(List.of(arguments));
+    if (new ProcessBuilder(command).inheritIO().start().waitFor() != 0) {
+      throw new IOException(
+          name
+              + " failed. Set PG_BIN to a folder with the client programs of PostgreSQL 17 or newer.");
+    }
+    return null;
+  }
 }

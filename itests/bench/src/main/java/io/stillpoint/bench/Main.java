@@ -50,7 +50,10 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("postgres-requests", PostgresRequestBenchmark::run);
     benchmarks.put("postgres-drop", DeferredDropBenchmark::run);
     benchmarks.put("postgres-export", ExportMemoryBenchmark::runOnPostgres);
-    benchmarks.put("postgres-backup", BackupBenchmark::runSpeed); benchmarks.put("postgres-backup-heap", BackupBenchmark::runMemory); benchmarks.put("postgres-backup-paced", BackupBenchmark::runPaced); benchmarks.put("mongodb-requests", MongoRequestBenchmark::run);
+    benchmarks.put("postgres-backup", BackupBenchmark::runSpeed);
+    benchmarks.put("postgres-backup-heap", BackupBenchmark::runMemory);
+    benchmarks.put("postgres-backup-paced", BackupBenchmark::runPaced);
+    benchmarks.put("mongodb-requests", MongoRequestBenchmark::run);
     benchmarks.put("mongodb-snapshot", SnapshotBenchmark::runOnMongo);
     benchmarks.put("mongodb-export", ExportMemoryBenchmark::runOnMongo);
     benchmarks.put("cassandra-requests", CassandraRequestBenchmark::run);

@@ -170,7 +170,8 @@ class ShellSessionIT {
 
   /** Masks what varies between runs, such as numbers, units, the folder and column widths. */
   private String normalize(String line) {
-    return line.replace(realFolder, FOLDER).replaceAll("\\d{14}-\\p{XDigit}{8}", "ID")
+    return line.replace(realFolder, FOLDER)
+        .replaceAll("\\d{14}-\\p{XDigit}{8}", "ID")
         .replaceAll("\\d[\\d.,]*", "0")
         .replaceAll("\\s+", " ")
         .replace("0 ms", "0 s")

@@ -1,6 +1,5 @@
 package io.stillpoint.system.backup;
 
-import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,6 +21,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BackupDetails;
+import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.LocalSecondaryIndex;
@@ -139,10 +139,21 @@ record BackupClient(DynamoDbClient sdk) {
   }
 
   /** Returns all backup ARNs. A new server responds with 503 until it has read the store. */
-List<String> awaitListing() { Waits.until("the server has read the store", () -> { try { return sdk.listBackups().hasBackupSummaries(); } catch (DynamoDbException e) { assertEquals(503, e.statusCode(), e::getMessage); return false; } });
-return sdk.listBackups().backupSummaries().stream().map(backup -> backup.backupArn()).toList(); }
+  List<String> awaitListing() {
+    Waits.until(
+        "the server has read the store",
+        () -> {
+          try {
+            return sdk.listBackups().hasBackupSummaries();
+          } catch (DynamoDbException e) {
+            assertEquals(503, e.statusCode(), e::getMessage);
+            return false;
+          }
+        });
+    return sdk.listBackups().backupSummaries().stream().map(backup -> backup.backupArn()).toList();
+  }
 
-void restore(String arn, String table) {
+  void restore(String arn, String table) {
     assertTrue(
         sdk.restoreTableFromBackup(r -> r.backupArn(arn).targetTableName(table))
             .tableDescription()

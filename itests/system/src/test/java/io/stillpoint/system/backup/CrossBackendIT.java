@@ -1,61 +1,86 @@
 package io.stillpoint.system.backup;
-import io.stillpoint.system.CassandraServers;
-import org.junit.jupiter.api.io.TempDir;
-import io.stillpoint.system.FelixServer;
-import io.stillpoint.system.ServiceHandle;
-import io.stillpoint.system.PostgresServers;
-import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
-import io.stillpoint.system.SharedServer;
-import io.stillpoint.system.MongoServers;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.cassandra.testing.CassandraTestServer;
+import io.stillpoint.mongodb.testing.MongoTestServer;
+import io.stillpoint.postgres.TestServer;
+import io.stillpoint.system.CassandraServers;
+import io.stillpoint.system.FelixServer;
+import io.stillpoint.system.MongoServers;
+import io.stillpoint.system.PostgresServers;
+import io.stillpoint.system.ServiceHandle;
+import io.stillpoint.system.SharedServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Arrays;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import io.stillpoint.postgres.TestServer;
-import io.stillpoint.mongodb.testing.MongoTestServer;
-import io.stillpoint.cassandra.testing.CassandraTestServer;
-/** Restores backups across the four backends: around a ring by default, and for all 16 pairs in a soak. */
-@Tag("BKP-5") @Tag("restores")
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+
+/**
+ * Restores backups across the four backends: around a ring by default, and for all 16 pairs in a
+ * soak.
+ */
+@Tag("BKP-5")
+@Tag("restores")
 class CrossBackendIT {
-private static final List<String> INSTANCES = List.of("local", "pg", "mongo", "ring");
+  private static final List<String> INSTANCES = List.of("local", "pg", "mongo", "ring");
 
-@Test void restoresIntoOtherBackends(@TempDir Path data) throws Exception {
- String mongo = MongoTestServer.createDatabase();
- String postgres = TestServer.createDatabase();
- String keyspace = CassandraTestServer.newKeyspace();
- Map<String, List<String>> files = CassandraServers.config(keyspace, "local");
- files.putAll(MongoServers.config(MongoTestServer.uri(), mongo, "local"));
- files.putAll(PostgresServers.homeConfig(postgres));
- files.put("stillpoint.cfg", INSTANCES.stream().map(name -> "place." + name + "-*=" + name).toList());
- try (FelixServer server = FelixServer.start(data, "local", files); DynamoDbClient sdk = SharedServer.client(server.endpoint())) {
-  INSTANCES.forEach(server::awaitServing);
-  BackupClient client = new BackupClient(sdk);
-  String table = "local-source";
-  client.createWithEveryType(table);
-  Map<String, String> expected = client.checksums(table);
-  for (String source : INSTANCES) {
-   String arn = client.backUp(table);
-   String consistency = source.equals("ring") ? "LOGICAL_COPY" : "SNAPSHOT";
-   Path manifest = data.resolve("store/backups/000000000000/" + table + arn.substring(arn.lastIndexOf('/')) + "/stillpoint-manifest.json");
-   assertTrue(Files.readString(manifest).contains(consistency), source);
-   List<?> listed = (List<?>) ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Backups").call("list");
-   assertTrue(listed.get(listed.size() - 1).toString().contains(consistency), source);
+  @Test
+  void restoresIntoOtherBackends(@TempDir Path data) throws Exception {
+    String mongo = MongoTestServer.createDatabase();
+    String postgres = TestServer.createDatabase();
+    String keyspace = CassandraTestServer.newKeyspace();
+    Map<String, List<String>> files = CassandraServers.config(keyspace, "local");
+    files.putAll(MongoServers.config(MongoTestServer.uri(), mongo, "local"));
+    files.putAll(PostgresServers.homeConfig(postgres));
+    files.put(
+        "stillpoint.cfg", INSTANCES.stream().map(name -> "place." + name + "-*=" + name).toList());
+    try (FelixServer server = FelixServer.start(data, "local", files);
+        DynamoDbClient sdk = SharedServer.client(server.endpoint())) {
+      INSTANCES.forEach(server::awaitServing);
+      BackupClient client = new BackupClient(sdk);
+      String table = "local-source";
+      client.createWithEveryType(table);
+      Map<String, String> expected = client.checksums(table);
+      for (String source : INSTANCES) {
+        String arn = client.backUp(table);
+        String consistency = source.equals("ring") ? "LOGICAL_COPY" : "SNAPSHOT";
+        Path manifest =
+            data.resolve(
+                "store/backups/000000000000/"
+                    + table
+                    + arn.substring(arn.lastIndexOf('/'))
+                    + "/stillpoint-manifest.json");
+        assertTrue(Files.readString(manifest).contains(consistency), source);
+        List<?> listed =
+            (List<?>)
+                ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Backups")
+                    .call("list");
+        assertTrue(listed.get(listed.size() - 1).toString().contains(consistency), source);
 
-   String next = INSTANCES.get((INSTANCES.indexOf(source) + 1) % INSTANCES.size());
-   for (String target : Integer.getInteger("stillpoint.rounds", 1) > 1 ? INSTANCES : List.of(next)) {
-    client.restore(arn, target + "-from-" + source);
-    assertEquals(expected, client.checksums(target + "-from-" + source), source + " to " + target);
-   }
-   table = next + "-from-" + source;
+        String next = INSTANCES.get((INSTANCES.indexOf(source) + 1) % INSTANCES.size());
+        for (String target :
+            Integer.getInteger("stillpoint.rounds", 1) > 1 ? INSTANCES : List.of(next)) {
+          client.restore(arn, target + "-from-" + source);
+          assertEquals(
+              expected, client.checksums(target + "-from-" + source), source + " to " + target);
+        }
+        table = next + "-from-" + source;
+      }
+      assertFalse(
+          Arrays.toString(server.context().getBundles()).contains("io.stillpoint.s3"),
+          "the AWS SDK is loaded only for S3");
+    } finally {
+      TestServer.dropDatabase(postgres);
+      MongoTestServer.dropDatabase(mongo);
+      CassandraTestServer.releaseKeyspace(keyspace);
+    }
   }
-  assertFalse(Arrays.toString(server.context().getBundles()).contains("io.stillpoint.s3"), "the AWS SDK is loaded only for S3");
- } finally { TestServer.dropDatabase(postgres); MongoTestServer.dropDatabase(mongo); CassandraTestServer.releaseKeyspace(keyspace); }
-}
 }

@@ -90,7 +90,10 @@ final class BackupFolder {
             Optional.empty());
     if (!(metadata.call((store, deadline) -> store.publications().publish(publication, deadline))
         instanceof PublishResult.Created)) {
-      BackupStore store = context.store(job); manifest.files().forEach(file -> store.delete(folder + file.path())); store.delete(staged); throw new TransientException("The job was canceled or taken over.");
+      BackupStore store = context.store(job);
+      manifest.files().forEach(file -> store.delete(folder + file.path()));
+      store.delete(staged);
+      throw new TransientException("The job was canceled or taken over.");
     }
     context.onStep().accept(BackupStep.PUBLISHED);
   }

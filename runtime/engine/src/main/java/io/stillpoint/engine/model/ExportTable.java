@@ -29,7 +29,13 @@ public record ExportTable(
 
   /** Validates and decodes a request body, or throws DynamoDB's error. */
   public static ExportTable from(Json.Obj request) {
-    Parameters.rejectIfPresent(new Input(request), "IncrementalExportSpecification", "FilterSpecification", "S3SseKmsKeyId"); Instant time = BackupShapes.time(new Input(request), "ExportTime"); Input input = Input.validate(request, SHAPE);
+    Parameters.rejectIfPresent(
+        new Input(request),
+        "IncrementalExportSpecification",
+        "FilterSpecification",
+        "S3SseKmsKeyId");
+    Instant time = BackupShapes.time(new Input(request), "ExportTime");
+    Input input = Input.validate(request, SHAPE);
     Map.of("ExportFormat", "ION", "ExportType", "INCREMENTAL_EXPORT", "S3SseAlgorithm", "KMS")
         .forEach(
             (name, value) -> {
@@ -37,7 +43,7 @@ public record ExportTable(
                 throw Parameters.unsupported(name + " " + value);
               }
             });
-    
+
     return new ExportTable(
         input.table("TableArn"),
         input.text("S3Bucket"),

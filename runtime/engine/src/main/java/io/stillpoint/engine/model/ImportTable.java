@@ -1,11 +1,11 @@
 package io.stillpoint.engine.model;
 
-import io.stillpoint.engine.validation.TypeCheck;
 import static io.stillpoint.engine.validation.Constraint.present;
 import static io.stillpoint.engine.validation.Shape.member;
 
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
+import io.stillpoint.engine.validation.TypeCheck;
 import io.stillpoint.format.item.AttributeValue;
 import java.util.Map;
 
@@ -29,7 +29,12 @@ public record ImportTable(
 
   /** Validates and decodes a request body, or throws DynamoDB's error. */
   public static ImportTable from(Json.Obj request) {
-    TypeCheck.check(request, ImportFormat.SHAPE); CreateTable table = request.get("TableCreationParameters") instanceof Json.Obj parameters ? CreateTable.from(parameters) : null; Input input = Input.validate(request, SHAPE);
+    TypeCheck.check(request, ImportFormat.SHAPE);
+    CreateTable table =
+        request.get("TableCreationParameters") instanceof Json.Obj parameters
+            ? CreateTable.from(parameters)
+            : null;
+    Input input = Input.validate(request, SHAPE);
     Input source = input.struct("S3BucketSource");
     return new ImportTable(
         table,

@@ -37,7 +37,9 @@ public record RestoreTarget(TableRef table, Map<String, Json> overrides) {
 
   /** Validates and decodes these members of a request body, and ignores the others. */
   public static RestoreTarget from(Json.Obj request) {
-    Parameters.rejectIfPresent(new Input(request), "VectorIndexOverride"); List<Shape.Member> members = new ArrayList<>(List.of(Shapes.text("BackupArn"), BackupShapes.name("TargetTableName")));
+    Parameters.rejectIfPresent(new Input(request), "VectorIndexOverride");
+    List<Shape.Member> members =
+        new ArrayList<>(List.of(Shapes.text("BackupArn"), BackupShapes.name("TargetTableName")));
     Map<String, Json> overrides = new HashMap<>();
     OVERRIDES.forEach(
         (name, member) -> {

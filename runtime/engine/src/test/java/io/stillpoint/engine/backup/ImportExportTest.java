@@ -1,146 +1,229 @@
 package io.stillpoint.engine.backup;
-import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.admin.Backups;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import static io.stillpoint.engine.lifecycle.TestEngine.ACCOUNT;
-import static io.stillpoint.engine.lifecycle.TestEngine.await;
+
 import static io.stillpoint.engine.backup.BackupServer.TABLE;
 import static io.stillpoint.engine.backup.BackupServer.assertContains;
-import io.stillpoint.engine.lifecycle.TestEngine;
-import io.stillpoint.engine.backup.files.Manifest;
+import static io.stillpoint.engine.lifecycle.TestEngine.ACCOUNT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.airlift.compress.zstd.ZstdOutputStream;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.admin.Backups;
+import io.stillpoint.engine.admin.ExportRequest;
+import io.stillpoint.engine.dispatch.Client;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.request.Request;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
-import java.util.Arrays;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.io.IOException;
-import io.stillpoint.api.bytes.Bytes;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.airlift.compress.zstd.ZstdOutputStream;
 import java.util.zip.GZIPOutputStream;
-import java.io.OutputStream;
-import io.stillpoint.engine.admin.ExportRequest;
-import io.stillpoint.engine.request.Request;
-import io.stillpoint.engine.dispatch.Client;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 /** Tests imports and exports on a bucket that is a directory. */
-@Tag("BKP-6") @Tag("DDB-6")
+@Tag("BKP-6")
+@Tag("DDB-6")
 class ImportExportTest extends BackupFixture {
-private static final String JSON = "'InputFormat':'DYNAMODB_JSON'";
-private static final String CSV = "'InputFormat':'CSV'";
-private static final String LINE = "{'Item':{'k':{'N':'1'},'g':{'S':'old'}}}\n";
-private static final String EXPORT = "{'TableArn':'Music','S3Bucket':'files','S3Prefix':'out','ClientToken':'t'}";
+  private static final String JSON = "'InputFormat':'DYNAMODB_JSON'";
+  private static final String CSV = "'InputFormat':'CSV'";
+  private static final String LINE = "{'Item':{'k':{'N':'1'},'g':{'S':'old'}}}\n";
+  private static final String EXPORT =
+      "{'TableArn':'Music','S3Bucket':'files','S3Prefix':'out','ClientToken':'t'}";
 
-private Path write(String name, String text) throws IOException {
- Path file = Files.createDirectories(folder.resolve("files")).resolve(name);
- try (OutputStream raw = Files.newOutputStream(file); OutputStream out = name.endsWith(".gz") ? new GZIPOutputStream(raw) : name.endsWith(".zst") ? new ZstdOutputStream(raw) : raw) { out.write(Bytes.utf8(text.replace('\'', '"')).array()); }
- return file;
-}
-
-private static String request(String table, String prefix, String format) { return "{'S3BucketSource':{'S3Bucket':'files','S3KeyPrefix':'%s'},%s,'TableCreationParameters':{'TableName':'%s',%s}}".formatted(prefix, format, table, BackupServer.SCHEMA); }
-
-private static String member(String response, String name) { return response.replaceFirst(".*?'" + name + "':'([^']*)'.*", "$1"); }
-
-/** Returns the description of the finished import. */
-private String runImport(String table, String prefix, String format) {
- String arn = member(server.client.ok("ImportTable", request(table, prefix, format)), "ImportArn");
- server.awaitIdle();
- return server.client.ok("DescribeImport", "{'ImportArn':'" + arn + "'}");
-}
-
-private String scan(String table) { return server.client.ok("Scan", "{'TableName':'" + table + "'}"); }
-
-@Test void importsCompressedJsonAndKeepsLastDuplicate() throws IOException {
- write("a1.gz", LINE + IntStream.range(2, 301).mapToObj("{'Item':{'k':{'N':'%d'}}}\n"::formatted).collect(Collectors.joining()));
- write("a2.zst", "\r\n{ 'Item': {'s':{'SS':['b','a']}, 'k':{'N':'1.0'}, 'g':{'S':'new'}} }");
- assertContains("'ImportedItemCount':301", runImport("Copy", "a", JSON));
- assertContains("'s':{'SS':['a','b']}", scan("Copy"));
- assertContains("'Count':300", scan("Copy"));
- assertContains("[{'g':{'S':'new'},'k':{'N':'1'}}]", server.contents("Copy").get(0));
-}
-
-@Test void importsCsv() throws IOException {
- write("a.csv", "\uFEFFk,g,v\r\n1,,'x,''y''\nz'\r\n2,b,007\r\n");
- runImport("One", "a", CSV);
- assertContains("[{'k':{'N':'1'},'v':{'S':'x,\\'y\\'\\nz'}},{'g':{'S':'b'},'k':{'N':'2'},'v':{'S':'007'}}]", scan("One"));
- write("b.zst", "é|5");
- runImport("Two", "b", CSV + ",'InputCompressionType':'ZSTD','InputFormatOptions':{'Csv':{'Delimiter':'|','HeaderList':['g','k']}}");
- assertContains("[{'g':{'S':'é'},'k':{'N':'5'}}]", scan("Two"));
- String token = member(server.client.ok("ListImports", "{'PageSize':1}"), "NextToken");
- assertContains("table/Two", member(server.client.ok("ListImports", "{'NextToken':'" + token + "'}"), "TableArn"));
-}
-
-@Test void reportsFileAndLineOfBadInput() throws IOException {
- for (String line : List.of("{'Item':", "{}", "{'Item':{'g':{'S':'no key'}}}", "{'Item':{'k':{'N':'1'},'g':{'N':'1'}}}", "{'Item':{'k':{'N':'" + "1".repeat(39) + "'}}}", "{'Item':{'k':{'N':'1'},'v':{'S':'" + "x".repeat(410_000) + "'}}}", "x".repeat(5 << 20))) {
-  assertFails(write("bad", LINE + "\n" + line), JSON, "bad, line 3: ");
- }
- for (String line : List.of("x,a", "2", "2,a,b", "2,'open\n3,c\n")) { assertFails(write("bad", "k,v\n1,'a\nb'\n" + line), CSV, "bad, line 4: "); }
-}
-
-@Test void rejectsTruncatedArchives() throws IOException {
- for (String name : List.of("cut.gz", "cut.zst")) {
-  Path file = write(name, LINE.repeat(10));
-  byte[] whole = Files.readAllBytes(file);
-  for (int length : List.of(2, whole.length / 2, whole.length - 4)) { assertFails(Files.write(file, Arrays.copyOf(whole, length)), JSON, name + ", line "); }
- }
-}
-
-private void assertFails(Path source, String format, String message) {
- String table = "t" + UUID.randomUUID();
- String description = runImport(table, folder.resolve("files").relativize(source).toString(), format);
- assertContains("'ImportStatus':'FAILED'", description);
- assertContains(message, description);
- server.awaitAbsent(table);
-}
-
-@Test void importsItsOwnExportAndDetectsIncompleteCopy() throws IOException {
- server.createTable(TABLE, 5, 1);
- String arn = member(server.client.ok("ExportTableToPointInTime", EXPORT), "ExportArn");
- assertContains(arn, server.client.ok("ExportTableToPointInTime", EXPORT));
- assertContains("ExportConflict", server.client.fails("ExportTableToPointInTime", EXPORT.replace("'out'", "'other'")));
- server.awaitIdle();
- Path summary = folder.resolve("files").resolve(member(server.client.ok("DescribeExport", "{'ExportArn':'" + arn + "'}"), "ExportManifest"));
- assertContains("\"itemCount\":5", Files.readString(summary));
- runImport("Copy", "out", JSON);
- assertEquals(server.contents(TABLE), server.contents("Copy"));
-
- String data = server.context.stores().bucket(ACCOUNT, "files").list("out").get(0).key();
- Path replaced = write(data, LINE.repeat(5));
- assertFails(replaced.getParent(), JSON, "does not match the checksum");
- Files.delete(replaced);
- assertFails(summary.getParent(), JSON, "is missing");
-}
-
-@Test void importsSnapshotExportWithDescribeTableOutput() throws IOException {
- server.createTable(TABLE, 5, 1);
- Path file = write("music.jsonl.other", "not JSON").resolveSibling("music.jsonl");
- server.snapshots.export(ExportRequest.of(ACCOUNT, TABLE, file), progress -> true);
- String description = server.client.send("DescribeTable", "{'TableName':'Music'}").text();
- server.expect(server.backups.importTable(new Backups.ImportRequest(ACCOUNT, "Copy", file, description, null, null)), "COMPLETED");
- assertEquals(server.contents(TABLE), server.contents("Copy"));
-}
-
-@Test void confinesClientsToTheirAccountAndBuckets() {
- server.createTable(TABLE, 1, 1);
- String export = member(server.client.ok("ExportTableToPointInTime", EXPORT), "ExportArn");
- String backup = server.service.jobs().find(server.backUp()).orElseThrow().arn();
- assertContains("outside the store", server.client.fails("ImportTable", request("Copy", "../store", JSON)));
- assertContains("outside the store", server.client.fails("ExportTableToPointInTime", "{'TableArn':'Music','S3Bucket':'files','S3Prefix':'../store'}"));
- assertContains("not configured", server.client.fails("ExportTableToPointInTime", "{'TableArn':'Music','S3Bucket':'store'}"));
-
- Caller stranger = new Caller("111111111111", "localhost");
- Client other = new Client((request, reply) -> server.client.handler().handle(new Request(stranger, request.operation(), request.body(), request.id()), reply));
- assertContains("not configured", other.fails("ImportTable", request("Copy", "out", JSON)));
- assertEquals("{'BackupSummaries':[]}", other.ok("ListBackups", "{}"));
- assertEquals("{'ExportSummaries':[]}", other.ok("ListExports", "{}"));
- for (String account : List.of(ACCOUNT, stranger.account())) {
-  assertContains("ExportNotFound", other.fails("DescribeExport", "{'ExportArn':'" + export.replace(ACCOUNT, account) + "'}"));
-  for (String operation : List.of("DescribeBackup", "DeleteBackup", "RestoreTableFromBackup")) {
-   assertContains("BackupNotFound", other.fails(operation, "{'TargetTableName':'Copy','BackupArn':'" + backup.replace(ACCOUNT, account) + "'}"));
+  private Path write(String name, String text) throws IOException {
+    Path file = Files.createDirectories(folder.resolve("files")).resolve(name);
+    try (OutputStream raw = Files.newOutputStream(file);
+        OutputStream out =
+            name.endsWith(".gz")
+                ? new GZIPOutputStream(raw)
+                : name.endsWith(".zst") ? new ZstdOutputStream(raw) : raw) {
+      out.write(Bytes.utf8(text.replace('\'', '"')).array());
+    }
+    return file;
   }
- }
-}
+
+  private static String request(String table, String prefix, String format) {
+    return "{'S3BucketSource':{'S3Bucket':'files','S3KeyPrefix':'%s'},%s,'TableCreationParameters':{'TableName':'%s',%s}}"
+        .formatted(prefix, format, table, BackupServer.SCHEMA);
+  }
+
+  private static String member(String response, String name) {
+    return response.replaceFirst(".*?'" + name + "':'([^']*)'.*", "$1");
+  }
+
+  /** Returns the description of the finished import. */
+  private String runImport(String table, String prefix, String format) {
+    String arn =
+        member(server.client.ok("ImportTable", request(table, prefix, format)), "ImportArn");
+    server.awaitIdle();
+    return server.client.ok("DescribeImport", "{'ImportArn':'" + arn + "'}");
+  }
+
+  private String scan(String table) {
+    return server.client.ok("Scan", "{'TableName':'" + table + "'}");
+  }
+
+  @Test
+  void importsCompressedJsonAndKeepsLastDuplicate() throws IOException {
+    write(
+        "a1.gz",
+        LINE
+            + IntStream.range(2, 301)
+                .mapToObj("{'Item':{'k':{'N':'%d'}}}\n"::formatted)
+                .collect(Collectors.joining()));
+    write("a2.zst", "\r\n{ 'Item': {'s':{'SS':['b','a']}, 'k':{'N':'1.0'}, 'g':{'S':'new'}} }");
+    assertContains("'ImportedItemCount':301", runImport("Copy", "a", JSON));
+    assertContains("'s':{'SS':['a','b']}", scan("Copy"));
+    assertContains("'Count':300", scan("Copy"));
+    assertContains("[{'g':{'S':'new'},'k':{'N':'1'}}]", server.contents("Copy").get(0));
+  }
+
+  @Test
+  void importsCsv() throws IOException {
+    write("a.csv", "\uFEFFk,g,v\r\n1,,'x,''y''\nz'\r\n2,b,007\r\n");
+    runImport("One", "a", CSV);
+    assertContains(
+        "[{'k':{'N':'1'},'v':{'S':'x,\\'y\\'\\nz'}},{'g':{'S':'b'},'k':{'N':'2'},'v':{'S':'007'}}]",
+        scan("One"));
+    write("b.zst", "é|5");
+    runImport(
+        "Two",
+        "b",
+        CSV
+            + ",'InputCompressionType':'ZSTD','InputFormatOptions':{'Csv':{'Delimiter':'|','HeaderList':['g','k']}}");
+    assertContains("[{'g':{'S':'é'},'k':{'N':'5'}}]", scan("Two"));
+    String token = member(server.client.ok("ListImports", "{'PageSize':1}"), "NextToken");
+    assertContains(
+        "table/Two",
+        member(server.client.ok("ListImports", "{'NextToken':'" + token + "'}"), "TableArn"));
+  }
+
+  @Test
+  void reportsFileAndLineOfBadInput() throws IOException {
+    for (String line :
+        List.of(
+            "{'Item':",
+            "{}",
+            "{'Item':{'g':{'S':'no key'}}}",
+            "{'Item':{'k':{'N':'1'},'g':{'N':'1'}}}",
+            "{'Item':{'k':{'N':'" + "1".repeat(39) + "'}}}",
+            "{'Item':{'k':{'N':'1'},'v':{'S':'" + "x".repeat(410_000) + "'}}}",
+            "x".repeat(5 << 20))) {
+      assertFails(write("bad", LINE + "\n" + line), JSON, "bad, line 3: ");
+    }
+    for (String line : List.of("x,a", "2", "2,a,b", "2,'open\n3,c\n")) {
+      assertFails(write("bad", "k,v\n1,'a\nb'\n" + line), CSV, "bad, line 4: ");
+    }
+  }
+
+  @Test
+  void rejectsTruncatedArchives() throws IOException {
+    for (String name : List.of("cut.gz", "cut.zst")) {
+      Path file = write(name, LINE.repeat(10));
+      byte[] whole = Files.readAllBytes(file);
+      for (int length : List.of(2, whole.length / 2, whole.length - 4)) {
+        assertFails(Files.write(file, Arrays.copyOf(whole, length)), JSON, name + ", line ");
+      }
+    }
+  }
+
+  private void assertFails(Path source, String format, String message) {
+    String table = "t" + UUID.randomUUID();
+    String description =
+        runImport(table, folder.resolve("files").relativize(source).toString(), format);
+    assertContains("'ImportStatus':'FAILED'", description);
+    assertContains(message, description);
+    server.awaitAbsent(table);
+  }
+
+  @Test
+  void importsItsOwnExportAndDetectsIncompleteCopy() throws IOException {
+    server.createTable(TABLE, 5, 1);
+    String arn = member(server.client.ok("ExportTableToPointInTime", EXPORT), "ExportArn");
+    assertContains(arn, server.client.ok("ExportTableToPointInTime", EXPORT));
+    assertContains(
+        "ExportConflict",
+        server.client.fails("ExportTableToPointInTime", EXPORT.replace("'out'", "'other'")));
+    server.awaitIdle();
+    Path summary =
+        folder
+            .resolve("files")
+            .resolve(
+                member(
+                    server.client.ok("DescribeExport", "{'ExportArn':'" + arn + "'}"),
+                    "ExportManifest"));
+    assertContains("\"itemCount\":5", Files.readString(summary));
+    runImport("Copy", "out", JSON);
+    assertEquals(server.contents(TABLE), server.contents("Copy"));
+
+    String data = server.context.stores().bucket(ACCOUNT, "files").list("out").get(0).key();
+    Path replaced = write(data, LINE.repeat(5));
+    assertFails(replaced.getParent(), JSON, "does not match the checksum");
+    Files.delete(replaced);
+    assertFails(summary.getParent(), JSON, "is missing");
+  }
+
+  @Test
+  void importsSnapshotExportWithDescribeTableOutput() throws IOException {
+    server.createTable(TABLE, 5, 1);
+    Path file = write("music.jsonl.other", "not JSON").resolveSibling("music.jsonl");
+    server.snapshots.export(ExportRequest.of(ACCOUNT, TABLE, file), progress -> true);
+    String description = server.client.send("DescribeTable", "{'TableName':'Music'}").text();
+    server.expect(
+        server.backups.importTable(
+            new Backups.ImportRequest(ACCOUNT, "Copy", file, description, null, null)),
+        "COMPLETED");
+    assertEquals(server.contents(TABLE), server.contents("Copy"));
+  }
+
+  @Test
+  void confinesClientsToTheirAccountAndBuckets() {
+    server.createTable(TABLE, 1, 1);
+    String export = member(server.client.ok("ExportTableToPointInTime", EXPORT), "ExportArn");
+    String backup = server.service.jobs().find(server.backUp()).orElseThrow().arn();
+    assertContains(
+        "outside the store", server.client.fails("ImportTable", request("Copy", "../store", JSON)));
+    assertContains(
+        "outside the store",
+        server.client.fails(
+            "ExportTableToPointInTime",
+            "{'TableArn':'Music','S3Bucket':'files','S3Prefix':'../store'}"));
+    assertContains(
+        "not configured",
+        server.client.fails("ExportTableToPointInTime", "{'TableArn':'Music','S3Bucket':'store'}"));
+
+    Caller stranger = new Caller("111111111111", "localhost");
+    Client other =
+        new Client(
+            (request, reply) ->
+                server
+                    .client
+                    .handler()
+                    .handle(
+                        new Request(stranger, request.operation(), request.body(), request.id()),
+                        reply));
+    assertContains("not configured", other.fails("ImportTable", request("Copy", "out", JSON)));
+    assertEquals("{'BackupSummaries':[]}", other.ok("ListBackups", "{}"));
+    assertEquals("{'ExportSummaries':[]}", other.ok("ListExports", "{}"));
+    for (String account : List.of(ACCOUNT, stranger.account())) {
+      assertContains(
+          "ExportNotFound",
+          other.fails(
+              "DescribeExport", "{'ExportArn':'" + export.replace(ACCOUNT, account) + "'}"));
+      for (String operation : List.of("DescribeBackup", "DeleteBackup", "RestoreTableFromBackup")) {
+        assertContains(
+            "BackupNotFound",
+            other.fails(
+                operation,
+                "{'TargetTableName':'Copy','BackupArn':'"
+                    + backup.replace(ACCOUNT, account)
+                    + "'}"));
+      }
+    }
+  }
 }

@@ -1,15 +1,33 @@
 package io.stillpoint.engine.mutant;
 
-import java.util.List;
 import io.stillpoint.tck.mutant.Mutant;
+import java.util.List;
+
 /** Mutants that let a backup or restore succeed with the wrong data. */
 final class BackupMutants {
-private static final String TESTS = "io.stillpoint.engine.backup.";
+  private static final String TESTS = "io.stillpoint.engine.backup.";
 
-private BackupMutants() {}
+  private BackupMutants() {}
 
-static List<Mutant> all() { return List.of(
-Mutant.ofEngine("publishes a backup without owning the job", TESTS + "BackupJobTest#formerOwnerCannotPublish", "COORD-4/manifest").edit("backup/BackupFolder.java", "new PinnedRevision(JobRecords.COLLECTION, job.id(), revision)", ""),
-Mutant.ofEngine("loads a backup before verifying it", TESTS + "DamagedBackupTest#rejectsDamagedDataFiles", "BKP-4/verify-first").edit("backup/LoadHandler.java", "source.verify(verifiedParts++);", "verifiedParts++;"),
-Mutant.ofEngine("restores a backup despite lost commits", TESTS + "BackupJobTest#failsIfTargetLosesCommits", "BKP-3/state").edit("backup/LoadHandler.java", "watermark.value() < loadedItems", "false")); }
+  static List<Mutant> all() {
+    return List.of(
+        Mutant.ofEngine(
+                "publishes a backup without owning the job",
+                TESTS + "BackupJobTest#formerOwnerCannotPublish",
+                "COORD-4/manifest")
+            .edit(
+                "backup/BackupFolder.java",
+                "new PinnedRevision(JobRecords.COLLECTION, job.id(), revision)",
+                ""),
+        Mutant.ofEngine(
+                "loads a backup before verifying it",
+                TESTS + "DamagedBackupTest#rejectsDamagedDataFiles",
+                "BKP-4/verify-first")
+            .edit("backup/LoadHandler.java", "source.verify(verifiedParts++);", "verifiedParts++;"),
+        Mutant.ofEngine(
+                "restores a backup despite lost commits",
+                TESTS + "BackupJobTest#failsIfTargetLosesCommits",
+                "BKP-3/state")
+            .edit("backup/LoadHandler.java", "watermark.value() < loadedItems", "false"));
+  }
 }

@@ -27,7 +27,8 @@ class EngineMutantsTest {
       List.of(
           WriteMutants.all(),
           ChangeLogMutants.all(),
-          JobMutants.all(), BackupMutants.all(),
+          JobMutants.all(),
+          BackupMutants.all(),
           ExpiryMutants.all(),
           StatementMutants.all(),
           SharedHomeMutants.all(),

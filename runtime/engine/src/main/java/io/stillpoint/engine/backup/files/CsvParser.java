@@ -1,12 +1,9 @@
 package io.stillpoint.engine.backup.files;
-import java.util.UUID;
-import java.io.ByteArrayInputStream;
-import io.stillpoint.api.bytes.Bytes;
-import java.io.SequenceInputStream;
 
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.reader.CsvRecordHandler;
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.ImportFormat;
 import io.stillpoint.engine.model.ImportTable;
@@ -14,16 +11,19 @@ import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PushbackReader;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -34,16 +34,21 @@ import java.util.stream.Stream;
 final class CsvParser implements ItemParser {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
-  /** A final line that reveals an unclosed quote, which the library would extend to the end of the file. */
-private final String sentinel = UUID.randomUUID().toString();
+  /**
+   * A final line that reveals an unclosed quote, which the library would extend to the end of the
+   * file.
+   */
+  private final String sentinel = UUID.randomUUID().toString();
 
-private final Iterator<CsvRecord> records;
+  private final Iterator<CsvRecord> records;
   private final Map<String, AttributeValue.Type> keyTypes = new HashMap<>();
   private List<String> header;
   private long line;
 
   CsvParser(InputStream in, ImportFormat format, TableDefinition table) throws IOException {
-    InputStream terminated = new SequenceInputStream(in, new ByteArrayInputStream(Bytes.utf8("\n" + sentinel).array())); PushbackReader reader =
+    InputStream terminated =
+        new SequenceInputStream(in, new ByteArrayInputStream(Bytes.utf8("\n" + sentinel).array()));
+    PushbackReader reader =
         new PushbackReader(new InputStreamReader(terminated, StandardCharsets.UTF_8.newDecoder()));
     int first = reader.read();
     if (first >= 0 && first != BYTE_ORDER_MARK) {
@@ -72,7 +77,18 @@ private final Iterator<CsvRecord> records;
   public StoredItem next() {
     line++;
     CsvRecord record = records.next();
-    line = record.getStartingLineNumber(); String last = record.getField(record.getFieldCount() - 1); if (last.equals(sentinel)) { return null; } if (last.endsWith(sentinel)) { throw new IllegalArgumentException("a quote is not closed"); } if (header.isEmpty()) { header = record.getFields(); return next(); }
+    line = record.getStartingLineNumber();
+    String last = record.getField(record.getFieldCount() - 1);
+    if (last.equals(sentinel)) {
+      return null;
+    }
+    if (last.endsWith(sentinel)) {
+      throw new IllegalArgumentException("a quote is not closed");
+    }
+    if (header.isEmpty()) {
+      header = record.getFields();
+      return next();
+    }
     if (record.getFieldCount() != header.size()) {
       throw new IllegalArgumentException(
           "expected " + header.size() + " columns, found " + record.getFieldCount());

@@ -140,8 +140,12 @@ public final class ImportReader implements ItemSource {
 
       @Override
       void finish(long items) throws IOException {
-        if (file.md5() == null) { return; } raw.transferTo(OutputStream.nullOutputStream()); if (items != file.items()
-                || !file.md5().equals(Base64.getEncoder().encodeToString(md5.digest()))) {
+        if (file.md5() == null) {
+          return;
+        }
+        raw.transferTo(OutputStream.nullOutputStream());
+        if (items != file.items()
+            || !file.md5().equals(Base64.getEncoder().encodeToString(md5.digest()))) {
           throw new BackupException(
               "The file "
                   + file.key()
