@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.stillpoint.engine.request.RequestHandler;
+import io.stillpoint.support.net.HostNames;
 import java.io.File;
 import java.lang.ref.WeakReference;
 import java.net.URI;
@@ -35,6 +36,7 @@ class UnloadTest {
       if (name.startsWith("io.stillpoint.engine.")
           || name.startsWith("io.stillpoint.api.")
           || name.startsWith("org.slf4j.")
+          || name.startsWith("javax.net.ssl.")
           || name.startsWith("javax.security.cert.")) {
         return UnloadTest.class.getClassLoader().loadClass(name);
       }
@@ -50,13 +52,14 @@ class UnloadTest {
   private static URL[] bundleClassPath() throws Exception {
     List<URL> urls = new ArrayList<>();
     urls.add(HttpServer.class.getProtectionDomain().getCodeSource().getLocation());
+    urls.add(HostNames.class.getProtectionDomain().getCodeSource().getLocation());
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       Path path = Path.of(entry);
       if (path.getFileName().toString().startsWith("netty-")) {
         urls.add(path.toUri().toURL());
       }
     }
-    assertEquals(9, urls.size(), urls.toString());
+    assertEquals(10, urls.size(), urls.toString());
     return urls.toArray(URL[]::new);
   }
 
