@@ -8,6 +8,7 @@ import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.transfer.TableData;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.concurrent.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -21,6 +22,12 @@ import java.util.stream.Collectors;
  */
 public final class ChangeLogs implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  /**
+   * The pause between passes, which grows while the outbox is empty. Readers do not wait for it.
+   */
+  private static final Backoff PAUSE = new Backoff(INTERVAL, Duration.ofSeconds(4));
+
   private static final Duration TRIM_INTERVAL = Duration.ofMinutes(1);
 
   private final TableAccess access;
@@ -100,6 +107,8 @@ public final class ChangeLogs implements AutoCloseable {
      */
     private Deadline nextTrim = Deadline.after(TRIM_INTERVAL);
 
+    private int idlePasses;
+
     Maintenance(TableDefinition table) {
       this.table = table;
     }
@@ -111,12 +120,14 @@ public final class ChangeLogs implements AutoCloseable {
 
     private Duration maintain(ChangeLog log) {
       Instant start = sequencer.clock().instant();
-      boolean caughtUp = sequencer.catchUp(log, Deadline.after(INTERVAL));
+      boolean idle = sequencer.oldestPending(log).isEmpty();
+      idlePasses = idle ? idlePasses + 1 : 0;
+      boolean caughtUp = idle || sequencer.catchUp(log, Deadline.after(INTERVAL));
       sequencedUntil = caughtUp ? start : sequencer.oldestPending(log).orElse(start);
       if (nextTrim.hasPassed() && !sequencer.trim(log)) {
         nextTrim = Deadline.after(TRIM_INTERVAL);
       }
-      return caughtUp && !nextTrim.hasPassed() ? INTERVAL : Duration.ZERO;
+      return caughtUp && !nextTrim.hasPassed() ? PAUSE.delay(idlePasses) : Duration.ZERO;
     }
   }
 }

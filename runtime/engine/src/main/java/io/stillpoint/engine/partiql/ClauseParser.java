@@ -190,7 +190,8 @@ record ClauseParser(Tokens tokens, ValueParser values) {
     tokens.expect("(");
     if (!path().equals(target)) {
       throw ServiceException.validation(
-          "The first argument to SET_" + kind + " must equal the assignment value");
+          "SET_%1$s changes a set in place, so write the same path twice: SET a = SET_%1$s(a, ?)"
+              .formatted(kind));
     }
     return clause(kind, target, tokens.enclosed(",", ")", values::setPlaceholder));
   }

@@ -55,7 +55,7 @@ final class ValueParser {
           Json.Obj value = template.expand(parameters);
           if (value.get("SS") == null && value.get("NS") == null && value.get("BS") == null) {
             throw ServiceException.validation(
-                "The second argument to SET_ADD or SET_DELETE must be a set");
+                "SET_ADD and SET_DELETE take their elements as a set, such as <<'a'>>");
           }
           return value;
         });
@@ -118,7 +118,7 @@ final class ValueParser {
 
   private static Json.Obj set(List<Json.Obj> elements) {
     if (elements.isEmpty()) {
-      throw ServiceException.validation("Empty bags are not supported");
+      throw ServiceException.validation("A set needs at least one element between << and >>");
     }
     List<String> types =
         elements.stream()
@@ -128,7 +128,7 @@ final class ValueParser {
     String type = types.get(0);
     if (types.size() > 1 || !Set.of("S", "N", "B").contains(type)) {
       throw ServiceException.validation(
-          "Unsupported data type in Bag. Its elements must be all strings, all numbers or all binary values");
+          "A set holds only strings, only numbers or only binary values. Use a list for anything else");
     }
     return typed(
         type + "S", new Json.Arr(elements.stream().map(element -> element.get(type)).toList()));
@@ -139,10 +139,12 @@ final class ValueParser {
     for (Field field : fields) {
       if (!(AttributeValues.decode(field.name().expand(parameters))
           instanceof AttributeValue.S name)) {
-        throw ServiceException.validation("The keys of a tuple must be strings");
+        throw ServiceException.validation(
+            "Write each attribute name in a map as a string, such as {'id': 1}");
       }
       if (members.put(name.value(), field.value().expand(parameters)) != null) {
-        throw ServiceException.validation("Duplicate keys in tuple. Key: " + name.value());
+        throw ServiceException.validation(
+            "A map names the attribute '" + name.value() + "' more than once");
       }
     }
     return typed("M", new Json.Obj(members));

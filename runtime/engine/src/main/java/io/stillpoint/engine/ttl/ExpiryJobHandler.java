@@ -11,11 +11,12 @@ import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.job.JobHandler;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Runs an {@link ExpirySweep} for as long as its expiry index exists. Each step counts against the
- * instance's bulkhead like a request. The job always reports itself as blocked, because it never
+ * Runs an {@link ExpirySweep} for as long as its expiry index exists. The sweep runs on the threads
+ * of its table's instance and counts against that instance's bulkhead like a request.
+ *
+ * <p>The job's steps only supervise the sweep. They report the job as blocked, because it never
  * completes and must not keep the jobs of other tables from starting.
  */
 final class ExpiryJobHandler implements JobHandler {
@@ -23,43 +24,69 @@ final class ExpiryJobHandler implements JobHandler {
   private static final Duration THROTTLE_DELAY = Duration.ofMillis(20);
 
   /** The runner renews the job's lease only between steps. */
-  private static final Duration MAX_STEP_DELAY = Duration.ofSeconds(1);
+  private static final Duration STEP_DELAY = Duration.ofSeconds(1);
 
   private final BackendDirectory backends;
   private final TableDirectory tables;
   private final ExpiryTarget target;
   private final ExpirySweep sweep;
+  private final SweepScheduler scheduler;
   private final Runnable onEnd;
-  private Deadline nextStep = Deadline.after(Duration.ZERO);
+  private boolean started;
+  private volatile boolean stopped;
+  private volatile RuntimeException failure;
 
   ExpiryJobHandler(
       BackendDirectory backends,
       TableDirectory tables,
       ExpiryTarget target,
       ExpirySweep sweep,
+      SweepScheduler scheduler,
       Runnable onEnd) {
     this.backends = backends;
     this.tables = tables;
     this.target = target;
     this.sweep = sweep;
+    this.scheduler = scheduler;
     this.onEnd = onEnd;
   }
 
   @Override
   public Step step() {
-    if (nextStep.hasPassed()) {
-      Optional<TableHandle> table = findTable();
-      if (table.isEmpty()) {
-        onEnd.run();
-        return new Step.Done(Bytes.utf8("gone"));
-      }
-      nextStep = Deadline.after(sweep(table.get()));
+    if (!started) {
+      findTable().ifPresentOrElse(table -> schedule(table, Duration.ZERO), this::close);
+      started = true;
     }
-    // The runner schedules in whole milliseconds, so round up.
-    long millis =
-        nextStep.hasPassed() ? 0 : TimeUnit.NANOSECONDS.toMillis(nextStep.remainingNanos()) + 1;
-    return new Step.Blocked(
-        Bytes.EMPTY, Duration.ofMillis(Math.min(millis, MAX_STEP_DELAY.toMillis())));
+    if (failure != null) {
+      throw failure;
+    }
+    if (stopped) {
+      onEnd.run();
+      return new Step.Done(Bytes.utf8("gone"));
+    }
+    return new Step.Blocked(Bytes.EMPTY, STEP_DELAY);
+  }
+
+  @Override
+  public void close() {
+    stopped = true;
+  }
+
+  private void schedule(TableHandle table, Duration delay) {
+    scheduler.schedule(table.instance(), this::continueSweep, delay);
+  }
+
+  private void continueSweep() {
+    try {
+      if (!stopped) {
+        findTable().ifPresentOrElse(table -> schedule(table, sweep(table)), this::close);
+      }
+    } catch (RuntimeException e) {
+      failure = e;
+    } catch (Error e) {
+      // Without a failure, the job would keep its lease and delete nothing.
+      failure = new IllegalStateException(e);
+    }
   }
 
   private Optional<TableHandle> findTable() {

@@ -33,6 +33,7 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
   private final InstantSource clock;
   private final TableAccess access;
   private final ItemWriter writer;
+  private final SweepScheduler scheduler = new SweepScheduler();
   private final JobRunner<ExpiryJobHandler> runner;
 
   /** Jobs that ended recently. An orphaned table would otherwise get a new job in every pass. */
@@ -84,6 +85,7 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
         tables,
         target,
         new ExpirySweep(access, writer, target, clock),
+        scheduler,
         () -> ended.put(target, Deadline.after(RESTART_DELAY)));
   }
 
@@ -91,5 +93,6 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
   @Override
   public void close() {
     runner.close();
+    scheduler.close();
   }
 }

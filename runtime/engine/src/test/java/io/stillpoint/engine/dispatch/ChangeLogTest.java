@@ -195,6 +195,23 @@ class ChangeLogTest {
   }
 
   @Test
+  void trimsAcrossPartitionsAndKeepsRecentRecords() {
+    for (int i = 0; i < 260; i++) {
+      put("a", i);
+      sequencer.catchUp(log, deadline());
+    }
+    clockOffset = Duration.ofHours(25);
+    sequencer.heartbeat(log);
+    delete("a");
+    sequencer.catchUp(log, deadline());
+    while (sequencer.trim(log)) {
+      assertTrue(log.head().first() < log.head().next());
+    }
+    assertEquals(List.of("REMOVE"), events());
+    assertEquals(2, entries(Spaces.STREAM).size(), "the head and one chunk remain");
+  }
+
+  @Test
   void keepsUnarchivedRecords() {
     configure(log.settings().withRecovery(1, Instant.now()));
     put("a", 1);

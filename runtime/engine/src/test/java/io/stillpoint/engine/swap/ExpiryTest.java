@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.InstanceState;
@@ -18,13 +19,16 @@ import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.write.Commits;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -53,16 +57,20 @@ class ExpiryTest {
   }
 
   private void setTtl(boolean enabled) {
+    setTtl(TABLE, enabled);
+  }
+
+  private void setTtl(String table, boolean enabled) {
     server.client.ok(
         "UpdateTimeToLive",
-        "{'TableName':'Sessions','TimeToLiveSpecification':{'AttributeName':'t','Enabled':%s}}"
-            .formatted(enabled));
+        "{'TableName':'%s','TimeToLiveSpecification':{'AttributeName':'t','Enabled':%s}}"
+            .formatted(table, enabled));
     SwapServer.await(
         "the backfill is complete",
         () ->
             !server
                 .client
-                .ok("DescribeTimeToLive", "{'TableName':'Sessions'}")
+                .ok("DescribeTimeToLive", "{'TableName':'%s'}".formatted(table))
                 .contains("ENABLING"));
   }
 
@@ -83,7 +91,7 @@ class ExpiryTest {
   private CompletableFuture<CommitOutcome> beforeFirstDeletion(Runnable action) {
     StorageEngine storage = instances.get("left").storage();
     CompletableFuture<CommitOutcome> outcome = new CompletableFuture<>();
-    InvocationHandler handler =
+    interceptLeft(
         (proxy, method, arguments) -> {
           if (method.getName().equals("commit")
               && arguments[0] instanceof Batch batch
@@ -93,12 +101,21 @@ class ExpiryTest {
             outcome.complete(Commits.commit(storage, batch, Deadline.after(SwapServer.TIMEOUT)));
             return outcome;
           }
-          try {
-            return method.invoke(storage, arguments);
-          } catch (InvocationTargetException e) {
-            throw e.getCause();
-          }
-        };
+          return forwardToLeft(method, arguments);
+        });
+    return outcome;
+  }
+
+  private Object forwardToLeft(Method method, Object[] arguments) throws Throwable {
+    try {
+      return method.invoke(instances.get("left").storage(), arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+
+  /** Restarts the server with a proxy in front of the instance "left". */
+  private void interceptLeft(InvocationHandler handler) {
     server.close();
     // The server must not register the unwrapped storage, but needs it to inspect tables.
     Map<String, TestBackend> known = new HashMap<>(Map.of("local", instances.get("local")));
@@ -115,7 +132,41 @@ class ExpiryTest {
     SwapServer.await(
         "the instance serves",
         () -> server.backends.instances().stream().allMatch(InstanceState::isServing));
-    return outcome;
+  }
+
+  @Test
+  void expiresItemsWhileAnotherInstanceHangs() throws Exception {
+    CountDownLatch hanging = new CountDownLatch(2);
+    CountDownLatch resume = new CountDownLatch(1);
+    AtomicBoolean slow = new AtomicBoolean();
+    interceptLeft(
+        (proxy, method, arguments) -> {
+          if (slow.get()
+              && method.getName().equals("range")
+              && ((RangeRequest) arguments[0]).space() == EXPIRY_INDEX) {
+            hanging.countDown();
+            resume.await();
+          }
+          return forwardToLeft(method, arguments);
+        });
+    server
+        .backends
+        .services()
+        .addStorage(instances.get("right").storage(), SwapServer.properties("right"));
+    List<String> tables = List.of(TABLE, "Slow1", "Slow2");
+    tables.forEach(server::create);
+    server.swap(TABLE, "right");
+    server.awaitState(TABLE, "CUT_OVER");
+    server.finish(TABLE);
+    tables.forEach(table -> setTtl(table, true));
+    slow.set(true);
+    try {
+      assertTrue(hanging.await(1, TimeUnit.MINUTES));
+      put(1, -1);
+      awaitExpired(1);
+    } finally {
+      resume.countDown();
+    }
   }
 
   @Test

@@ -132,14 +132,16 @@ public final class StreamOperations {
     return Call.blocking(
         List.of(ref.table()),
         (deadline, memory) -> {
-          long maxBytes = memory.reserve(StreamReader.MAX_PAGE_BYTES, deadline).bytes();
+          // Reserve only once the stream is open: polls that wait for a slow instance must not use
+          // up the budget.
+          Function<StreamReader, StreamReader.Records> page =
+              reader ->
+                  reader.read(
+                      request.iterator(),
+                      request.limit(),
+                      memory.reserve(StreamReader.MAX_PAGE_BYTES, deadline).bytes());
           return StreamResponses.records(
-              read(
-                  caller,
-                  ref,
-                  deadline,
-                  reader -> reader.read(request.iterator(), request.limit(), maxBytes)),
-              settings.current().region());
+              read(caller, ref, deadline, page), settings.current().region());
         });
   }
 
