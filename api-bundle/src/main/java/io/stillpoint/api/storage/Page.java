@@ -7,7 +7,8 @@ import java.util.List;
 /**
  * The result of a range read.
  *
- * @param entries in range order, ending with the entry that reached the count or byte limit
+ * @param entries in range order, ending with the entry that reached the count or byte limit, or
+ *     earlier if time is running out
  * @param more false if the range is exhausted; if true, the next page may still be empty
  */
 public record Page(List<Entry> entries, boolean more) {

@@ -1,11 +1,13 @@
 package io.stillpoint.cassandra.catalog;
 
+import com.datastax.oss.driver.api.core.cql.Row;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.cassandra.cql.Cql;
 import io.stillpoint.cassandra.cql.CqlErrors;
 import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.cassandra.layout.DeletionMarkers;
 import io.stillpoint.cassandra.layout.RowRange;
 import io.stillpoint.cassandra.layout.Space;
 import io.stillpoint.support.drop.DropAttempt;
@@ -32,7 +34,7 @@ public record PendingDrops(Database database, CatalogRows rows, Catalog catalog,
   private static final Cql LIST =
       Cql.plain(
           "list partitions",
-          "SELECT token(k) FROM %s"
+          "SELECT token(k), TTL(entry) FROM %s"
               + RowRange.Tokens.WHERE
               + " PER PARTITION LIMIT 1 LIMIT "
               + PAGE_PARTITIONS
@@ -66,10 +68,8 @@ public record PendingDrops(Database database, CatalogRows rows, Catalog catalog,
 
   private void drop(Space space, Deadline deadline) {
     Deque<RowRange.Tokens> remaining = new ArrayDeque<>(List.of(RowRange.Tokens.of(space, null)));
-    while (!remaining.isEmpty()) {
-      if (pool.isRetired(space.cqlTable(), deadline)) {
-        database.changeSchema(
-            "DROP TABLE IF EXISTS " + database.qualified(space.cqlTable()), deadline);
+    while (!pool.isRetired(space.cqlTable(), deadline)) {
+      if (remaining.isEmpty()) {
         return;
       }
       RowRange.Tokens range = remaining.pop();
@@ -82,19 +82,25 @@ public record PendingDrops(Database database, CatalogRows rows, Catalog catalog,
         range.splitTokens().forEach(remaining::push);
       }
     }
+    database.changeSchema("DROP TABLE IF EXISTS " + database.qualified(space.cqlTable()), deadline);
   }
 
   /** Deletes the first partitions of a range and returns what remains of it. */
   private List<RowRange.Tokens> deletePage(RowRange.Tokens range, Deadline deadline) {
     Space space = range.space();
     List<Long> tokens = new ArrayList<>();
+    // Includes deleted partitions, which would slow the scans of the CQL table's next space.
+    long partitions = 0;
     if (range.first() == range.last()) {
       tokens.add(range.first());
     } else {
-      database
-          .execute(LIST.on(space.cqlTable(), range.first(), range.last(), space.id()), deadline)
-          .currentPage()
-          .forEach(row -> tokens.add(row.getLong(0)));
+      for (Row row :
+          database
+              .execute(LIST.on(space.cqlTable(), range.first(), range.last(), space.id()), deadline)
+              .currentPage()) {
+        tokens.add(row.getLong(0));
+        partitions += row.isNull(1) ? 1 : DeletionMarkers.INTERVAL;
+      }
     }
     database.executeAll(
         tokens.stream()
@@ -102,14 +108,15 @@ public record PendingDrops(Database database, CatalogRows rows, Catalog catalog,
             .toList(),
         deadline);
     long reached = tokens.size() < PAGE_PARTITIONS ? range.last() : tokens.get(PAGE_PARTITIONS - 1);
-    if (reached == range.last()) {
-      return List.of();
-    }
-    double share =
-        RowRange.Tokens.shareBefore(reached) - RowRange.Tokens.shareBefore(tokens.get(0));
-    if (share * LARGE_SPACE < PAGE_PARTITIONS) {
+    if (partitions >= PAGE_PARTITIONS
+        && (double) partitions
+            > LARGE_SPACE
+                * (RowRange.Tokens.shareBefore(reached)
+                    - RowRange.Tokens.shareBefore(tokens.get(0)))) {
       pool.tryRetire(space, deadline);
     }
-    return List.of(new RowRange.Tokens(space, reached + 1, range.last()));
+    return reached == range.last()
+        ? List.of()
+        : List.of(new RowRange.Tokens(space, reached + 1, range.last()));
   }
 }

@@ -5,6 +5,7 @@ import io.stillpoint.cassandra.cql.Cql;
 import io.stillpoint.cassandra.cql.Request;
 import io.stillpoint.cassandra.layout.BlobReader;
 import io.stillpoint.cassandra.layout.BlobWriter;
+import io.stillpoint.cassandra.layout.DeletionMarkers;
 import io.stillpoint.cassandra.layout.RowKey;
 import java.util.List;
 
@@ -27,10 +28,18 @@ public record DerivedWrite(RowKey row, Bytes cell, long phase, long timestamp) {
   private static final Cql DELETE =
       Cql.plain("apply", "DELETE FROM %s USING TIMESTAMP ?" + RowKey.WHERE);
 
+  private static final Cql MARK =
+      Cql.plain(
+          "apply",
+          "UPDATE %s USING TIMESTAMP ? AND TTL "
+              + DeletionMarkers.TTL_SECONDS
+              + " SET entry = 0x"
+              + RowKey.WHERE);
+
   Request request(long lockTime) {
     long time = timestamp == LOCK_TIME ? lockTime : timestamp;
     return cell.isEmpty()
-        ? row.bind(DELETE, List.of(time), List.of())
+        ? row.bind(DeletionMarkers.isMarked(row) ? MARK : DELETE, List.of(time), List.of())
         : row.bind(PUT, List.of(time, cell), List.of());
   }
 

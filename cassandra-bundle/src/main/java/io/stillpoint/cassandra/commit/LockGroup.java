@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.cassandra.cql.Cql;
 import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.cql.Request;
+import io.stillpoint.cassandra.layout.DeletionMarkers;
 import io.stillpoint.cassandra.layout.Partition;
 import io.stillpoint.cassandra.layout.RowKey;
 import java.util.ArrayList;
@@ -28,6 +29,14 @@ record LockGroup(Bytes lock, List<Intent> intents) {
 
   private static final Cql DELETE = Cql.lwt("publish", "DELETE FROM %s" + IF_HELD);
   private static final Cql RELEASE = Cql.lwt("release", "DELETE lock, intent FROM %s" + IF_HELD);
+
+  private static final String MARK =
+      "UPDATE %s USING TTL " + DeletionMarkers.TTL_SECONDS + " SET intent = 0x, ";
+  private static final Cql DELETE_AND_MARK =
+      Cql.lwt("publish", MARK + "entry = 0x, lock = 0x" + IF_HELD);
+
+  /** Releasing the lock of an absent entry leaves tombstones too. */
+  private static final Cql RELEASE_AND_MARK = Cql.lwt("release", MARK + "lock = null" + IF_HELD);
 
   /** Groups intents that are sorted by row. */
   static List<LockGroup> of(BatchId batch, List<Intent> intents) {
@@ -99,8 +108,12 @@ record LockGroup(Bytes lock, List<Intent> intents) {
   private Request publish(Intent intent) {
     return switch (intent.kind()) {
       case PUT -> intent.row().bind(PUT, List.of(intent.cell()), List.of(lock));
-      case DELETE -> intent.row().bind(DELETE, List.of(), List.of(lock));
-      case CHECK -> intent.row().bind(RELEASE, List.of(), List.of(lock));
+      case DELETE -> unlock(intent.row(), DELETE, DELETE_AND_MARK);
+      case CHECK -> unlock(intent.row(), RELEASE, RELEASE_AND_MARK);
     };
+  }
+
+  private Request unlock(RowKey row, Cql plain, Cql marking) {
+    return row.bind(DeletionMarkers.isMarked(row) ? marking : plain, List.of(), List.of(lock));
   }
 }

@@ -1,7 +1,6 @@
 package io.stillpoint.cassandra.layout;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.cassandra.cql.Cql;
@@ -24,24 +23,25 @@ public sealed interface RowRange {
   /** Returns two halves in reading order, or nothing if the range cannot be split. */
   List<? extends RowRange> halves();
 
-  /** Returns the ranges that cover a key range, in reading order. */
-  static List<RowRange> of(Space space, KeyRange range) {
-    if (range.isEmpty()) {
-      return List.of();
-    }
-    RowKey first = space.row(range.first());
-    if (range instanceof KeyRange.OfSpace scan) {
-      Tokens tokens = Tokens.of(space, scan.segment());
-      return scan.first().equals(EntryKey.LEAST)
-          ? List.of(tokens)
-          : tokens.from(first.partition(), first.key());
-    }
-    if (!space.keepsPartitionsTogether()) {
-      throw new UnsupportedException(
-          "The cassandra backend cannot read request tokens by partition.");
-    }
-    return List.of(
-        new Slice(first.partition(), first.key(), range.end().joined(), range.backwards()));
+  /** Returns the ranges that cover a scan, in reading order. */
+  static List<RowRange> ofScan(Space space, KeyRange.OfSpace scan) {
+    RowKey first = space.row(scan.first());
+    Tokens tokens = Tokens.of(space, scan.segment());
+    return scan.first().equals(EntryKey.LEAST)
+        ? List.of(tokens)
+        : tokens.from(first.partition(), first.key());
+  }
+
+  /** Returns the ranges that cover a query. If there are several, their keys interleave. */
+  static List<RowRange> ofQuery(Space space, KeyRange.OfPartition query) {
+    return query.isEmpty()
+        ? List.of()
+        : space.partitionsOf(query.first()).stream()
+            .<RowRange>map(
+                partition ->
+                    new Slice(
+                        partition, query.first().joined(), query.end().joined(), query.backwards()))
+            .toList();
   }
 
   /** The partitions between two tokens, both inclusive. */

@@ -17,6 +17,11 @@ public final class Schema {
   private static final String ENTRY_COLUMNS =
       "k blob, space bigint, key blob, entry blob, lock blob, intent blob, PRIMARY KEY (k, space, key)";
 
+  /** Reads step over deleted rows until a compaction removes them, which requires a flush. */
+  private static final String PURGE_SOON =
+      " AND memtable_flush_period_in_ms = 10000"
+          + " AND compaction = {'class': 'SizeTieredCompactionStrategy', 'min_threshold': 2}";
+
   private Schema() {}
 
   /** Returns whether a space gets a CQL table from the pool instead of a fixed one. */
@@ -30,6 +35,11 @@ public final class Schema {
       return QUEUES;
     }
     return space == Spaces.TOKENS ? TOKENS : AUXILIARY;
+  }
+
+  /** Returns whether a CQL table has the default {@code gc_grace_seconds}. */
+  static boolean keepsTombstones(String table) {
+    return !table.equals(QUEUES) && !table.equals(TOKENS);
   }
 
   /** Creates the fixed tables that are missing. */
@@ -47,7 +57,7 @@ public final class Schema {
         "",
         deadline);
     // Both tables delete every row soon. A revived row is a duplicate delivery or an expired token.
-    create(database, QUEUES, ENTRY_COLUMNS, " AND gc_grace_seconds = 0", deadline);
+    create(database, QUEUES, ENTRY_COLUMNS, " AND gc_grace_seconds = 0" + PURGE_SOON, deadline);
     create(database, TOKENS, ENTRY_COLUMNS, " AND gc_grace_seconds = 600", deadline);
     createEntryTable(database, AUXILIARY, deadline);
   }

@@ -20,7 +20,7 @@ import java.util.Map;
  * @param cell the published entry in the form of {@link #encode}, or null if there is none
  * @param lock identifies the batch that has locked the row, or null if it is not locked
  * @param writeTime Cassandra's timestamp, in microseconds, of the lock or else of the entry
- * @param justPublished whether the last write to the row was the publication of a put
+ * @param justPublished whether the last write to the row published a put or a deletion marker
  */
 public record StoredRow(RowKey key, Bytes cell, Bytes lock, long writeTime, boolean justPublished) {
   /**

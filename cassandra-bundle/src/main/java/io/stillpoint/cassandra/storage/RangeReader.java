@@ -29,13 +29,20 @@ record RangeReader(Database database, CommitProtocol protocol) {
   private static final int SAMPLE_ENTRIES = 10_000;
   private static final long SAMPLE_BYTES = 16 << 20;
 
+  /**
+   * Ends a page early once deleted rows have taken half of the time, so that the caller progresses.
+   */
   Page read(Space space, RangeRequest request, Deadline deadline) {
-    RowScanner scanner =
-        new RowScanner(database, space, request.range(), request.consistent(), deadline);
+    RowSource scanner =
+        RowScanner.open(database, space, request.range(), request.consistent(), deadline);
     List<Entry> entries = new ArrayList<>();
     long bytes = 0;
+    long skipped = 0;
+    Deadline halfway = halfway(deadline);
     while (entries.size() < request.maxEntries() && bytes < request.maxBytes()) {
-      StoredRow row = scanner.next(request.maxEntries() - entries.size());
+      StoredRow row =
+          scanner.next(
+              (int) Math.min(Integer.MAX_VALUE, request.maxEntries() - entries.size() + skipped));
       if (row == null) {
         break;
       }
@@ -45,15 +52,24 @@ record RangeReader(Database database, CommitProtocol protocol) {
         entries.add(new Entry(entry.key(), entry.writeId(), value));
         bytes +=
             (long) entry.key().partition().length() + entry.key().sort().length() + value.length();
+      } else if (!entries.isEmpty() && halfway.hasPassed()) {
+        break;
+      } else {
+        skipped++;
       }
     }
     return new Page(entries, scanner.mayHaveMore());
   }
 
+  private static Deadline halfway(Deadline deadline) {
+    return new Deadline(deadline.nanoTime() - deadline.remainingNanos() / 2);
+  }
+
   /** Counts a small space, and extrapolates a large one from the start of the ring. */
   SpaceSize measure(Space space, Deadline deadline) {
-    RowScanner scanner =
-        new RowScanner(database, space, new KeyRange.OfSpace(null, null), false, deadline);
+    RowSource scanner =
+        RowScanner.open(database, space, new KeyRange.OfSpace(null, null), false, deadline);
+    Deadline halfway = halfway(deadline);
     Partition partition = null;
     long partitions = 0;
     long entries = 0;
@@ -64,7 +80,7 @@ record RangeReader(Database database, CommitProtocol protocol) {
       if (!row.key().partition().equals(partition)) {
         partition = row.key().partition();
         if (++partitions > SAMPLE_PARTITIONS
-            && (entries >= SAMPLE_ENTRIES || bytes >= SAMPLE_BYTES)) {
+            && (entries >= SAMPLE_ENTRIES || bytes >= SAMPLE_BYTES || halfway.hasPassed())) {
           double share = RowRange.Tokens.shareBefore(partition.token());
           return new SpaceSize(
               Math.round((double) entries / share), Math.round((double) bytes / share));

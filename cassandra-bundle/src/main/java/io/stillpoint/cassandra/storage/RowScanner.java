@@ -16,15 +16,23 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads the rows of a range in order. Cassandra limits a reply by rows, so the scanner adapts that
  * limit to the sizes that it sees. Not thread-safe.
  */
-final class RowScanner {
+final class RowScanner implements RowSource {
   private static final int FIRST_FETCH_ROWS = 32;
   private static final int MAX_FETCH_ROWS = 256;
   private static final int FETCH_BYTES = 1 << 20;
+
+  /**
+   * Rows beyond this size are discarded and fetched again, because several scanners may be open.
+   */
+  private static final int MAX_BUFFER_BYTES = 2 * FETCH_BYTES;
+
+  private record Pending(int limit, CompletableFuture<AsyncResultSet> reply) {}
 
   private final Database database;
   private final Space space;
@@ -32,42 +40,88 @@ final class RowScanner {
   private final Deadline deadline;
   private final List<RowRange> remaining;
   private final Deque<StoredRow> fetched = new ArrayDeque<>();
-  private int fetchRows = FIRST_FETCH_ROWS;
+  private final int scanners;
+  private int fetchRows;
+
+  /** The request for the first remaining range, or null if it has not been sent. */
+  private Pending pending;
 
   /** The last failure that split a range, which explains a timeout better than the timeout does. */
   private TransientException rejection;
 
-  RowScanner(
-      Database database, Space space, KeyRange range, boolean consistent, Deadline deadline) {
+  private RowScanner(
+      Database database,
+      Space space,
+      List<RowRange> ranges,
+      int scanners,
+      boolean consistent,
+      Deadline deadline) {
     this.database = database;
     this.space = space;
+    this.scanners = scanners;
     this.consistent = consistent;
     this.deadline = deadline;
-    remaining = new ArrayList<>(RowRange.of(space, range));
+    remaining = new ArrayList<>(ranges);
+    fetchRows = FIRST_FETCH_ROWS / scanners;
   }
 
-  /**
-   * Returns the next row, which may be locked or have no entry, or null at the end.
-   *
-   * @param wanted the number of rows that the caller may still need
-   */
-  StoredRow next(int wanted) {
-    while (fetched.isEmpty() && !remaining.isEmpty()) {
-      remaining.addAll(0, fetch(remaining.remove(0), Math.min(wanted, fetchRows)));
+  /** Opens a key range. If that takes several scanners, they share the limits of one. */
+  static RowSource open(
+      Database database, Space space, KeyRange range, boolean consistent, Deadline deadline) {
+    if (range instanceof KeyRange.OfSpace scan) {
+      return new RowScanner(database, space, RowRange.ofScan(space, scan), 1, consistent, deadline);
     }
-    return fetched.poll();
+    List<RowRange> slices = RowRange.ofQuery(space, (KeyRange.OfPartition) range);
+    List<RowScanner> all =
+        slices.stream()
+            .map(
+                slice ->
+                    new RowScanner(
+                        database, space, List.of(slice), slices.size(), consistent, deadline))
+            .toList();
+    return all.size() == 1 ? all.get(0) : new MergedRows(all, range.backwards());
   }
 
-  /** Returns false if the range is known to be exhausted. */
-  boolean mayHaveMore() {
+  @Override
+  public StoredRow next(int wanted) {
+    return peek(wanted) == null ? null : fetched.remove();
+  }
+
+  /** Returns what {@link #next} will return. */
+  StoredRow peek(int wanted) {
+    while (fetched.isEmpty() && !remaining.isEmpty()) {
+      prefetch(wanted);
+      remaining.addAll(0, receive(remaining.remove(0)));
+    }
+    return fetched.peek();
+  }
+
+  /** Requests more rows if none are buffered. Does not block. */
+  void prefetch(int wanted) {
+    if (pending == null && fetched.isEmpty() && !remaining.isEmpty()) {
+      int limit = Math.min(wanted, fetchRows);
+      pending =
+          new Pending(
+              limit,
+              database.send(remaining.get(0).select(limit).consistent(consistent), deadline));
+    }
+  }
+
+  @Override
+  public boolean mayHaveMore() {
     return !fetched.isEmpty() || !remaining.isEmpty();
   }
 
-  /** Fetches the first rows of a range and returns what remains of it. */
-  private List<? extends RowRange> fetch(RowRange range, int limit) {
+  /** Waits for the first rows of a range and returns what remains of it. */
+  private List<? extends RowRange> receive(RowRange range) {
+    int limit = pending.limit();
     try {
-      buffer(database.execute(range.select(limit).consistent(consistent), deadline));
-      return fetched.size() < limit ? List.of() : range.after(fetched.getLast().key());
+      AsyncResultSet reply = Database.await(pending.reply(), deadline);
+      int received = reply.remaining();
+      buffer(reply);
+      return received < limit && fetched.size() == received
+          ? List.of()
+          : range.after(fetched.getLast().key());
     } catch (TransientException e) {
       if (CqlErrors.isResponseTooLarge(e) && limit > 1) {
         fetchRows = Math.max(1, limit / 8);
@@ -78,11 +132,14 @@ final class RowScanner {
         return range.halves();
       }
       throw rejection != null && deadline.hasPassed() ? rejection : e;
+    } finally {
+      pending = null;
     }
   }
 
   private void buffer(AsyncResultSet reply) {
     int largest = 0;
+    long bytes = 0;
     for (Row row : reply.currentPage()) {
       RowKey key =
           new RowKey(
@@ -90,10 +147,15 @@ final class RowScanner {
               Cql.blob(row, StoredRow.NEXT_COLUMN + 1));
       StoredRow stored = StoredRow.of(key, row);
       fetched.add(stored);
-      largest = Math.max(largest, stored.cell() == null ? 0 : stored.cell().length());
+      int size = stored.cell() == null ? 0 : stored.cell().length();
+      largest = Math.max(largest, size);
+      bytes += size;
+      if (bytes > MAX_BUFFER_BYTES) {
+        break;
+      }
     }
     if (largest > 0) {
-      fetchRows = Math.min(MAX_FETCH_ROWS, 1 + FETCH_BYTES / largest);
+      fetchRows = Math.min(MAX_FETCH_ROWS / scanners, 1 + FETCH_BYTES / scanners / largest);
     }
   }
 }

@@ -76,6 +76,9 @@ class CassandraContractTest implements BackendSource {
   class Keyspace extends KeyspaceCases {}
 
   @Nested
+  class Layout extends LayoutCases {}
+
+  @Nested
   @Tag("CASS-1")
   class NoSnapshots extends UnsupportedSnapshotsContract {
     @Override

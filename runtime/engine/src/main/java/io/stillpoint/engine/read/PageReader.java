@@ -70,7 +70,12 @@ final class PageReader {
   /** Adds the entries of a range, and returns whether more may follow. */
   private boolean fill(KeyRange range, Deadline deadline) {
     KeyRange remaining = range;
+    Deadline halfway = new Deadline(deadline.nanoTime() - deadline.remainingNanos() / 2);
     while (remaining != null && !bounds.isFull()) {
+      if (last != null && halfway.hasPassed()) {
+        // A short page lets the client progress through a range that is mostly deleted entries.
+        return true;
+      }
       Page page = storage.range(request(remaining, bounds.remainingEntries()), deadline);
       addAll(page.entries(), deadline);
       remaining = page.more() && last != null && !bounds.isFull() ? after(remaining, last) : null;

@@ -19,8 +19,8 @@ import io.stillpoint.engine.model.TableRef;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TokenSweeper {
   private static final Logger LOG = LoggerFactory.getLogger(TokenSweeper.class);
-  private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(5);
   private static final int PAGE_ENTRIES = 100;
   private static final long PAGE_BYTES = 1 << 18;
 
@@ -58,19 +58,11 @@ public final class TokenSweeper {
       if (Thread.currentThread().isInterrupted()) {
         return;
       }
-      Deadline deadline = Deadline.after(TABLE_TIMEOUT);
+
       try {
         // Untrack first, so that a concurrent transaction's call to track() is not lost.
         tables.remove(table);
-        boolean tokensRemain =
-            access.withTable(
-                table.account(),
-                TableRef.of(table.name()),
-                deadline,
-                (handle, storage) -> sweep(handle, storage, deadline));
-        if (tokensRemain) {
-          tables.add(table);
-        }
+        sweep(table);
       } catch (ServiceException e) {
         switch (e.type()) {
           case RESOURCE_NOT_FOUND ->
@@ -84,44 +76,63 @@ public final class TokenSweeper {
     }
   }
 
-  /** Deletes a table's expired tokens and returns whether any tokens may remain. */
-  private boolean sweep(TableHandle table, StorageEngine storage, Deadline deadline) {
+  /**
+   * Visits all tokens however long that takes, because a fixed time would not keep up with writers.
+   */
+  private void sweep(Table table) {
+    Optional<EntryKey> next = Optional.of(EntryKey.LEAST);
+    while (next.isPresent() && !Thread.currentThread().isInterrupted()) {
+      EntryKey from = next.get();
+      Deadline deadline = Deadline.after(PAGE_TIMEOUT);
+      next =
+          access.withTable(
+              table.account(),
+              TableRef.of(table.name()),
+              deadline,
+              (handle, storage) -> sweepPage(table, handle, storage, from, deadline));
+    }
+  }
+
+  /**
+   * Deletes the expired tokens of one page, tracks the table if any remain, and returns where to
+   * resume.
+   */
+  private Optional<EntryKey> sweepPage(
+      Table tracked, TableHandle table, StorageEngine storage, EntryKey from, Deadline deadline) {
     if (table.definition().isPaused()) {
-      return true;
+      tables.add(tracked);
+      return Optional.empty();
     }
     Instant now = Instant.ofEpochMilli(clock.millis());
     // During a swap, each delete also writes a dirty key.
     int limit = Math.max(1, Math.min(PAGE_ENTRIES, storage.limits().maxBatchEntries() / 2));
-    EntryKey from = null;
-    boolean tokensRemain = false;
-    while (true) {
-      Page page =
-          storage.range(
-              new RangeRequest(
-                  table.at(),
-                  Spaces.TOKENS,
-                  new KeyRange.OfSpace(from, null),
-                  limit,
-                  PAGE_BYTES,
-                  Fetch.VALUES,
-                  false),
-              deadline);
-      List<Change> deletes = new ArrayList<>();
-      for (Entry entry : page.entries()) {
-        if (TokenEntry.decode(entry).isExpired(now)) {
-          deletes.add(
-              Change.delete(table.id(), Spaces.TOKENS, entry.key(), Expectation.unchanged(entry)));
-        } else {
-          tokensRemain = true;
-        }
-        from = entry.key().next();
-      }
-      tokensRemain |=
-          !deletes.isEmpty()
-              && !MaintenanceWrites.commit(storage, table, deletes, deadline).isEmpty();
-      if (!page.more() || page.entries().isEmpty()) {
-        return tokensRemain;
-      }
+    Page page =
+        storage.range(
+            new RangeRequest(
+                table.at(),
+                Spaces.TOKENS,
+                new KeyRange.OfSpace(from, null),
+                limit,
+                PAGE_BYTES,
+                Fetch.VALUES,
+                false),
+            deadline);
+    List<Entry> entries = page.entries();
+    List<Change> deletes =
+        entries.stream()
+            .filter(entry -> TokenEntry.decode(entry).isExpired(now))
+            .map(
+                entry ->
+                    Change.delete(
+                        table.id(), Spaces.TOKENS, entry.key(), Expectation.unchanged(entry)))
+            .toList();
+    boolean applied =
+        deletes.isEmpty() || MaintenanceWrites.commit(storage, table, deletes, deadline).isEmpty();
+    if (!applied || deletes.size() < entries.size()) {
+      tables.add(tracked);
     }
+    return page.more()
+        ? Optional.of(entries.get(entries.size() - 1).key().next())
+        : Optional.empty();
   }
 }
