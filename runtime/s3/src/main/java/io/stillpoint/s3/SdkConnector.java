@@ -18,6 +18,7 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
 
 /** Keeps one AWS SDK client per address. */
 @Component(service = S3Connector.class)
@@ -33,12 +34,12 @@ public final class SdkConnector implements S3Connector, AutoCloseable {
   @Override
   public BackupStore connect(Address address) {
     return new S3Store(
-        clients.computeIfAbsent(address, SdkConnector::createClient),
+        clients.computeIfAbsent(address, key -> clientBuilder(key).build()),
         address.bucket(),
         address.prefix());
   }
 
-  private static S3Client createClient(Address address) {
+  static S3ClientBuilder clientBuilder(Address address) {
     S3ClientBuilder builder =
         S3Client.builder()
             .region(Region.of(address.region()))
@@ -53,11 +54,17 @@ public final class SdkConnector implements S3Connector, AutoCloseable {
             .serviceConfiguration(settings -> settings.chunkedEncodingEnabled(false));
     if (address.endpoint() != null) {
       builder.endpointOverride(address.endpoint()).forcePathStyle(true);
+    } else {
+      // Ignore AWS_ENDPOINT_URL, which in an operator's shell usually names Stillpoint itself.
+      builder.endpointProvider(
+          parameters ->
+              S3EndpointProvider.defaultProvider()
+                  .resolveEndpoint(parameters.toBuilder().endpoint(null).build()));
     }
     if (!address.accessKey().isEmpty()) {
       builder.credentialsProvider(() -> credentials(address));
     }
-    return builder.build();
+    return builder;
   }
 
   private static AwsCredentials credentials(Address address) {

@@ -85,6 +85,7 @@ public final class DataFolder implements AutoCloseable {
       }
     }
     permissions.checkWithFiles(root.resolve("etc"));
+    permissions.checkConfigurationReadable(root.resolve("etc"));
     permissions.checkWithFiles(root.resolve("deploy"));
     Path run = root.resolve("run");
     // The folder's mode protects the shell socket inside it.

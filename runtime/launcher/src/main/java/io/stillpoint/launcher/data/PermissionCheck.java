@@ -4,6 +4,7 @@ import com.sun.security.auth.module.UnixSystem;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -39,6 +40,25 @@ final class PermissionCheck {
         // Skip dangling symlinks.
         if (Files.exists(file)) {
           check(file);
+        }
+      }
+    }
+  }
+
+  /**
+   * Rejects unreadable configuration files. The defaults would silently disable TLS or move
+   * backups.
+   */
+  void checkConfigurationReadable(Path etc) throws IOException, LaunchException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(etc, "[!.]*.cfg")) {
+      for (Path file : files) {
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+          throw unsafe(
+              "cannot read "
+                  + file
+                  + ". Make it a file that the server's user (uid "
+                  + uid
+                  + ") can read, or remove it.");
         }
       }
     }

@@ -28,10 +28,10 @@ public final class AccessKeyCheck implements HealthCheck {
           ring.lacksMasterKey() ? Result.Status.CRITICAL : Result.Status.WARN, problems.get(0));
     }
     if (!ring.isLoaded()) {
-      return new Result(Result.Status.OK, "not read yet");
+      return new Result(Result.Status.OK, "Not read yet");
     }
     return new Result(
         Result.Status.OK,
-        ring.signaturesRequired() ? "requests must be signed" : "none; loopback only");
+        ring.signaturesRequired() ? "Requests must be signed" : "None; serving loopback only");
   }
 }

@@ -53,7 +53,7 @@ public final class ArchiveMonitor implements MetricSource, HealthCheck {
             .map(ArchiveMonitor::warning)
             .collect(Collectors.joining(" "));
     return warnings.isEmpty()
-        ? new Result(Result.Status.OK, "No archive is behind.")
+        ? new Result(Result.Status.OK, "No archive is behind")
         : new Result(Result.Status.WARN, warnings);
   }
 
