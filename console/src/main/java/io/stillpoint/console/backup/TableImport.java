@@ -89,7 +89,7 @@ public final class TableImport extends JobCommand {
     try (InputStream in = Files.newInputStream(definition)) {
       return new String(in.readNBytes(MAX_DEFINITION_BYTES), StandardCharsets.UTF_8);
     } catch (IOException e) {
-      throw CommandException.failed(definition + " cannot be read: " + e);
+      throw CommandException.failed(definition + " does not exist, or the server may not read it.");
     }
   }
 

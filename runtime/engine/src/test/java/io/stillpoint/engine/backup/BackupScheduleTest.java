@@ -56,6 +56,18 @@ class BackupScheduleTest extends BackupFixture {
         kept, runTwice(now.plus(Duration.ofDays(4))), "a failed backup displaces no good one");
   }
 
+  @Test
+  void listsLateScheduledBackupAfterEarlierManualOne() {
+    assertEquals(List.of(), server.backups.list());
+    server.service.maintenance().close();
+    server.createTable(TABLE, 1, 1);
+    String manual = server.backUp();
+    server.context.stores().configure(Map.of("schedule.daily.every", "1d"));
+
+    assertEquals(2, runTwice(Instant.now().minus(Duration.ofDays(1))).size());
+    assertEquals(manual, server.backups.list().get(0).id());
+  }
+
   private List<String> runTwice(Instant now) {
     for (int pass = 0; pass < 2; pass++) {
       assertEquals(List.of(), new BackupScheduler(server.context, server.service).run(now));

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -80,7 +81,12 @@ public final class BackupAdmin implements Backups {
 
   @Override
   public List<BackupSummary> list() {
-    return run(() -> service.catalog().list().stream().map(BackupAdmin::summarize).toList());
+    return run(
+        () ->
+            service.catalog().list().stream()
+                .map(BackupAdmin::summarize)
+                .sorted(Comparator.comparing(BackupSummary::time))
+                .toList());
   }
 
   @Override
