@@ -25,9 +25,12 @@ class TableCommandsTest {
        "ProvisionedThroughput":{"ReadCapacityUnits":5,"WriteCapacityUnits":1},
        "AttributeDefinitions":[{"AttributeName":"Artist","AttributeType":"S"},
                                {"AttributeName":"Year","AttributeType":"N"}],
-       "KeySchema":[{"AttributeName":"Artist"},{"AttributeName":"Year"}],
+       "KeySchema":[{"AttributeName":"Artist","KeyType":"HASH"},
+         {"AttributeName":"Year","KeyType":"RANGE"}],
+       "StreamSpecification":{"StreamEnabled":true,"StreamViewType":"KEYS_ONLY"},
        "GlobalSecondaryIndexes":[{"IndexName":"ByYear","IndexStatus":"CREATING",
-         "KeySchema":[{"AttributeName":"Year"}],"Projection":{"ProjectionType":"ALL"},
+         "KeySchema":[{"AttributeName":"Year","KeyType":"HASH"},
+           {"AttributeName":"Artist","KeyType":"HASH"}],"Projection":{"ProjectionType":"ALL"},
          "ItemCount":7,"IndexSizeBytes":90}]}}""";
 
   private static TestShell shell(Map<String, ?> results) {
@@ -83,9 +86,10 @@ class TableCommandsTest {
         Size:                 3.3 KiB
         Capacity:             provisioned, 5 read units, 1 write unit
         Deletion protection:  no
+        Stream:               KEYS_ONLY
 
-        INDEX   TYPE    STATUS    PARTITION KEY  PROJECTION  ITEMS  SIZE
-        ByYear  global  CREATING  Year (N)       ALL             7  90 B""",
+        INDEX   TYPE    STATUS    PARTITION KEY         PROJECTION  ITEMS  SIZE
+        ByYear  global  CREATING  Year (N), Artist (S)  ALL             7  90 B""",
         shell.run("table:describe Music"));
     assertEquals(DESCRIPTION, shell.run("table:describe Music --json"));
   }

@@ -47,8 +47,8 @@ public final class TableDescribe extends ReadOnlyCommand {
         .field("Status", table.path("TableStatus").asText())
         .field(
             "Created", Formats.time(Instant.ofEpochSecond(table.path("CreationDateTime").asLong())))
-        .field("Partition key", key(table, table.at("/KeySchema/0")))
-        .field("Sort key", key(table, table.at("/KeySchema/1")))
+        .field("Partition key", key(table, table, "HASH"))
+        .field("Sort key", key(table, table, "RANGE"))
         .field("Items", Formats.count(table.path("ItemCount").asLong()))
         .field("Size", Formats.bytes(table.path("TableSizeBytes").asLong()))
         .field("Capacity", capacity(table))
@@ -62,6 +62,7 @@ public final class TableDescribe extends ReadOnlyCommand {
         .field(
             "Deletion protection",
             Formats.yesNo(table.path("DeletionProtectionEnabled").asBoolean()))
+        .field("Stream", table.at("/StreamSpecification/StreamViewType").asText())
         .field("ARN", table.path("TableArn").asText())
         .field("ID", table.path("TableId").asText());
   }
@@ -83,8 +84,8 @@ public final class TableDescribe extends ReadOnlyCommand {
             index.path("IndexName").asText(),
             Formats.words(type),
             index.path("IndexStatus").asText(),
-            key(table, index.at("/KeySchema/0")),
-            key(table, index.at("/KeySchema/1")),
+            key(table, index, "HASH"),
+            key(table, index, "RANGE"),
             index.at("/Projection/ProjectionType").asText(),
             Formats.count(index.path("ItemCount").asLong()),
             Formats.bytes(index.path("IndexSizeBytes").asLong()));
@@ -93,9 +94,21 @@ public final class TableDescribe extends ReadOnlyCommand {
     return indexes;
   }
 
-  /** Formats a key schema element as {@code Artist (S)}, or as an empty string if it is missing. */
-  private static String key(JsonNode table, JsonNode element) {
-    String attribute = element.path("AttributeName").asText();
+  /**
+   * Formats the attributes of one key type as {@code Artist (S), Year (N)}. Empty if there are
+   * none.
+   */
+  private static String key(JsonNode table, JsonNode tableOrIndex, String keyType) {
+    StringJoiner attributes = new StringJoiner(", ");
+    for (JsonNode element : tableOrIndex.path("KeySchema")) {
+      if (element.path("KeyType").asText().equals(keyType)) {
+        attributes.add(withType(table, element.path("AttributeName").asText()));
+      }
+    }
+    return attributes.toString();
+  }
+
+  private static String withType(JsonNode table, String attribute) {
     for (JsonNode definition : table.path("AttributeDefinitions")) {
       if (definition.path("AttributeName").asText().equals(attribute)) {
         return attribute + " (" + definition.path("AttributeType").asText() + ")";

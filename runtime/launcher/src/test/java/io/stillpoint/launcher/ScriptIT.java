@@ -137,7 +137,7 @@ class ScriptIT {
         2,
         "Unknown option: '--prot'. See --help for usage.");
 
-    StillpointProcess start = stillpoint.run(List.of(script));
+    StillpointProcess start = stillpoint.run(List.of(script, "--instant-tables", "--port=0"));
     assertEquals(1, start.awaitExit(), start::transcript);
     assertTrue(start.err().get(0).startsWith("Building Stillpoint (first use"), start::transcript);
   }
