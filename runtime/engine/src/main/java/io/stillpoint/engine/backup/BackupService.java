@@ -13,6 +13,7 @@ import io.stillpoint.engine.backup.config.BackupStores;
 import io.stillpoint.engine.backup.config.StoreLocation;
 import io.stillpoint.engine.backup.continuous.ContinuousBackups;
 import io.stillpoint.engine.backup.files.BackupInfo;
+import io.stillpoint.engine.backup.files.ItemSource;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -55,6 +56,7 @@ public final class BackupService implements AutoCloseable {
   private static final Duration LEASE = Duration.ofMinutes(1);
   private static final int THREADS = 4;
   private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(2);
+  private static final Duration SOURCE_WAIT = Duration.ofSeconds(4);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private final BackupContext context;
@@ -62,6 +64,7 @@ public final class BackupService implements AutoCloseable {
   private final ItemSources sources;
   private final ContinuousBackups continuous;
   private final LoadSlots slots = new LoadSlots();
+  private final StoreCalls storeCalls = new StoreCalls();
 
   /** Compresses blocks and loads batches. Each job limits its own tasks. */
   private final ExecutorService helpers =
@@ -145,6 +148,10 @@ public final class BackupService implements AutoCloseable {
     return context.stores();
   }
 
+  public StoreCalls storeCalls() {
+    return storeCalls;
+  }
+
   public ContinuousBackups continuous() {
     return continuous;
   }
@@ -211,7 +218,10 @@ public final class BackupService implements AutoCloseable {
         .isPresent()) {
       throw TableErrors.exists(table.name());
     }
-    sources.open(job);
+    // If the store is slow, the job reports an unusable source instead.
+    storeCalls
+        .call(Deadline.after(SOURCE_WAIT), () -> sources.open(job))
+        .ifPresent(ItemSource::close);
     // Queue first: a job without a table fails, but a table without a job would stay CREATING.
     jobs().submit(job);
     try {
@@ -288,6 +298,7 @@ public final class BackupService implements AutoCloseable {
     context.backends().services().removeListener(listener);
     maintenance.close();
     continuous.close();
+    storeCalls.close();
     helpers.shutdown();
     runner.close();
   }

@@ -1,10 +1,12 @@
 package io.stillpoint.engine.backup;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backup.BackupJob.Parameter;
 import io.stillpoint.engine.backup.JobStatus.Activity;
 import io.stillpoint.engine.backup.JobStatus.Phase;
+import io.stillpoint.engine.backup.files.AmazonManifests;
 import io.stillpoint.engine.backup.files.BackupInfo.Consistency;
 import io.stillpoint.engine.backup.files.BackupInfo.Origin;
 import io.stillpoint.engine.backup.files.DataFileWriter;
@@ -100,6 +102,9 @@ final class WriteHandler extends BackupJobHandler {
     List<BackupStore.StoredObject> abandoned = store.list(job().folder());
     save(status());
     abandoned.forEach(object -> store.delete(object.key()));
+    if (job().kind() == BackupJob.Kind.EXPORT) {
+      store.put(job().folder() + AmazonManifests.STARTED, Bytes.EMPTY);
+    }
     writer =
         new DataFileWriter(
             store, job().folder(), attempt, context.stores().settings().gzipLevel(), helpers());

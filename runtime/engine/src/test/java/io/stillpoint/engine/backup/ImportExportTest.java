@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
@@ -130,6 +131,33 @@ class ImportExportTest extends BackupFixture {
         assertFails(Files.write(file, Arrays.copyOf(whole, length)), JSON, name + ", line ");
       }
     }
+  }
+
+  @Test
+  void readsEveryGzipMemberOrFails() throws IOException {
+    Path file = write("two.gz", "\uFEFF" + LINE + " \r\n");
+    Bytes member = Bytes.wrap(Files.readAllBytes(file));
+    byte[] both = member.concat(member).array();
+    Files.write(file, both);
+    assertContains("'ImportedItemCount':2", runImport("Copy", "two", JSON));
+    assertFails(Files.write(file, Arrays.copyOf(both, member.length() + 6)), JSON, "two.gz, line");
+    both[member.length()] ^= 1;
+    assertFails(Files.write(file, both), JSON, "two.gz, line");
+  }
+
+  @Test
+  void rejectsUnfinishedExport() {
+    server.createTable(TABLE, 5, 1);
+    AtomicReference<String> response = new AtomicReference<>("");
+    server.onStep =
+        step -> {
+          if (step == BackupStep.DATA_WRITTEN) {
+            response.set(server.client.send("ImportTable", request("Copy", "out", JSON)).text());
+          }
+        };
+    server.client.ok("ExportTableToPointInTime", EXPORT);
+    server.awaitIdle();
+    assertContains("incomplete", response.get());
   }
 
   private void assertFails(Path source, String format, String message) {

@@ -52,7 +52,7 @@ final class Archiver implements TablePoller.Task {
   }
 
   @Override
-  public Duration run() {
+  public synchronized Duration run() {
     Observation seen =
         context
             .logs()

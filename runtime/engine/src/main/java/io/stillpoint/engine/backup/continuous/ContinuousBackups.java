@@ -6,6 +6,7 @@ import io.stillpoint.engine.backup.files.ItemSource;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.TablePoller;
+import io.stillpoint.engine.store.BackupException;
 import io.stillpoint.engine.store.BackupStore;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
@@ -13,6 +14,7 @@ import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -72,18 +74,37 @@ public final class ContinuousBackups implements AutoCloseable {
   /**
    * Reads from the store the windows of all tables that have had a name, newest first. Blocks.
    *
-   * @throws BackupException if the store fails or a manifest is damaged
+   * @throws BackupException if the store fails or the newest manifest is damaged
    */
   public List<RecoveryWindow> windows(String account, String table) {
     BackupStore store = stores.store();
-    return store.folders(Archive.tableFolder(account, table)).stream()
-        .sorted(Comparator.reverseOrder())
-        .flatMap(
-            folder ->
-                Archive.load(store, folder)
-                    .flatMap(archive -> archive.window(Instant.now()))
-                    .stream())
-        .toList();
+    List<RecoveryWindow> windows = new ArrayList<>();
+    for (String folder :
+        store.folders(Archive.tableFolder(account, table)).stream()
+            .sorted(Comparator.reverseOrder())
+            .toList()) {
+      try {
+        Archive.load(store, folder)
+            .flatMap(archive -> archive.window(Instant.now()))
+            .ifPresent(windows::add);
+      } catch (BackupException e) {
+        // A damaged archive must not block its successors. The cleaner logs it.
+        if (windows.isEmpty() || e.isRetryable()) {
+          throw e;
+        }
+      }
+    }
+    return windows;
+  }
+
+  /**
+   * Runs a pass of a table's archiver ahead of its schedule, unless another server archives the
+   * table. Blocks.
+   */
+  public void archiveNow(TableDefinition table) {
+    poller.status().stream()
+        .filter(status -> status.table().id().equals(table.id()))
+        .forEach(status -> status.task().run());
   }
 
   /** Opens the items that a {@link RecoveryWindow#source} names. Blocks. */

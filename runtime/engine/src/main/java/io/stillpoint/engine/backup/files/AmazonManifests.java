@@ -21,6 +21,9 @@ public final class AmazonManifests {
   public static final String SUMMARY = "manifest-summary.json";
   static final String FILES = "manifest-files.json";
 
+  /** An empty file that precedes the data. Without manifests, it reveals an incomplete export. */
+  public static final String STARTED = "_started";
+
   /** A data file with its item count and Base64 MD5. */
   record Listed(String key, long items, String md5) {}
 
@@ -81,7 +84,10 @@ public final class AmazonManifests {
       for (String line :
           store
               .get(folder + FILES)
-              .orElseThrow(() -> new IllegalArgumentException(FILES + " is missing"))
+              .orElseThrow(
+                  () ->
+                      new IllegalArgumentException(
+                          FILES + " is missing, so the export or its copy is incomplete"))
               .utf8()
               .strip()
               .lines()

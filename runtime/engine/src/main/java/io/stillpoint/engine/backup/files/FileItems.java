@@ -4,19 +4,16 @@ import io.airlift.compress.zstd.ZstdInputStream;
 import io.stillpoint.engine.model.ImportFormat;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.store.BackupException;
-import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
-import java.util.zip.GZIPInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decompresses and parses one file. Adds the file name and line number to every error. */
 abstract class FileItems implements ItemSource.Items {
   private static final Logger LOG = LoggerFactory.getLogger(FileItems.class);
-  private static final int BUFFER_BYTES = 64 << 10;
 
   private final String key;
   private final ImportFormat.Compression compression;
@@ -79,24 +76,9 @@ abstract class FileItems implements ItemSource.Items {
   private InputStream decompress() throws IOException {
     return switch (compression) {
       case NONE -> in;
-      case GZIP -> new GZIPInputStream(new Lookahead(in), BUFFER_BYTES);
+      case GZIP -> new StrictGzipInputStream(in);
       case ZSTD -> new ZstdInputStream(in);
     };
-  }
-
-  /**
-   * Makes GZIPInputStream look for a further member even if the network has not delivered it yet
-   * (JDK-7036144).
-   */
-  private static final class Lookahead extends BufferedInputStream {
-    Lookahead(InputStream in) {
-      super(in);
-    }
-
-    @Override
-    public synchronized int available() {
-      return 1;
-    }
   }
 
   @Override

@@ -76,7 +76,7 @@ public final class ImportReader implements ItemSource {
     }
   }
 
-  /** Finds the manifests among the objects, and those beside a {@code data} folder. */
+  /** Finds the exports, complete or not, to which the objects belong. */
   private static List<String> findExports(
       BackupStore store, List<BackupStore.StoredObject> objects) {
     return objects.stream()
@@ -87,7 +87,10 @@ public final class ImportReader implements ItemSource {
                     .substring(0, object.key().lastIndexOf('/') + 1)
                     .replaceFirst("(^|/)data/$", "$1"))
         .distinct()
-        .filter(folder -> !store.list(folder + AmazonManifests.FILES).isEmpty())
+        .filter(
+            folder ->
+                !store.list(folder + AmazonManifests.FILES).isEmpty()
+                    || !store.list(folder + AmazonManifests.STARTED).isEmpty())
         .toList();
   }
 

@@ -10,8 +10,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Function;
 
-/** Splits a stream into lines of one item each. Skips empty lines. */
+/** Splits a stream into lines of one item each. Skips blank lines. */
 final class JsonLinesParser implements ItemParser {
+  private static final Bytes BYTE_ORDER_MARK = Bytes.utf8("\uFEFF");
+  private static final Bytes OBJECT_START = Bytes.utf8("{");
+
   private final InputStream in;
   private final Function<Bytes, StoredItem> decoder;
   private final byte[] buffer = new byte[64 << 10];
@@ -48,7 +51,10 @@ final class JsonLinesParser implements ItemParser {
   public StoredItem next() throws IOException {
     while (limit >= 0) {
       Bytes next = readLine();
-      if (next.length() > 1 || !next.utf8().isBlank()) {
+      if (next.startsWith(BYTE_ORDER_MARK)) {
+        next = next.slice(BYTE_ORDER_MARK.length(), next.length());
+      }
+      if (next.startsWith(OBJECT_START) || !next.utf8().isBlank()) {
         return decoder.apply(next);
       }
     }

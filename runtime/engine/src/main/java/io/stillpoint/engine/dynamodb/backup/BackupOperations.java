@@ -33,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -53,6 +54,7 @@ public final class BackupOperations {
     this.service = service;
     this.tables = tables;
     continuous = new ContinuousBackupOperations(service, tables);
+    tables.setDeletionGuard(continuous::requireArchived);
     transfers = new TransferOperations(service, tables, continuous);
   }
 
@@ -205,7 +207,9 @@ public final class BackupOperations {
               old ->
                   old.kind() == index.kind()
                       && old.key().equals(index.key())
-                      && old.projection().equals(index.projection()))
+                      && old.projection().type() == index.projection().type()
+                      && Set.copyOf(old.projection().nonKeyAttributes())
+                          .equals(Set.copyOf(index.projection().nonKeyAttributes())))
           .isEmpty()) {
         throw ServiceException.invalidParameter(
             "Index "

@@ -25,10 +25,12 @@ import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -39,6 +41,7 @@ final class ContinuousBackupOperations {
   /** How long enabling waits for the first base, so that a small table is restorable at once. */
   private static final Duration FIRST_WINDOW_WAIT = Duration.ofSeconds(2);
 
+  private static final Duration STORE_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
   private final BackupService service;
@@ -130,8 +133,62 @@ final class ContinuousBackupOperations {
     }
   }
 
+  /**
+   * Waits until the store holds every write acknowledged so far, because deleting a table also
+   * deletes its change log.
+   */
+  void requireArchived(TableDefinition table) {
+    if (!ChangeLogSettings.of(table).hasRecovery()) {
+      return;
+    }
+    Instant requested = Instant.now();
+    Deadline until = Deadline.after(STORE_TIMEOUT);
+    String problem = "";
+    try {
+      while (!until.hasPassed()) {
+        if (callStore(until, () -> archiveNow(table)).stream()
+            .anyMatch(window -> window.latest().isAfter(requested))) {
+          return;
+        }
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      }
+    } catch (BackupException e) {
+      problem = " " + e.getMessage();
+    }
+    throw new ServiceException(
+        ErrorType.SERVICE_UNAVAILABLE,
+        "Table '"
+            + table.name()
+            + "' was not deleted, because its latest writes are not in the backup store yet."
+            + " Try again, or disable point-in-time recovery to delete it without them."
+            + problem);
+  }
+
+  private List<RecoveryWindow> archiveNow(TableDefinition table) {
+    service.continuous().archiveNow(table);
+    return ownWindows(service.continuous().windows(table.account(), table.name()), table);
+  }
+
+  private <T> T callStore(Deadline until, Supplier<T> call) {
+    return service
+        .storeCalls()
+        .call(until, call)
+        .orElseThrow(
+            () -> new BackupException("The backup store did not respond in time.", true, null));
+  }
+
+  private List<RecoveryWindow> windows(String account, String table) {
+    return callStore(
+        Deadline.after(STORE_TIMEOUT), () -> service.continuous().windows(account, table));
+  }
+
   private List<RecoveryWindow> windowsOf(TableDefinition table) {
-    return service.continuous().windows(table.account(), table.name()).stream()
+    return ownWindows(windows(table.account(), table.name()), table);
+  }
+
+  private static List<RecoveryWindow> ownWindows(
+      List<RecoveryWindow> windows, TableDefinition table) {
+    return windows.stream()
         .filter(window -> window.table().id().equals(table.id()) && !wasDisabled(window, table))
         .toList();
   }
@@ -155,15 +212,27 @@ final class ContinuousBackupOperations {
     TableRef ref = request.source();
     List<RecoveryWindow> windows = new ArrayList<>();
     if (ref.account() == null || ref.account().equals(caller.account())) {
-      windows.addAll(service.continuous().windows(caller.account(), ref.name()));
+      windows.addAll(windows(caller.account(), ref.name()));
     }
+    TableDefinition current;
     try {
-      TableDefinition current = find(caller, ref, deadline);
-      windows.removeIf(window -> wasDisabled(window, current));
+      current = find(caller, ref, deadline);
     } catch (ServiceException | StorageException e) {
       if (windows.isEmpty()) {
         throw e;
       }
+      return select(windows, ref.name(), request.time(), ErrorType.INVALID_RESTORE_TIME);
+    }
+    windows.removeIf(window -> wasDisabled(window, current));
+    // A namesake can be newer if another deployment uses the store, as in a recovery drill.
+    windows.sort(Comparator.comparing(window -> !window.table().id().equals(current.id())));
+    if (request.time() == null && !windows.isEmpty() && ownWindows(windows, current).isEmpty()) {
+      throw new ServiceException(
+          ErrorType.POINT_IN_TIME_RECOVERY_UNAVAILABLE,
+          "Table '"
+              + ref.name()
+              + "' has no restorable time. To restore an earlier table with that name, choose a RestoreDateTime: "
+              + ranges(windows));
     }
     return select(windows, ref.name(), request.time(), ErrorType.INVALID_RESTORE_TIME);
   }
@@ -177,10 +246,7 @@ final class ContinuousBackupOperations {
               + table
               + "', or its first base copy is not complete");
     }
-    String ranges =
-        windows.stream()
-            .map(window -> window.earliest() + " to " + window.latest())
-            .collect(Collectors.joining(", "));
+
     return windows.stream()
         .filter(window -> time == null || window.contains(time))
         .findFirst()
@@ -193,7 +259,13 @@ final class ContinuousBackupOperations {
                         + "' cannot be read as of "
                         + time
                         + ". Restorable times: "
-                        + ranges));
+                        + ranges(windows)));
+  }
+
+  private static String ranges(List<RecoveryWindow> windows) {
+    return windows.stream()
+        .map(window -> window.earliest() + " to " + window.latest())
+        .collect(Collectors.joining(", "));
   }
 
   private TableDefinition find(Caller caller, TableRef ref, Deadline deadline) {

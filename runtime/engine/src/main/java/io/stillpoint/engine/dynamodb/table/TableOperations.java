@@ -43,6 +43,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -68,6 +69,7 @@ public final class TableOperations {
   private final SettingsSource settings;
   private final Clock clock;
   private final TableFinder finder;
+  private volatile Consumer<TableDefinition> deletionGuard = table -> {};
 
   @Activate
   public TableOperations(
@@ -287,6 +289,13 @@ public final class TableOperations {
     }
   }
 
+  /**
+   * Sets the last check before a table is deleted. It may block, and throws to reject the request.
+   */
+  public void setDeletionGuard(Consumer<TableDefinition> guard) {
+    deletionGuard = guard;
+  }
+
   /** Deletes a table and describes it with the status DELETING, also on a repeated request. */
   public Bytes deleteTable(String account, DeleteTable request, Deadline deadline) {
     while (true) {
@@ -329,6 +338,7 @@ public final class TableOperations {
               + " deletion protection first.");
     }
     TableSizes.Sizes sizes = control.sizes().of(table).orElse(UNKNOWN_SIZES);
+    deletionGuard.accept(table.definition());
     control.lifecycle().delete(table, transitionDueAt(table.instance()), deadline);
     control.sizes().invalidate(table.definition().id());
     return description(
