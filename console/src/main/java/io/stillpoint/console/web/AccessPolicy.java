@@ -46,7 +46,8 @@ final class AccessPolicy {
   }
 
   boolean mayRead(WebExchange exchange) {
-    return (settings.isLocal() && hasKnownHost(exchange)) || user(exchange).isPresent();
+    return (settings.isLocal() && hasKnownHost(exchange) && !exchange.isForwarded())
+        || user(exchange).isPresent();
   }
 
   void requireReader(WebExchange exchange) {

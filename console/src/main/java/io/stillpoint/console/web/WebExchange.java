@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Reads one request and writes its response with the security headers. Not thread-safe. */
 final class WebExchange {
@@ -47,6 +48,12 @@ final class WebExchange {
   String bearerToken() {
     String authorization = header("Authorization");
     return authorization.startsWith(BEARER) ? authorization.substring(BEARER.length()) : "";
+  }
+
+  /** Returns whether a reverse proxy declares that it relays the request for another client. */
+  boolean isForwarded() {
+    return Stream.of("Forwarded", "Via", "X-Forwarded-For", "X-Real-IP")
+        .anyMatch(name -> !header(name).isEmpty());
   }
 
   String clientAddress() {

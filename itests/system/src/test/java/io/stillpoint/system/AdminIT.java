@@ -118,6 +118,13 @@ class AdminIT {
   }
 
   @Test
+  void requiresSignInForForwardedRequests() throws Exception {
+    for (String path : DATA_PATHS) {
+      assertEquals(401, admin.get(path, "X-Forwarded-For", "192.0.2.1").statusCode(), path);
+    }
+  }
+
+  @Test
   void countsRequestsByOperationInstanceAndError() throws Exception {
     TestTable table = TestTable.withHashKey(sdk, "Counted");
     table.put(TestTable.key("a"));

@@ -28,6 +28,7 @@ import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 final class SecuredServer implements AutoCloseable {
   static final String ACCOUNT = "111111111111";
   static final String OTHER_ACCOUNT = "222222222222";
+  static final int MAX_QUEUED_BYTES = 1 << 20;
 
   /** In ascending order. Each is also the name of a key that has the role. */
   static final List<String> ROLES = List.of("read-only", "read-write", "admin");
@@ -54,6 +55,7 @@ final class SecuredServer implements AutoCloseable {
     Files.write(
         etc.resolve("stillpoint.cfg"),
         List.of("masterKey=env:PLANTED", "slowRequestMillis=${env:NOT_SET:-1}"));
+    Files.writeString(etc.resolve("io.stillpoint.http.cfg"), "maxQueuedBytes=" + MAX_QUEUED_BYTES);
     Files.write(
         etc.resolve("io.stillpoint.backup.cfg"),
         List.of("bucket.files.location=files", "bucket.files.accounts=${env:ACCOUNT}"));

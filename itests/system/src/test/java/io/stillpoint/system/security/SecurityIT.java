@@ -150,6 +150,9 @@ class SecurityIT {
       String response = request.signed(key(role)).send();
       assertTrue(response.contains(DENIED) && response.contains("its role is " + role), response);
     }
+    if (!sufficient.equals(sample.role())) {
+      assertEquals(DENIED, request.signed(key(sample.role())).outcome());
+    }
     String outcome = request.signed(key(sufficient)).outcome();
     assertFalse(Set.of(DENIED, INVALID, "InternalServerError").contains(outcome), outcome);
   }
@@ -224,6 +227,16 @@ class SecurityIT {
                 .withHeader("X-Amz-Target", target))) {
       assertEquals(INVALID, invalid.outcome());
     }
+  }
+
+  @Test
+  void buffersNoBodyWithoutValidKey() {
+    ApiRequest request =
+        server.request("ListTables", "{}" + " ".repeat(SecuredServer.MAX_QUEUED_BYTES));
+    assertEquals("ServiceUnavailable", request.signed(key("owner")).outcome());
+    assertEquals("MissingAuthenticationToken", request.outcome());
+    assertEquals("UnrecognizedClient", request.signed(key("revoked")).outcome());
+    assertEquals(INVALID, request.signed(key("owner"), 16).outcome());
   }
 
   @Test

@@ -32,6 +32,12 @@ public final class ReloadingTls {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadingTls.class);
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  static {
+    // Otherwise a TLS 1.2 client can make the server repeat handshakes on one connection. The JDK
+    // has no such setting per context.
+    System.getProperties().putIfAbsent("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+  }
+
   private final Path certificateFile;
   private final Path keyFile;
   private final SSLContext context;

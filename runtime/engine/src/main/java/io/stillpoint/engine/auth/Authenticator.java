@@ -1,6 +1,7 @@
 package io.stillpoint.engine.auth;
 
 import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Request;
 
 /** Determines who sent a request. Implementations are thread-safe. */
@@ -14,6 +15,13 @@ public interface Authenticator {
    * @throws io.stillpoint.engine.error.ServiceException if the request must be rejected
    */
   Caller authenticate(Request request);
+
+  /**
+   * Runs the checks of {@link #authenticate} that need no body. Does not block.
+   *
+   * @throws io.stillpoint.engine.error.ServiceException if the request must be rejected
+   */
+  default void checkHeaders(Envelope envelope) {}
 
   /** Returns whether {@link #authenticate} may block. Once false, it stays false. */
   default boolean mayBlock() {

@@ -34,10 +34,33 @@ public final class SignatureAuthenticator implements Authenticator {
   public Caller authenticate(Request request) {
     KeyRing.State keys = ring.state();
     Envelope envelope = request.envelope();
-    if (!keys.signaturesRequired() && (envelope == null || envelope.isLoopback())) {
+    if (acceptsUnsigned(keys, envelope)) {
       return request.caller();
     }
     RequestSignature signature = SignatureParser.parse(envelope);
+    Credential credential = credentialFor(signature, keys);
+    if (!credential.verify(signature, signature.stringToSign(envelope, request.body()))) {
+      throw new ServiceException(
+          ErrorType.INVALID_SIGNATURE,
+          "The request signature we calculated does not match the signature you provided. Check your AWS Secret Access Key and signing method. Consult the service documentation for details.");
+    }
+    return new Caller(
+        credential.key().account(), request.caller().host(), credential.key().grant());
+  }
+
+  @Override
+  public void checkHeaders(Envelope envelope) {
+    if (ring.isLoaded() && !acceptsUnsigned(ring.state(), envelope)) {
+      credentialFor(SignatureParser.parse(envelope), ring.state());
+    }
+  }
+
+  private static boolean acceptsUnsigned(KeyRing.State keys, Envelope envelope) {
+    return !keys.signaturesRequired() && (envelope == null || envelope.isLoopback());
+  }
+
+  /** Returns the key that a signature names, after checking the signature's scope and time. */
+  private static Credential credentialFor(RequestSignature signature, KeyRing.State keys) {
     Credential credential = keys.usable().get(signature.keyId());
     if (credential == null) {
       throw keys.undecryptable().contains(signature.keyId())
@@ -50,12 +73,6 @@ public final class SignatureAuthenticator implements Authenticator {
     }
     signature.checkScope();
     signature.checkTime(Instant.now());
-    if (!credential.verify(signature, signature.stringToSign(envelope, request.body()))) {
-      throw new ServiceException(
-          ErrorType.INVALID_SIGNATURE,
-          "The request signature we calculated does not match the signature you provided. Check your AWS Secret Access Key and signing method. Consult the service documentation for details.");
-    }
-    return new Caller(
-        credential.key().account(), request.caller().host(), credential.key().grant());
+    return credential;
   }
 }

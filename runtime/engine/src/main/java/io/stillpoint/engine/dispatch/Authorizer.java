@@ -29,9 +29,13 @@ final class Authorizer {
       throw denied(caller, operation, "because its role is " + grant.role());
     }
     List<TableRef> resources = call.resources();
-    if (resources.isEmpty()
-        && operation.scope() == ApiOperation.Scope.TABLES
-        && !grant.tablePatterns().isEmpty()) {
+    boolean needsAllTables =
+        switch (operation.scope()) {
+          case TABLES -> resources.isEmpty();
+          case BUCKET -> true;
+          case ACCOUNT -> false;
+        };
+    if (needsAllTables && !grant.tablePatterns().isEmpty()) {
       throw denied(caller, operation, "because it is limited to specific tables");
     }
     for (TableRef table : resources) {

@@ -89,6 +89,18 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
   }
 
   @Override
+  public Response checkHeaders(Request request) {
+    try {
+      authenticator.checkHeaders(request.envelope());
+      return null;
+    } catch (RuntimeException e) {
+      ServiceException error = ErrorResponses.translate(request, e);
+      recorder.record(request, null, "", error.type(), 0);
+      return ErrorResponses.of(error);
+    }
+  }
+
+  @Override
   public void handle(Request request, Consumer<Response> reply) {
     InFlightRequest inFlight = new InFlightRequest(request, reply);
     boolean blocking = authenticator.mayBlock();

@@ -108,6 +108,11 @@ public final class EngineService implements RequestHandler, RequestStatistics {
   }
 
   @Override
+  public Response checkHeaders(Request request) {
+    return engine.handler().checkHeaders(request);
+  }
+
+  @Override
   public boolean isReady() {
     return readiness.isReady() && authenticator.isReady();
   }

@@ -65,7 +65,7 @@ public enum ApiOperation {
   RESTORE_TABLE_TO_POINT_IN_TIME("RestoreTableToPointInTime", Role.ADMIN, Scope.TABLES),
   UPDATE_CONTINUOUS_BACKUPS("UpdateContinuousBackups", Role.ADMIN, Scope.TABLES),
   EXPORT_TABLE_TO_POINT_IN_TIME("ExportTableToPointInTime", Role.ADMIN, Scope.TABLES),
-  IMPORT_TABLE("ImportTable", Role.ADMIN, Scope.TABLES),
+  IMPORT_TABLE("ImportTable", Role.ADMIN, Scope.BUCKET),
   UPDATE_CONTRIBUTOR_INSIGHTS("UpdateContributorInsights", Role.ADMIN, Scope.TABLES),
   PUT_RESOURCE_POLICY("PutResourcePolicy", Role.ADMIN, Scope.TABLES),
   DELETE_RESOURCE_POLICY("DeleteResourcePolicy", Role.ADMIN, Scope.TABLES),
@@ -84,6 +84,8 @@ public enum ApiOperation {
   public enum Scope {
     /** Tables that the request names, directly or through a stream, backup, import or export. */
     TABLES,
+    /** A named table and the contents of a bucket, which may include exports of any table. */
+    BUCKET,
     /** The account. The operation must filter its response with {@link Caller#maySee}. */
     ACCOUNT
   }

@@ -19,6 +19,16 @@ public interface RequestHandler {
    */
   void handle(Request request, Consumer<Response> reply);
 
+  /**
+   * Checks a request whose body is still arriving, so that clients without an access key cannot
+   * fill the transport's buffers. Does not block or throw. {@link #handle} repeats these checks.
+   *
+   * @return the error to send instead of calling {@code handle}, or null to continue
+   */
+  default Response checkHeaders(Request request) {
+    return null;
+  }
+
   /** Returns whether a load balancer should send requests to this server. Does not block. */
   default boolean isReady() {
     return true;

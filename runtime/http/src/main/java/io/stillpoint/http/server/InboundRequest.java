@@ -7,6 +7,8 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
+import io.stillpoint.engine.request.RequestHandler;
+import io.stillpoint.engine.request.Response;
 import io.stillpoint.http.config.Limits;
 import io.stillpoint.http.protocol.Cors;
 import io.stillpoint.http.protocol.DirectResponse;
@@ -88,6 +90,9 @@ final class InboundRequest {
       abort(DirectResponse.tooLarge());
       return;
     }
+    if (directResponse == null && !last && body.length() == 0) {
+      directResponse = checkBeforeBuffering();
+    }
     if (directResponse != null) {
       discarded += bytes.readableBytes();
     } else if (!body.append(bytes, last, contentLength, server.budget(), limits.maxQueuedBytes())) {
@@ -98,6 +103,13 @@ final class InboundRequest {
       body = new BodyBuffer();
     }
     complete = last;
+  }
+
+  /** Returns the engine's rejection of the headers, or null if the body is worth buffering. */
+  private DirectResponse checkBeforeBuffering() {
+    RequestHandler handler = server.handler();
+    Response rejection = handler == null ? null : handler.checkHeaders(request());
+    return rejection == null ? null : new DirectResponse(rejection, exchange.type, false);
   }
 
   private DirectResponse overloaded(String reason) {

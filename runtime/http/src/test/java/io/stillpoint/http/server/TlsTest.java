@@ -127,6 +127,22 @@ class TlsTest extends ServerTest {
   }
 
   @Test
+  void rejectsRenegotiation() throws Exception {
+    start(install("EC", "EC"));
+    try (RawClient client = connectSecurely()) {
+      SSLSocket socket = (SSLSocket) client.socket();
+      socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+      assertEquals(200, client.call(RawClient.post("Echo", "{}")).status());
+      assertThrows(
+          IOException.class,
+          () -> {
+            socket.startHandshake();
+            client.call(RawClient.post("Echo", "{}"));
+          });
+    }
+  }
+
+  @Test
   void endsPlainHttpWhenEnabled() throws Exception {
     start();
     RawClient plain = connect();

@@ -97,10 +97,8 @@ final class TransferOperations {
 
   private Call importTable(Caller caller, Json.Obj json) {
     ImportTable request = ImportTable.from(json);
-    // Naming no resource denies keys that are limited to some tables: a bucket may hold exports of
-    // the others.
     return Call.control(
-        List.of(),
+        List.of(request.table().table()),
         (deadline, memory) -> {
           BackupJob job =
               BackupJob.create(Kind.IMPORT, tables.define(caller.account(), request.table(), null))
