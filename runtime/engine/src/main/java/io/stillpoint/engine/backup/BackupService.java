@@ -63,7 +63,11 @@ public final class BackupService implements AutoCloseable {
   private final SettingsSource settings;
   private final ItemSources sources;
   private final ContinuousBackups continuous;
-  private final LoadSlots slots = new LoadSlots();
+  private final JobSlots writeSlots = new JobSlots(Runtime.getRuntime().maxMemory());
+
+  /** Separate, so that a restore never waits for a slow backup. */
+  private final JobSlots loadSlots = new JobSlots(Runtime.getRuntime().maxMemory());
+
   private final StoreCalls storeCalls = new StoreCalls();
 
   /** Compresses blocks and loads batches. Each job limits its own tasks. */
@@ -127,8 +131,8 @@ public final class BackupService implements AutoCloseable {
       BackupJob job = BackupJob.decode(queued.payload(), 0);
       return switch (job.kind()) {
         case BACKUP, EXPORT ->
-            new WriteHandler(context, helpers, job, sources, queued.generation());
-        case RESTORE, IMPORT -> new LoadHandler(context, helpers, job, sources, slots);
+            new WriteHandler(context, helpers, job, sources, writeSlots, queued.generation());
+        case RESTORE, IMPORT -> new LoadHandler(context, helpers, job, sources, loadSlots);
         case DELETE -> new DeleteHandler(context, helpers, job);
       };
     }

@@ -31,7 +31,7 @@ final class LoadHandler extends BackupJobHandler {
   private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(30);
 
   private final ItemSources sources;
-  private final LoadSlots slots;
+  private final JobSlots slots;
   private final Deadline creationDeadline = Deadline.after(CREATION_TIMEOUT);
   private TableData target;
   private ItemSource source;
@@ -47,7 +47,7 @@ final class LoadHandler extends BackupJobHandler {
       ExecutorService helpers,
       BackupJob job,
       ItemSources sources,
-      LoadSlots slots) {
+      JobSlots slots) {
     super(context, helpers, job);
     this.sources = sources;
     this.slots = slots;
@@ -79,8 +79,10 @@ final class LoadHandler extends BackupJobHandler {
     if (table.definition().status() != TableStatus.CREATING) {
       return complete();
     }
-    if (!slots.tryAcquire(this, context.properties(table.instance()))) {
-      return waitFor("Waiting for another restore or import on '" + table.instance() + "'.");
+    // Snapshot permits cover at most half of an instance's pool, so loads use at most a quarter.
+    int limit = Math.max(1, context.properties(table.instance()).permits() / 2);
+    if (!slots.tryAcquire(this, table.instance(), limit)) {
+      return waitFor("Waiting for another restore or import.");
     }
     context.onStep().accept(BackupStep.TABLE_CREATED);
     source = sources.open(job());

@@ -39,6 +39,7 @@ final class WriteHandler extends BackupJobHandler {
   private static final long MIN_PAUSE_NANOS = 1_000_000;
 
   private final ItemSources sources;
+  private final JobSlots slots;
   private final BackupFolder folder;
   private final String attempt;
   private DataFileWriter writer;
@@ -55,9 +56,11 @@ final class WriteHandler extends BackupJobHandler {
       ExecutorService helpers,
       BackupJob job,
       ItemSources sources,
+      JobSlots slots,
       long generation) {
     super(context, helpers, job);
     this.sources = sources;
+    this.slots = slots;
     folder = new BackupFolder(context, job);
     attempt = "g" + generation + "-" + UUID.randomUUID();
   }
@@ -72,6 +75,9 @@ final class WriteHandler extends BackupJobHandler {
       prepareWriter();
     }
     if (input == null) {
+      if (!slots.tryAcquire(this)) {
+        return waitFor("Waiting for another backup or export.");
+      }
       if (job().get(Parameter.SOURCE) != null && !prepareSource()) {
         return CONTINUE;
       }
@@ -79,6 +85,7 @@ final class WriteHandler extends BackupJobHandler {
         long total = job().get(Parameter.SOURCE) == null ? openSnapshot() : openSource();
         save(status().withActivity(new Activity(Phase.COPYING, Instant.now(), 0, 0, total)));
       } catch (LimitExceededException e) {
+        slots.release(this);
         return waitFor("Waiting for a snapshot permit: " + e.getMessage());
       }
       context.onStep().accept(BackupStep.SNAPSHOT_OPENED);
@@ -88,7 +95,7 @@ final class WriteHandler extends BackupJobHandler {
     if (more) {
       return CONTINUE;
     }
-    close();
+    closeInput.run();
     Manifest manifest =
         new Manifest(job().describe(definition, origin, items, bytes), writer.finish());
     context.onStep().accept(BackupStep.DATA_WRITTEN);
@@ -211,6 +218,11 @@ final class WriteHandler extends BackupJobHandler {
 
   @Override
   public void close() {
+    slots.release(this);
     closeInput.run();
+    // The runner retains the handler of a failed attempt, so drop the buffers.
+    writer = null;
+    input = null;
+    closeInput = () -> {};
   }
 }
