@@ -75,7 +75,7 @@ class TableDocumentTest {
       assertTrue(text.contains("\"format\":{\"N\":\"2\"}"), text);
       assertTrue(
           text.contains(
-              "\"swap\":{\"M\":{\"generation\":{\"N\":\"99\"},\"id\":{\"S\":\"7d1c\"},"
+              "\"swap\":{\"M\":{\"generation\":{\"N\":\"3\"},\"id\":{\"S\":\"7d1c\"},"
                   + "\"peer\":{\"S\":\"pg\"},\"role\":{\"S\":\""
                   + role
                   + "\"}}}"),
@@ -91,7 +91,7 @@ class TableDocumentTest {
         Bytes.utf8(
             TableDocument.encode(table)
                 .utf8()
-                .replace("\"format\":{\"N\":\"1\"}", "\"format\":{\"N\":\"3\"}"));
+                .replace("\"format\":{\"N\":\"1\"}", "\"format\":{\"N\":\"99\"}"));
     Exception thrown =
         assertThrows(IllegalArgumentException.class, () -> TableDocument.decode(newer));
     assertTrue(thrown.getMessage().contains("format 99"), thrown.getMessage());
