@@ -23,6 +23,7 @@ import io.stillpoint.tck.history.load.SdkTable;
 import io.stillpoint.tck.history.load.Workload;
 import io.stillpoint.tck.history.load.WorkloadSchema;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +74,10 @@ class CassandraFaultsIT {
 
   private ServerProcess startServer(Path data, CassandraCluster cluster) throws Exception {
     Map<String, List<String>> config = new HashMap<>(PostgresServers.homeConfig(home));
-    config.put(CassandraServers.FILE, cluster.config("ring", "faults"));
+    List<String> ring = new ArrayList<>(cluster.config("ring", "faults"));
+    // On a busy machine, several schema changes do not fit into one CreateTable request.
+    ring.add("cqlTables=1");
+    config.put(CassandraServers.FILE, ring);
     config.put("stillpoint.cfg", List.of("home=pg", "default=ring"));
     return ServerProcess.start(data, config);
   }
