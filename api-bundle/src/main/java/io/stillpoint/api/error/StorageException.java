@@ -24,4 +24,9 @@ public abstract sealed class StorageException extends RuntimeException
   protected StorageException(String message, Throwable cause) {
     super(Objects.requireNonNull(message, "message"), cause);
   }
+
+  /** Creates an exception without a stack trace. */
+  StorageException(String message) {
+    super(Objects.requireNonNull(message, "message"), null, true, false);
+  }
 }
