@@ -246,7 +246,7 @@ class PartiqlIT {
     DELETE FROM Pql WHERE pk = 'p0' AND sk = 0 ADN v = 1 | at character 44, found ADN
     DELETE FROM Pql WHERE pk = 'p0' AND sk = 0 RETURNING ALL NEW * | Only RETURNING ALL OLD
     DELETE FROM Pql WHERE pk = ? AND sk = 0 | Number of parameters
-    UPDATE Pql SET v = set_add(v, 1) WHERE pk = 'p0' AND sk = 0 | must be a set
+    UPDATE Pql SET v = set_add(v, 1) WHERE pk = 'p0' AND sk = 0 | take their elements as a set
     UPDATE Pql SET sk = 5 WHERE pk = 'p0' AND sk = 0 | part of the key
     INSERT INTO Pql VALUE {'pk': 'x'} | should be present in the item: Key sk
     INSERT INTO Pql VALUE {'pk': 'x', 'sk': 1, 's': <<1, 1.0>>} | duplicates

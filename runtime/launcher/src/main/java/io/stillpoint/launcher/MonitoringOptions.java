@@ -2,6 +2,7 @@ package io.stillpoint.launcher;
 
 import io.stillpoint.launcher.error.LaunchException;
 import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Option;
 
 /**
@@ -32,6 +33,19 @@ final class MonitoringOptions {
     if (logFormat != null && !logFormat.equals("text") && !logsJson()) {
       throw LaunchException.usage("--log-format takes text or json, not '" + logFormat + "'.");
     }
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof MonitoringOptions that
+        && Objects.equals(adminPort, that.adminPort)
+        && Objects.equals(adminHost, that.adminHost)
+        && Objects.equals(logFormat, that.logFormat);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(adminPort, adminHost, logFormat);
   }
 
   boolean logsJson() {

@@ -11,7 +11,6 @@ import io.stillpoint.mongodb.testing.MongoTestServer;
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.MongoServers;
 import io.stillpoint.system.ServiceHandle;
-import io.stillpoint.system.Waits;
 import io.stillpoint.system.kill.ServerProcess;
 import io.stillpoint.system.kill.Workloads;
 import java.nio.file.Files;
@@ -82,13 +81,8 @@ class MongoBundleIT {
               .getCollection("catalog")
               .countDocuments(BsonDocument.parse("{name: 'documents'}")));
       bundle.stop();
-      Waits.until(
-          "the threads of the backend and its driver have exited",
-          () ->
-              resources.threads().keySet().stream()
-                  .noneMatch(
-                      name ->
-                          name.matches(".*(mongo|cluster-|MaintenanceTimer|BufferPoolPruner).*")));
+      resources.awaitExit(
+          name -> name.matches(".*(mongo|cluster-|MaintenanceTimer|BufferPoolPruner).*"));
       bundle.assertOldLoadersCollected();
     }
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,9 +46,7 @@ final class ProcessResources {
    * are ignored.
    */
   void recordBaseline() {
-    Waits.until(
-        "the engine and backend threads have exited",
-        () -> threads().keySet().stream().noneMatch(ProcessResources::isEngineOrBackendThread));
+    awaitExit(ProcessResources::isEngineOrBackendThread);
     threadsBefore = threads();
     filesBefore = files();
   }
@@ -66,6 +65,16 @@ final class ProcessResources {
   void assertNoLeaks() {
     awaitNoMore("threads", threadsBefore, this::threads);
     awaitNoMore("open files", filesBefore, this::files);
+  }
+
+  /** Waits until no new thread has a matching name, and names those that remain on a timeout. */
+  void awaitExit(Predicate<String> name) {
+    try {
+      Waits.until("the threads have exited", () -> threads().keySet().stream().noneMatch(name));
+    } catch (AssertionError e) {
+      throw new AssertionError(
+          "threads are still running: " + threads().keySet().stream().filter(name).toList(), e);
+    }
   }
 
   /** Counts threads by name. */

@@ -310,7 +310,7 @@ final class PostgresDropMutants {
                 "COORD-5/reported")
             .edit(
                 "database/MembershipLock.java",
-                "notification.getPID() != session",
-                "notification.getPID() == session"));
+                "notification.getPID() != backendPid",
+                "notification.getPID() == backendPid"));
   }
 }
