@@ -54,6 +54,7 @@ final class ProcessResources {
   private static boolean isEngineOrBackendThread(String thread) {
     return thread.startsWith("stillpoint-")
         && !thread.startsWith("stillpoint-http")
+        && !thread.startsWith("stillpoint-admin")
         && !thread.startsWith("stillpoint-shell");
   }
 

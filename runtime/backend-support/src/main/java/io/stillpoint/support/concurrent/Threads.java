@@ -2,6 +2,7 @@ package io.stillpoint.support.concurrent;
 
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -44,6 +45,14 @@ public final class Threads {
     var executor = new ScheduledThreadPoolExecutor(threads, numberedFactory(prefix));
     executor.setRemoveOnCancelPolicy(true);
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    return executor;
+  }
+
+  /** Creates a {@link #scheduler} whose threads exit after five seconds without a task. */
+  public static ScheduledThreadPoolExecutor elasticScheduler(String prefix, int threads) {
+    var executor = scheduler(prefix, threads);
+    executor.setKeepAliveTime(5, TimeUnit.SECONDS);
+    executor.allowCoreThreadTimeOut(true);
     return executor;
   }
 }

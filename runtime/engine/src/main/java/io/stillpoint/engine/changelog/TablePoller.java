@@ -110,7 +110,8 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
 
     InstancePoller(String instance) {
       this.instance = instance;
-      executor = Threads.scheduler("stillpoint-" + name + "-" + instance, THREADS_PER_INSTANCE);
+      executor =
+          Threads.elasticScheduler("stillpoint-" + name + "-" + instance, THREADS_PER_INSTANCE);
     }
 
     void wake() {

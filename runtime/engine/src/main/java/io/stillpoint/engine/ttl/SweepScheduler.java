@@ -25,7 +25,7 @@ final class SweepScheduler implements AutoCloseable {
           executors
               .computeIfAbsent(
                   instance,
-                  name -> Threads.scheduler("stillpoint-ttl-" + name, THREADS_PER_INSTANCE))
+                  name -> Threads.elasticScheduler("stillpoint-ttl-" + name, THREADS_PER_INSTANCE))
               .schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
