@@ -38,7 +38,7 @@ final class CassandraRequestBenchmark {
         URI endpoint = server.client().endpoint();
         report.evaluate(
             Goal.atLeast("GetItem", "plain read", 0.6),
-            new Wrk(endpoint, "get", READ_PARTITIONS)
+            new Wrk(endpoint, "eventual", READ_PARTITIONS)
                 .contender("GetItem", BenchTable.requireItem(server.client(), 0, 0), WARM_UP, RUN),
             Contender.timed("loop", WARM_UP, RUN, loops.plainRead(READ_PARTITIONS)));
         Comparison puts =

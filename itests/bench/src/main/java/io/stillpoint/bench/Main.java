@@ -1,6 +1,7 @@
 package io.stillpoint.bench;
 
 import io.stillpoint.bench.server.Scratch;
+import io.stillpoint.bench.workload.WorkloadOptions;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,13 +14,18 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
  * Runs benchmarks by name. Exits with 0 if all goals are met, 1 if a goal is missed or a run fails,
  * and 2 on a usage error.
  */
-@Command(name = "itests/bench/run")
+@Command(
+    name = "itests/bench/run",
+    sortOptions = false,
+    optionListHeading = "%nOptions of 'workloads':%n")
 public final class Main implements Callable<Integer> {
   private interface Benchmark {
     void run(Report report) throws Exception;
@@ -30,16 +36,19 @@ public final class Main implements Callable<Integer> {
   @Parameters(paramLabel = "BENCHMARK", description = "A benchmark name, or 'all'.")
   private String name;
 
+  @Option(names = "--help", usageHelp = true, description = "Show this help.")
+  boolean help;
+
+  @Mixin final WorkloadOptions workloadOptions = new WorkloadOptions();
+
   private Main() {
     benchmarks.put("lease", LeaseBenchmark::run);
     benchmarks.put("start", StartupBenchmark::runServer);
     benchmarks.put("shell", StartupBenchmark::runShell);
     benchmarks.put("console", report -> new ConsoleBenchmark(report).run());
-    benchmarks.put("get", report -> new RequestBenchmark("get", report).run());
+    benchmarks.put("workloads", report -> new WorkloadBenchmark(workloadOptions, report).run());
     benchmarks.put("signed", SignedRequestBenchmark::run);
-    benchmarks.put("query", report -> new RequestBenchmark("query", report).run());
-    benchmarks.put("put", report -> new RequestBenchmark("put", report).run());
-    benchmarks.put("floor", report -> new RequestBenchmark("put", report).runFloor());
+
     benchmarks.put("snapshot", SnapshotBenchmark::runOnSqlite);
     benchmarks.put("export", ExportMemoryBenchmark::runOnSqlite);
     benchmarks.put("partiql", PartiqlBenchmark::run);
@@ -47,7 +56,7 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("postgres-ttl", ExpiryBenchmark::runOnPostgres);
     benchmarks.put("paced", PacedExportBenchmark::run);
     benchmarks.put("postgres-snapshot", SnapshotBenchmark::runOnPostgres);
-    benchmarks.put("postgres-requests", PostgresRequestBenchmark::run);
+    benchmarks.put("postgres-open-snapshots", OpenSnapshotsBenchmark::run);
     benchmarks.put("postgres-drop", DeferredDropBenchmark::run);
     benchmarks.put("postgres-export", ExportMemoryBenchmark::runOnPostgres);
     benchmarks.put("postgres-backup", BackupBenchmark::runSpeed);
@@ -66,17 +75,25 @@ public final class Main implements Callable<Integer> {
   }
 
   public static void main(String[] args) {
-    System.exit(new CommandLine(new Main()).execute(args));
+    Main main = new Main();
+    CommandLine command = new CommandLine(main).setCaseInsensitiveEnumValuesAllowed(true);
+    command
+        .getCommandSpec()
+        .usageMessage()
+        .footer("%nBenchmarks: " + String.join(", ", main.benchmarks.keySet()));
+    System.exit(command.execute(args));
   }
 
   @Override
   public Integer call() throws Exception {
-    if (name.equals("all")) {
-      benchmarks.remove("floor"); // Included in "put".
-    } else if (benchmarks.containsKey(name)) {
+    if (benchmarks.containsKey(name)) {
       benchmarks.keySet().retainAll(List.of(name));
-    } else {
+    } else if (!name.equals("all")) {
       System.err.println("Unknown benchmark. Use 'all' or one of " + benchmarks.keySet());
+      return 2;
+    }
+    if (!workloadOptions.isValid()) {
+      System.err.println("Numbers must be positive, and --items a multiple of 100.");
       return 2;
     }
     Report report = new Report(new PrintStream(System.out, true, StandardCharsets.UTF_8));

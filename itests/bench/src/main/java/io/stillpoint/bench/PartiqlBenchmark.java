@@ -38,7 +38,8 @@ final class PartiqlBenchmark {
       report.evaluate(
           Goal.atLeast("SELECT by key on " + backend, "GetItem", 0.8),
           new Wrk(client.endpoint(), "select", PARTITIONS).contender("SELECT", bytes, WARM_UP, RUN),
-          new Wrk(client.endpoint(), "get", PARTITIONS).contender("GetItem", bytes, WARM_UP, RUN));
+          new Wrk(client.endpoint(), "eventual", PARTITIONS)
+              .contender("GetItem", bytes, WARM_UP, RUN));
     }
   }
 }

@@ -48,11 +48,10 @@ final class Report {
     allMet &= goal.isMetBy(measured);
   }
 
-  /** Records a ratio that has no goal. */
-  void show(String metric, String baseline, Samples measured) {
-    String summary = Goal.summarize(metric, "x " + baseline, measured);
-    out.println("  " + summary);
-    verdicts.add(summary);
+  /** Records a goal that the caller has evaluated. */
+  void record(String goal, boolean met) {
+    verdicts.add(goal + (met ? " ok" : " MISSED"));
+    allMet &= met;
   }
 
   /** Prints the summary and returns whether all goals were met. */

@@ -1,19 +1,25 @@
 package io.stillpoint.bench.load;
 
 import io.stillpoint.bench.server.Client;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 /**
- * Creates, loads and verifies the table {@code bench} over HTTP.
+ * Creates, loads and verifies the tables {@code bench} and {@code indexed} over HTTP.
  *
- * <p>The items must match those of wrk/dynamodb.lua. Each is 450 bytes by DynamoDB's size rules,
- * counting the names and values of pk (2 + 5), sk (2 + 4) and data (4 + 433).
+ * <p>The keys must match those of wrk/dynamodb.lua. Each item is 450 bytes by DynamoDB's size
+ * rules.
  */
 public final class BenchTable {
-  /** Number of items per partition key, and so per Query response. */
+  /** Number of items per partition key. */
   public static final int PER_PARTITION = 100;
 
   private static final int DATA_BYTES = 433;
@@ -48,11 +54,14 @@ public final class BenchTable {
             """
             {"TableName":"indexed","BillingMode":"PAY_PER_REQUEST",
              "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"},{"AttributeName":"sk","AttributeType":"S"},
-                                     {"AttributeName":"a","AttributeType":"S"},{"AttributeName":"b","AttributeType":"S"}],
+                                     {"AttributeName":"a","AttributeType":"S"},{"AttributeName":"b","AttributeType":"S"},
+                                     {"AttributeName":"v","AttributeType":"S"}],
              "KeySchema":[{"AttributeName":"pk","KeyType":"HASH"},{"AttributeName":"sk","KeyType":"RANGE"}],
              "GlobalSecondaryIndexes":[
-               {"IndexName":"byA","KeySchema":[{"AttributeName":"a","KeyType":"HASH"}],"Projection":{"ProjectionType":"ALL"}},
-               {"IndexName":"byB","KeySchema":[{"AttributeName":"b","KeyType":"HASH"}],"Projection":{"ProjectionType":"ALL"}}]}
+               {"IndexName":"byA","KeySchema":[{"AttributeName":"a","KeyType":"HASH"},{"AttributeName":"v","KeyType":"RANGE"}],
+                "Projection":{"ProjectionType":"ALL"}},
+               {"IndexName":"byB","KeySchema":[{"AttributeName":"b","KeyType":"HASH"},{"AttributeName":"v","KeyType":"RANGE"}],
+                "Projection":{"ProjectionType":"ALL"}}]}
             """);
     awaitActive(client, "indexed");
   }
@@ -71,20 +80,27 @@ public final class BenchTable {
     }
   }
 
-  /** Fills the given number of partitions. */
+  /** Fills the given number of partitions of {@code bench}. */
   public static void load(Client client, int partitions) throws IOException, InterruptedException {
-    for (int partition = 0; partition < partitions; partition++) {
-      for (int from = 0; from < PER_PARTITION; from += BATCH_SIZE) {
-        StringBuilder requests = new StringBuilder();
-        for (int sort = from; sort < from + BATCH_SIZE; sort++) {
-          requests.append(requests.isEmpty() ? "" : ",");
-          requests.append("{\"PutRequest\":{\"Item\":").append(item(partition, sort)).append("}}");
-        }
-        String response =
-            client.call("BatchWriteItem", "{\"RequestItems\":{\"bench\":[" + requests + "]}}");
-        if (response.contains("\"PutRequest\"")) {
-          throw new IOException("BatchWriteItem left items unprocessed: " + response);
-        }
+    load(client, "bench", BulkLoader::item, partitions);
+  }
+
+  /**
+   * Fills the given number of partitions with the items that a function creates from their numbers.
+   */
+  public static void load(
+      Client client, String table, IntFunction<Map<String, AttributeValue>> items, int partitions)
+      throws IOException, InterruptedException {
+    for (int from = 0; from < partitions * PER_PARTITION; from += BATCH_SIZE) {
+      StringJoiner request = new StringJoiner(",", "{\"RequestItems\":{\"" + table + "\":[", "]}}");
+      for (int number = from; number < from + BATCH_SIZE; number++) {
+        String item =
+            new String(CanonicalJson.encode(items.apply(number)).array(), StandardCharsets.UTF_8);
+        request.add("{\"PutRequest\":{\"Item\":" + item + "}}");
+      }
+      String response = client.call("BatchWriteItem", request.toString());
+      if (response.contains("\"PutRequest\"")) {
+        throw new IOException("BatchWriteItem left items unprocessed: " + response);
       }
     }
   }
@@ -114,54 +130,12 @@ public final class BenchTable {
     return response.length();
   }
 
-  /**
-   * Verifies that Query returns every item of a partition.
-   *
-   * @return the response length in bytes
-   */
-  public static int requirePartition(Client client, int partition)
-      throws IOException, InterruptedException {
-    String response = query(client, partition);
-    int complete = countCompleteItems(response);
-    if (complete != PER_PARTITION || !response.contains("\"Count\":" + PER_PARTITION)) {
-      throw new IOException("Query returned " + complete + " items instead of " + PER_PARTITION);
-    }
-    return response.length();
-  }
-
-  /** Verifies that a partition has at least one item and that all of its items are complete. */
-  public static void requireAnyItem(Client client, int partition)
-      throws IOException, InterruptedException {
-    String response = query(client, partition);
-    int complete = countCompleteItems(response);
-    if (complete == 0 || !response.contains("\"Count\":" + complete)) {
-      throw new IOException(
-          "A partition is empty or damaged after the run; it has "
-              + complete
-              + " complete items: "
-              + response);
-    }
-  }
-
-  private static String query(Client client, int partition)
-      throws IOException, InterruptedException {
-    return client.call(
-        "Query",
-        "{\"TableName\":\"bench\",\"KeyConditionExpression\":\"pk = :p\","
-            + "\"ExpressionAttributeValues\":{\":p\":{\"S\":\""
-            + partitionKey(partition)
-            + "\"}}}");
-  }
-
-  private static int countCompleteItems(String response) {
-    return response.split(data(), -1).length - 1;
-  }
-
   private static String item(int partition, int sort) {
     return "{" + key(partition, sort) + ",\"data\":{\"S\":\"" + data() + "\"}}";
   }
 
-  private static String key(int partition, int sort) {
+  /** Returns the key attributes as JSON members, without braces. */
+  public static String key(int partition, int sort) {
     return String.format(
         Locale.ROOT,
         "\"pk\":{\"S\":\"%s\"},\"sk\":{\"S\":\"s%03d\"}",

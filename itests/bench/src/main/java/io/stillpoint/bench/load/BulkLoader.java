@@ -1,28 +1,31 @@
 package io.stillpoint.bench.load;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
-import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.LoadedItem;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.bench.server.Instances;
 import io.stillpoint.bench.server.Scratch;
 import io.stillpoint.bench.server.ServerProcess;
+import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.item.ItemSize;
-import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.sqlite.SqliteInstance;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.IntFunction;
@@ -58,10 +61,15 @@ public final class BulkLoader {
 
   /** Looks up the benchmark table. */
   public static StoredTable table(StorageEngine storage) throws IOException {
+    return table(storage, "bench");
+  }
+
+  /** Looks up a table by name. */
+  public static StoredTable table(StorageEngine storage, String name) throws IOException {
     return storage.tables(Deadline.after(TIMEOUT)).stream()
-        .filter(table -> table.name().equals("bench"))
+        .filter(table -> table.name().equals(name))
         .findFirst()
-        .orElseThrow(() -> new IOException("Table 'bench' does not exist"));
+        .orElseThrow(() -> new IOException("Table '" + name + "' does not exist"));
   }
 
   /** Returns the qualified name of the PostgreSQL relation that holds a table's items. */
@@ -70,7 +78,7 @@ public final class BulkLoader {
   }
 
   /**
-   * Writes items in large batches.
+   * Writes items and their index entries in large batches. Indexes must project all attributes.
    *
    * @param items creates the item for a number
    * @param order the item numbers in insertion order
@@ -80,26 +88,35 @@ public final class BulkLoader {
       StoredTable table,
       IntFunction<Map<String, AttributeValue>> items,
       List<Integer> order) {
-    KeySchema schema = TableDocument.decode(table.document()).key();
-    List<Entry> batch = new ArrayList<>();
+    TableDefinition definition = TableDocument.decode(table.document());
+    List<LoadedItem> batch = new ArrayList<>();
     long bytes = 0;
     for (int number : order) {
-      Map<String, AttributeValue> item = items.apply(number);
-      EntryKey key = ItemEntry.key(schema, item);
-      Entry entry =
-          new Entry(
-              key,
-              WriteId.fresh(),
-              ItemEntry.value(key, Math.toIntExact(ItemSize.of(item)), CanonicalJson.encode(item)));
-      batch.add(entry);
-      bytes += entry.value().length();
+      LoadedItem item = encode(definition, items.apply(number));
+      batch.add(item);
+      bytes += item.item().value().length();
       if (bytes > BATCH_BYTES) {
-        storage.load(table.at(), Spaces.ITEMS, batch, Deadline.after(TIMEOUT));
+        storage.loadItems(table.at(), batch, Deadline.after(TIMEOUT));
         batch.clear();
         bytes = 0;
       }
     }
-    storage.load(table.at(), Spaces.ITEMS, batch, Deadline.after(TIMEOUT));
+    storage.loadItems(table.at(), batch, Deadline.after(TIMEOUT));
+  }
+
+  private static LoadedItem encode(TableDefinition table, Map<String, AttributeValue> item) {
+    EntryKey key = ItemEntry.key(table.key(), item);
+    WriteId writeId = WriteId.fresh();
+    int size = Math.toIntExact(ItemSize.of(item));
+    Bytes json = CanonicalJson.encode(item);
+    Map<Integer, Entry> derived = new HashMap<>();
+    for (IndexDefinition index : table.indexes()) {
+      EntryKey indexKey = IndexEntry.key(index, key, item);
+      derived.put(
+          index.space(),
+          new Entry(indexKey, writeId, new IndexEntry(key, writeId, json).value(indexKey, size)));
+    }
+    return new LoadedItem(new Entry(key, writeId, ItemEntry.value(key, size, json)), derived);
   }
 
   /** Returns the numbers from 0 to {@code count - 1}. */
@@ -122,8 +139,25 @@ public final class BulkLoader {
   /** Creates an item whose data attribute has the given length. */
   public static Map<String, AttributeValue> item(int number, int dataBytes) {
     return Map.of(
-        "pk", AttributeValue.s(String.format(Locale.ROOT, "p%04d", number / 100)),
-        "sk", AttributeValue.s(String.format(Locale.ROOT, "s%03d", number % 100)),
+        "pk", AttributeValue.s("p" + padded(number / 100, 4)),
+        "sk", AttributeValue.s("s" + padded(number % 100, 3)),
         "data", AttributeValue.s("x".repeat(dataBytes)));
+  }
+
+  /** Creates a 450-byte item of the table {@code indexed}. Each index partition gets 100 items. */
+  public static Map<String, AttributeValue> indexedItem(int number) {
+    Map<String, AttributeValue> item = new HashMap<>(item(number, 403));
+    AttributeValue group = AttributeValue.s("g" + padded(number / 100, 4));
+    item.put("a", group);
+    item.put("b", group);
+    item.put("v", AttributeValue.s(padded(number, 14)));
+    item.put("n", AttributeValue.n(Integer.toString(number % 2)));
+    return item;
+  }
+
+  /** Pads with zeros. {@code String.format} would dominate the time of a large load. */
+  private static String padded(int number, int digits) {
+    String text = Integer.toString(number);
+    return "0".repeat(Math.max(0, digits - text.length())) + text;
   }
 }

@@ -9,33 +9,50 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Generates HTTP load with the wrk program: one thread, 32 connections, and wrk/dynamodb.lua.
+ * Generates HTTP load with the wrk program: one thread that runs wrk/dynamodb.lua.
  *
- * @param operation put, indexed (a put with two index keys), update, get, select, query, or mixed
- *     (alternating puts and gets); or {@code @FILE} for prepared HTTP requests, each followed by a
- *     form feed
+ * @param operation an operation of the script, or {@code @FILE} for prepared HTTP requests, each
+ *     followed by a form feed
  * @param partitions the number of partitions from which keys are drawn at random
  */
 public record Wrk(URI endpoint, String operation, int partitions) {
   private static final Pattern RESULT =
       Pattern.compile(
           "RESULT requests=(\\d+) micros=(\\d+) bytes=(\\d+) failed=(\\d+) p50=(\\d+) p99=(\\d+)"
-              + " max=(\\d+)");
+              + " max=(\\d+) sent=(\\d+)");
+  private static final Pattern WROTE = Pattern.compile("WROTE (\\d+) (\\w+) (\\d+)");
+  private static final AtomicInteger RUN_IDS = new AtomicInteger(100_000);
 
   private static final Path SCRIPT =
       Path.of(System.getProperty("stillpoint.root", "")).resolve("itests/bench/wrk/dynamodb.lua");
 
+  /** An item that a run wrote, by table name and item number. */
+  public record Write(String table, int number) {}
+
   /**
-   * The statistics of a run in which every request succeeded.
+   * The statistics of a run.
    *
+   * @param perSecond the rate of successful requests
    * @param meanBytes the mean response size, including headers
+   * @param sent all requests, including those in flight at the end
+   * @param failed error responses, batches with unprocessed items, timeouts and socket errors
+   * @param writes a sample of the writes, all sent well before the end
    */
   public record Result(
-      double perSecond, double meanBytes, double medianMillis, double p99Millis, double maxMillis) {
+      double perSecond,
+      double meanBytes,
+      double medianMillis,
+      double p99Millis,
+      double maxMillis,
+      long sent,
+      long succeeded,
+      long failed,
+      List<Write> writes) {
     public Measurement throughput() {
       return new Measurement(perSecond, toString());
     }
@@ -73,16 +90,33 @@ public record Wrk(URI endpoint, String operation, int partitions) {
   }
 
   /**
-   * Sends requests for the given time.
+   * Sends requests on 32 connections for the given time.
    *
    * @throws IOException if wrk or any request fails
    */
   public Result run(Duration time) throws IOException, InterruptedException {
+    Result result = run(time, 32, newRunId());
+    if (result.failed() > 0 || result.succeeded() == 0) {
+      throw new IOException(
+          "%s: %d requests failed and %d succeeded"
+              .formatted(operation, result.failed(), result.succeeded()));
+    }
+    return result;
+  }
+
+  /**
+   * Sends requests for the given time, and counts those that fail.
+   *
+   * @param runId from {@link #newRunId}; seeds the keys and starts every version that the run
+   *     writes
+   */
+  public Result run(Duration time, int connections, String runId)
+      throws IOException, InterruptedException {
     List<String> command =
         List.of(
             "wrk",
             "-t1",
-            "-c32",
+            "-c" + connections,
             "-d" + time.toSeconds() + "s",
             "--timeout",
             "10s",
@@ -91,7 +125,8 @@ public record Wrk(URI endpoint, String operation, int partitions) {
             endpoint.toString(),
             "--",
             operation,
-            Integer.toString(partitions));
+            Integer.toString(partitions),
+            runId);
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int status = process.waitFor();
@@ -101,14 +136,35 @@ public record Wrk(URI endpoint, String operation, int partitions) {
     }
     long requests = Long.parseLong(result.group(1));
     long failed = Long.parseLong(result.group(4));
-    if (failed > 0 || requests == 0) {
-      throw new IOException(failed + " of " + requests + " requests failed: " + output);
-    }
+    long succeeded = Math.max(0, requests - failed);
     return new Result(
-        requests * 1e6 / Long.parseLong(result.group(2)),
+        succeeded * 1e6 / Long.parseLong(result.group(2)),
         Double.parseDouble(result.group(3)) / requests,
         Long.parseLong(result.group(5)) / 1e3,
         Long.parseLong(result.group(6)) / 1e3,
-        Long.parseLong(result.group(7)) / 1e3);
+        Long.parseLong(result.group(7)) / 1e3,
+        Long.parseLong(result.group(8)),
+        succeeded,
+        failed,
+        sampledWrites(output, requests));
+  }
+
+  /** Returns six digits that no other run in this JVM uses. */
+  public static String newRunId() {
+    return Integer.toString(RUN_IDS.incrementAndGet());
+  }
+
+  /**
+   * Omits the earliest writes, which race with the previous run, and the latest, which may be
+   * unanswered.
+   */
+  private static List<Write> sampledWrites(String output, long requests) {
+    return WROTE
+        .matcher(output)
+        .results()
+        .filter(line -> Long.parseLong(line.group(1)) > requests / 8)
+        .filter(line -> Long.parseLong(line.group(1)) <= requests / 2)
+        .map(line -> new Write(line.group(2), Integer.parseInt(line.group(3))))
+        .toList();
   }
 }

@@ -6,7 +6,7 @@ import java.util.Locale;
  * A performance target for the median of a set of samples.
  *
  * @param metric the name of the measured quantity
- * @param unit the text that follows a number, such as {@code " ms"} or {@code "x dynalite"}
+ * @param unit the text that follows a number, such as {@code " ms"} or {@code "x JDBC copy"}
  * @param bound the target value, inclusive
  * @param atLeast true for a lower bound, false for an upper bound
  */
@@ -29,27 +29,15 @@ public record Goal(String metric, String unit, double bound, boolean atLeast) {
   public String verdict(Samples measured) {
     return String.format(
         Locale.ROOT,
-        "%s; goal %s%s) %s",
-        summaryPrefix(metric, unit, measured),
-        atLeast ? "" : "at most ",
-        formatNumber(bound),
-        isMetBy(measured) ? "ok" : "MISSED");
-  }
-
-  /** Formats the median and range of a metric that has no goal. */
-  public static String summarize(String metric, String unit, Samples measured) {
-    return summaryPrefix(metric, unit, measured) + ")";
-  }
-
-  private static String summaryPrefix(String metric, String unit, Samples measured) {
-    return String.format(
-        Locale.ROOT,
-        "%s %s%s (min %s, max %s",
+        "%s %s%s (min %s, max %s; goal %s%s) %s",
         metric,
         formatNumber(measured.median()),
         unit,
         formatNumber(measured.min()),
-        formatNumber(measured.max()));
+        formatNumber(measured.max()),
+        atLeast ? "" : "at most ",
+        formatNumber(bound),
+        isMetBy(measured) ? "ok" : "MISSED");
   }
 
   /** Rounds to about three digits; the measurements are no more precise than that. */

@@ -53,7 +53,7 @@ public final class Client {
 
   private HttpResponse<String> send(String operation, String body)
       throws IOException, InterruptedException {
-    // No server verifies the signature, but dynalite requires well-formed signature headers.
+    // Servers without keys do not verify the signature, but may require a well-formed one.
     HttpRequest request =
         HttpRequest.newBuilder(endpoint)
             .timeout(TIMEOUT)

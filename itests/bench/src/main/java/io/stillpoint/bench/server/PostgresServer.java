@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Properties;
 import org.postgresql.Driver;
 
@@ -27,6 +28,9 @@ public final class PostgresServer implements AutoCloseable {
   private final EmbeddedPostgres server;
   private int databaseCount;
   private String database;
+
+  /** Null without an added delay. */
+  private DelayProxy proxy;
 
   public PostgresServer() throws IOException, SQLException {
 
@@ -76,7 +80,21 @@ public final class PostgresServer implements AutoCloseable {
     Files.writeString(
         etc.resolve("io.stillpoint.postgres-" + instance + ".cfg"),
         "instance=%s\nhost=localhost\nport=%d\ndatabase=%s\nuser=postgres\nsslMode=disable\n"
-            .formatted(instance, port(), database));
+            .formatted(instance, proxy == null ? port() : proxy.port(), database));
+  }
+
+  /** Adds a delay to each round trip of the instances that are configured after this call. */
+  public void addDelay(Duration delay) throws IOException {
+    proxy = new DelayProxy(port(), delay);
+  }
+
+  /** Does the maintenance that a bulk load would otherwise trigger during a measurement. */
+  public void settle() throws SQLException {
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("VACUUM ANALYZE");
+      statement.execute("CHECKPOINT");
+    }
   }
 
   public int port() {
@@ -118,6 +136,9 @@ public final class PostgresServer implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    if (proxy != null) {
+      proxy.close();
+    }
     server.close();
     folder.close();
   }

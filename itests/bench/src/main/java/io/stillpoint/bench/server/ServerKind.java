@@ -7,34 +7,18 @@ import java.util.List;
 public enum ServerKind {
   STILLPOINT("stillpoint") {
     @Override
-    List<String> command(Path folder, int port) {
+    List<String> command(Path build, Path folder, int port) {
       return List.of(
-          launcherScript(),
+          launcherScript(build),
           "--data",
           dataFolder(folder).toString(),
           "--port",
           Integer.toString(port));
     }
   },
-  DYNALITE("dynalite") {
-    @Override
-    List<String> command(Path folder, int port) {
-      return List.of(
-          "node",
-          PEERS.resolve("dynalite/cli.js").toString(),
-          "--path",
-          folder.resolve("store").toString(),
-          "--createTableMs",
-          "0",
-          "--deleteTableMs",
-          "0",
-          "--port",
-          Integer.toString(port));
-    }
-  },
   DYNOXIDE("dynoxide") {
     @Override
-    List<String> command(Path folder, int port) {
+    List<String> command(Path build, Path folder, int port) {
       return List.of(
           PEERS.resolve("@dynoxide/linux-x64/dynoxide").toString(),
           "serve",
@@ -46,8 +30,7 @@ public enum ServerKind {
   };
 
   /** The project's root directory. */
-  private static final Path ROOT =
-      Path.of(System.getProperty("stillpoint.root", "")).toAbsolutePath();
+  static final Path ROOT = Path.of(System.getProperty("stillpoint.root", "")).toAbsolutePath();
 
   private static final Path PEERS = ROOT.resolve("itests/bench/peers/node_modules");
 
@@ -61,8 +44,8 @@ public enum ServerKind {
     return ROOT.resolve("runtime/launcher/target/stillpoint/bundles").resolve(path);
   }
 
-  static String launcherScript() {
-    return ROOT.resolve("bin/stillpoint").toString();
+  static String launcherScript(Path build) {
+    return build.resolve("bin/stillpoint").toString();
   }
 
   private final String title;
@@ -77,6 +60,8 @@ public enum ServerKind {
 
   /**
    * Returns the command line. It must not fork, because profiling tools attach to its process ID.
+   *
+   * @param build the source tree or unpacked archive of Stillpoint
    */
-  abstract List<String> command(Path folder, int port);
+  abstract List<String> command(Path build, Path folder, int port);
 }

@@ -17,6 +17,7 @@ public final class ServerProcess implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   private final ServerKind kind;
+  private final Path build;
   private final Scratch folder;
   private final boolean ownsFolder;
   private final Process process;
@@ -26,12 +27,13 @@ public final class ServerProcess implements AutoCloseable {
   private long firstResponseNanos;
 
   private ServerProcess(
-      ServerKind kind, Scratch folder, boolean ownsFolder, String javaOptions, int port)
+      ServerKind kind, Path build, Scratch folder, boolean ownsFolder, String javaOptions, int port)
       throws IOException {
     this.kind = kind;
+    this.build = build;
     this.folder = folder;
     this.ownsFolder = ownsFolder;
-    List<String> command = kind.command(folder.path(), port);
+    List<String> command = kind.command(build, folder.path(), port);
     client = new Client(URI.create("http://127.0.0.1:" + port + "/"));
     ProcessBuilder builder =
         new ProcessBuilder(command)
@@ -51,7 +53,7 @@ public final class ServerProcess implements AutoCloseable {
    * @throws IOException if the server exits or does not respond within a minute
    */
   public static ServerProcess start(ServerKind kind) throws IOException, InterruptedException {
-    return start(kind, Scratch.create(kind.title()), true, "");
+    return start(kind, ServerKind.ROOT, Scratch.create(kind.title()), true, "");
   }
 
   /**
@@ -61,17 +63,32 @@ public final class ServerProcess implements AutoCloseable {
    */
   public static ServerProcess startOn(Scratch folder, String javaOptions)
       throws IOException, InterruptedException {
-    return start(ServerKind.STILLPOINT, folder, false, javaOptions);
+    return startOn(folder, javaOptions, "");
+  }
+
+  /**
+   * Like {@link #startOn(Scratch, String)}, but starts the given build.
+   *
+   * @param build a built source tree or an unpacked archive; empty for this project
+   */
+  public static ServerProcess startOn(Scratch folder, String javaOptions, String build)
+      throws IOException, InterruptedException {
+    return start(
+        ServerKind.STILLPOINT,
+        build.isEmpty() ? ServerKind.ROOT : Path.of(build),
+        folder,
+        false,
+        javaOptions);
   }
 
   private static ServerProcess start(
-      ServerKind kind, Scratch folder, boolean ownsFolder, String javaOptions)
+      ServerKind kind, Path build, Scratch folder, boolean ownsFolder, String javaOptions)
       throws IOException, InterruptedException {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
-    ServerProcess server = new ServerProcess(kind, folder, ownsFolder, javaOptions, port);
+    ServerProcess server = new ServerProcess(kind, build, folder, ownsFolder, javaOptions, port);
     try {
       server.awaitFirstResponse();
     } catch (IOException | InterruptedException e) {
@@ -106,8 +123,15 @@ public final class ServerProcess implements AutoCloseable {
     return Duration.ofNanos(firstResponseNanos - startNanos);
   }
 
-  public ServerKind kind() {
-    return kind;
+  /** Returns the processor time that the server has used, without that of a database server. */
+  public Duration cpuTime() {
+    return process.info().totalCpuDuration().orElseThrow();
+  }
+
+  /** Returns the resident set size in units of 2<sup>20</sup> bytes. */
+  public long residentMegabytes() throws IOException {
+    String status = Files.readString(Path.of("/proc", Long.toString(pid()), "status"));
+    return Long.parseLong(status.replaceFirst("(?s).*VmRSS:\\s*(\\d+).*", "$1")) >> 10;
   }
 
   public Client client() {
@@ -116,7 +140,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Returns the operator shell. Only Stillpoint has one. */
   public Shell shell() {
-    return new Shell(ServerKind.dataFolder(folder.path()));
+    return new Shell(build, ServerKind.dataFolder(folder.path()));
   }
 
   public long pid() {

@@ -14,15 +14,17 @@ import java.util.function.Consumer;
 
 /** Runs shell commands against a Stillpoint server through bin/stillpoint. */
 public final class Shell {
+  private final Path build;
   private final Path dataFolder;
 
-  Shell(Path dataFolder) {
+  Shell(Path build, Path dataFolder) {
+    this.build = build;
     this.dataFolder = dataFolder;
   }
 
   /** Starts a command with piped output. The caller must terminate the process. */
   public Process start(String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(List.of(ServerKind.launcherScript()));
+    List<String> command = new ArrayList<>(List.of(ServerKind.launcherScript(build)));
     command.addAll(List.of(arguments));
     command.addAll(List.of("--data", dataFolder.toString()));
     return new ProcessBuilder(command).start();

@@ -84,8 +84,12 @@ public final class SyncCounter {
   private static boolean isTraced(long pid) throws IOException {
     try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
       for (Path thread : threads.toList()) {
-        if (Files.readString(thread.resolve("status")).contains("TracerPid:\t0\n")) {
-          return false;
+        try {
+          if (Files.readString(thread.resolve("status")).contains("TracerPid:\t0\n")) {
+            return false;
+          }
+        } catch (IOException e) {
+          // The thread has exited.
         }
       }
     }

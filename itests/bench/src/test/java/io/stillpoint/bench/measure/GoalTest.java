@@ -29,14 +29,14 @@ class GoalTest {
 
   @Test
   void ratioMustReachItsGoal() {
-    Goal goal = Goal.atLeast("PutItem", "dynalite", 1.5);
+    Goal goal = Goal.atLeast("PutItem", "dynoxide", 1.5);
     assertTrue(goal.isMetBy(new Samples(List.of(1.5))));
     assertFalse(goal.isMetBy(new Samples(List.of(1.0, 1.49, 9.0))));
     assertEquals(
-        "PutItem 2.10x dynalite (min 1.90, max 12.3; goal 1.50) ok",
+        "PutItem 2.10x dynoxide (min 1.90, max 12.3; goal 1.50) ok",
         goal.verdict(new Samples(List.of(1.9, 2.1, 12.34))));
     assertEquals(
-        "PutItem 1.20x dynalite (min 1.20, max 1.20; goal 1.50) MISSED",
+        "PutItem 1.20x dynoxide (min 1.20, max 1.20; goal 1.50) MISSED",
         goal.verdict(new Samples(List.of(1.2))));
   }
 

@@ -1,0 +1,135 @@
+package io.stillpoint.bench.workload;
+
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.bench.load.BenchTable;
+import io.stillpoint.bench.load.BulkLoader;
+import io.stillpoint.bench.server.CassandraServer;
+import io.stillpoint.bench.server.Instances;
+import io.stillpoint.bench.server.MongoServer;
+import io.stillpoint.bench.server.PostgresServer;
+import io.stillpoint.bench.server.Scratch;
+import io.stillpoint.bench.server.ServerKind;
+import io.stillpoint.bench.server.ServerProcess;
+import io.stillpoint.cassandra.cql.Interceptor;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.postgres.snapshot.StepListener;
+import io.stillpoint.support.lifecycle.BackendInstance;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.IntFunction;
+
+/** Runs a server and its database on new folders, with the tables that the workloads need. */
+public final class Deployment implements Closeable {
+  /** Larger tables are loaded through the storage API, which is worth a restart of the server. */
+  private static final int MAX_HTTP_ITEMS = 100_000;
+
+  private final Backend backend;
+  private final WorkloadOptions options;
+  private final Deque<Closeable> resources = new ArrayDeque<>();
+
+  /** Null for other backends. */
+  private PostgresServer postgres;
+
+  public Deployment(Backend backend, WorkloadOptions options) {
+    this.backend = backend;
+    this.options = options;
+  }
+
+  /** Starts and loads the server, which this object owns. */
+  public ServerProcess start() throws Exception {
+    Scratch folder = Scratch.create("workloads");
+    resources.push(folder::close);
+    Callable<BackendInstance> database = startDatabase(folder);
+    ServerProcess server = startServer(folder);
+    BenchTable.createTable(server.client());
+    BenchTable.createIndexedTable(server.client());
+    // This build's backend could migrate the database to a schema that another build rejects.
+    if (database == null || options.items <= MAX_HTTP_ITEMS || !options.build.isEmpty()) {
+      for (var table : tables().entrySet()) {
+        BenchTable.load(server.client(), table.getKey(), table.getValue(), options.partitions());
+      }
+    } else {
+      resources.pop().close();
+      try (BackendInstance instance = database.call()) {
+        StorageEngine storage = instance.storage();
+        for (var table : tables().entrySet()) {
+          BulkLoader.load(
+              storage,
+              BulkLoader.table(storage, table.getKey()),
+              table.getValue(),
+              BulkLoader.inOrder(options.items));
+        }
+      }
+      server = startServer(folder);
+    }
+    if (postgres != null) {
+      postgres.settle();
+    }
+    return server;
+  }
+
+  private Map<String, IntFunction<Map<String, AttributeValue>>> tables() {
+    Map<String, IntFunction<Map<String, AttributeValue>>> tables = new TreeMap<>();
+    if (options.workloads.stream().anyMatch(Workload::usesPlainTable)) {
+      tables.put("bench", BulkLoader::item);
+    }
+    if (options.workloads.stream().anyMatch(Workload::usesIndexedTable)) {
+      tables.put("indexed", BulkLoader::indexedItem);
+    }
+    return tables;
+  }
+
+  /** Returns a function that opens the database in this JVM, or null if that is impossible. */
+  private Callable<BackendInstance> startDatabase(Scratch folder) throws Exception {
+    return switch (backend) {
+      case DYNOXIDE -> null;
+      case SQLITE -> () -> Instances.openSqlite(folder);
+      case POSTGRES -> {
+        postgres = new PostgresServer();
+        resources.push(postgres::close);
+        if (options.delayMillis > 0) {
+          postgres.addDelay(Duration.ofMillis(options.delayMillis));
+        }
+        postgres.configureAsHome(folder);
+        yield () -> postgres.open(StepListener.NONE);
+      }
+      case MONGODB -> {
+        MongoServer mongo = new MongoServer();
+        resources.push(mongo::close);
+        mongo.configureAsDefault(folder);
+        yield mongo::open;
+      }
+      case CASSANDRA -> {
+        CassandraServer cassandra = new CassandraServer();
+        resources.push(cassandra::close);
+        cassandra.configureAsDefault(folder);
+        yield () -> cassandra.open(Interceptor.NONE);
+      }
+    };
+  }
+
+  private ServerProcess startServer(Scratch folder) throws IOException, InterruptedException {
+    ServerProcess server =
+        backend == Backend.DYNOXIDE
+            ? ServerProcess.start(ServerKind.DYNOXIDE)
+            : ServerProcess.startOn(folder, options.javaOptions, options.build);
+    resources.push(server::close);
+    if (backend != Backend.DYNOXIDE) {
+      server.shell().awaitInstances();
+    }
+    return server;
+  }
+
+  @Override
+  public void close() throws IOException {
+    while (!resources.isEmpty()) {
+      resources.pop().close();
+    }
+  }
+}

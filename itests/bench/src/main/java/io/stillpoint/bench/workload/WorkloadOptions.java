@@ -1,0 +1,112 @@
+package io.stillpoint.bench.workload;
+
+import io.stillpoint.bench.load.BenchTable;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** The command-line options of the workload benchmark. Picocli sets the fields. */
+public final class WorkloadOptions {
+  @Option(
+      names = "--backends",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Any of ${COMPLETION-CANDIDATES}. Default: all.")
+  public List<Backend> backends =
+      new ArrayList<>(
+          List.of(
+              Backend.DYNOXIDE,
+              Backend.SQLITE,
+              Backend.POSTGRES,
+              Backend.MONGODB,
+              Backend.CASSANDRA));
+
+  @Option(
+      names = "--workloads",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Any of ${COMPLETION-CANDIDATES}. Default: all.")
+  public List<Workload> workloads = new ArrayList<>(List.of(Workload.values()));
+
+  @Option(
+      names = "--connections",
+      split = ",",
+      paramLabel = "N",
+      description = "Connection counts to measure in turn on each server. Default: 32.")
+  public List<Integer> connections = new ArrayList<>(List.of(Scenario.STANDARD_CONNECTIONS));
+
+  @Option(
+      names = "--items",
+      paramLabel = "N",
+      description = "Items per table, a multiple of 100. Default: ${DEFAULT-VALUE}.")
+  int items = Scenario.STANDARD_ITEMS;
+
+  @Option(
+      names = "--duration",
+      paramLabel = "SECONDS",
+      description = "Time per measurement. Default: ${DEFAULT-VALUE}.")
+  int seconds = 3;
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "SECONDS",
+      description =
+          "Warm-up per Stillpoint server, shared by the workloads. Default: ${DEFAULT-VALUE}.")
+  int warmUpSeconds = 36;
+
+  @Option(
+      names = "--postgres-delay",
+      paramLabel = "MS",
+      description = "Delay added to each PostgreSQL round trip.")
+  int delayMillis;
+
+  @Option(
+      names = "--java-options",
+      paramLabel = "OPTIONS",
+      description = "Options for the server's JVM, such as -XX:StartFlightRecording.")
+  String javaOptions = "";
+
+  @Option(
+      names = "--build",
+      paramLabel = "FOLDER",
+      description = "Measure another built source tree or unpacked archive.")
+  String build = "";
+
+  @Option(
+      names = "--results",
+      paramLabel = "FILE",
+      description = "Add the figures to this file, and report on all that it holds.")
+  public Path results;
+
+  @Option(
+      names = "--chart",
+      paramLabel = "FILE",
+      description = "Where to write the SVG chart. Default: itests/bench/target/workloads.svg.")
+  public Path chart =
+      Path.of(System.getProperty("stillpoint.root", ""), "itests/bench/target/workloads.svg");
+
+  /** Returns whether all numbers are in range. */
+  public boolean isValid() {
+    return items > 0
+        && items % BenchTable.PER_PARTITION == 0
+        && seconds > 0
+        && delayMillis >= 0
+        && Collections.min(connections) > 0;
+  }
+
+  /** Returns the scenario for a backend, without the options that do not apply to it. */
+  public Scenario scenario(Backend backend, int connectionCount) {
+    return new Scenario(
+        backend,
+        backend == Backend.DYNOXIDE ? "" : build,
+        backend == Backend.POSTGRES ? delayMillis : 0,
+        items,
+        connectionCount);
+  }
+
+  int partitions() {
+    return items / BenchTable.PER_PARTITION;
+  }
+}

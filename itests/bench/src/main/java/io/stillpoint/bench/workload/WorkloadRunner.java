@@ -1,0 +1,47 @@
+package io.stillpoint.bench.workload;
+
+import io.stillpoint.bench.load.Wrk;
+import io.stillpoint.bench.server.ServerProcess;
+import java.io.IOException;
+import java.time.Duration;
+
+/** Runs workloads against one loaded server. */
+public record WorkloadRunner(ServerProcess server, WorkloadOptions options) {
+  /**
+   * Alternates between the workloads every second, so that the JIT compiler sees all of them early
+   * and need not recompile during a measurement.
+   */
+  public void warmUp() throws IOException, InterruptedException {
+    for (int second = 0; second < options.warmUpSeconds; second++) {
+      wrk(options.workloads.get(second % options.workloads.size()))
+          .run(Duration.ofSeconds(1), Scenario.STANDARD_CONNECTIONS, Wrk.newRunId());
+    }
+  }
+
+  /**
+   * Measures a workload and verifies its effects.
+   *
+   * @throws IOException if the server acknowledged work that it did not do
+   */
+  public Figures measure(Workload workload, int connections)
+      throws IOException, InterruptedException {
+    String runId = Wrk.newRunId();
+    WorkloadVerifier verifier = new WorkloadVerifier(server.client(), workload, runId);
+    verifier.prepare();
+    Duration cpuBefore = server.cpuTime();
+    Wrk.Result run = wrk(workload).run(Duration.ofSeconds(options.seconds), connections, runId);
+    Duration cpu = server.cpuTime().minus(cpuBefore);
+    verifier.verify(run);
+    return new Figures(
+        run.perSecond(),
+        run.medianMillis(),
+        run.p99Millis(),
+        run.failed(),
+        cpu.toNanos() / 1e3 / run.succeeded(),
+        server.residentMegabytes());
+  }
+
+  private Wrk wrk(Workload workload) {
+    return new Wrk(server.client().endpoint(), workload.toString(), options.partitions());
+  }
+}
