@@ -35,11 +35,8 @@ public final class CassandraInstance extends RemoteInstance<CassandraStorage> {
   private final Interceptor interceptor;
   private final DropPoller poller;
   private final StorageEngine storage =
-      new DelegatingStorage(
-          this::requireSession,
-          () -> CassandraStorage.LIMITS,
-          /* commitMayBlock= */ true,
-          this::abort);
+      new DelegatingStorage(this::requireSession, () -> CassandraStorage.LIMITS, this::abort);
+
   private final SnapshotEngine snapshots = this::rejectSnapshot;
 
   /** The latest connection, so that closing the instance can interrupt its setup. */

@@ -26,6 +26,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.cassandra.testing.CassandraCluster;
+import io.stillpoint.support.concurrent.Stages;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,10 +156,10 @@ class SecuredNodeTest {
   }
 
   private static List<Entry> read(StorageEngine storage, StoredTable table, KeyRange range) {
-    return storage
-        .range(
-            new RangeRequest(table.at(), Spaces.ITEMS, range, 10, 1_000, Fetch.VALUES, true),
-            deadline())
+    return Stages.await(
+            storage.range(
+                new RangeRequest(table.at(), Spaces.ITEMS, range, 10, 1_000, Fetch.VALUES, true),
+                deadline()))
         .entries();
   }
 
@@ -223,7 +224,7 @@ class SecuredNodeTest {
             .map(name -> new ReadKey(table.id(), Spaces.ITEMS, key(name, 0)))
             .toList();
     for (int done = 0; done < 50; ) {
-      List<Entry> old = storage.read(List.of(table.at()), keys, true, deadline());
+      List<Entry> old = Stages.await(storage.read(List.of(table.at()), keys, true, deadline()));
       Bytes next = old.get(0) == null ? Bytes.EMPTY.next() : old.get(0).value().next();
       CommitOutcome outcome =
           commit(

@@ -52,6 +52,6 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
   long controlPlaneDelay() default 250;
 
   @AttributeDefinition(
-      description = "Maximum concurrent calls (1 to 1024). Further requests get HTTP 503.")
+      description = "Maximum concurrent calls (1 to 1024). Further requests are queued.")
   int concurrency() default InstanceSettings.DEFAULT_CONCURRENCY;
 }

@@ -54,8 +54,7 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
   private final Permits permits;
   private final DropPoller poller;
   private final StorageEngine storage =
-      new DelegatingStorage(
-          () -> requireSession().storage(), this::limits, /* commitMayBlock= */ false, this::abort);
+      new DelegatingStorage(() -> requireSession().storage(), this::limits, this::abort);
   private final SnapshotEngine snapshots = this::openSnapshot;
 
   /** The calls of the latest client, so that {@link #close} can interrupt a connection attempt. */

@@ -21,6 +21,7 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.mongodb.testing.ReplicaSet;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -194,7 +195,9 @@ class CommitFaultsTest extends TableFixture {
             .mapToObj(i -> new EntryKey(partition, Bytes.utf8("" + i).concat(sort)))
             .map(key -> new ReadKey(table.id(), Spaces.FIRST_INDEX, key))
             .toList();
-    assertEquals(keys.size(), storage.read(List.of(table.at()), keys, true, deadline()).size());
+    assertEquals(
+        keys.size(),
+        Stages.await(storage.read(List.of(table.at()), keys, true, deadline())).size());
   }
 
   @Test

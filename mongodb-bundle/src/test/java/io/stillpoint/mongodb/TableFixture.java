@@ -23,6 +23,7 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.mongodb.database.StepListener;
 import io.stillpoint.mongodb.testing.FailPoint;
 import io.stillpoint.mongodb.testing.MongoTestServer;
+import io.stillpoint.support.concurrent.Stages;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -142,12 +143,12 @@ abstract class TableFixture implements StepListener {
   }
 
   final Entry read(String key, boolean consistent, Deadline deadline) {
-    return storage
-        .read(
-            List.of(table.at()),
-            List.of(new ReadKey(table.id(), Spaces.ITEMS, key(key))),
-            consistent,
-            deadline)
+    return Stages.await(
+            storage.read(
+                List.of(table.at()),
+                List.of(new ReadKey(table.id(), Spaces.ITEMS, key(key))),
+                consistent,
+                deadline))
         .get(0);
   }
 

@@ -27,6 +27,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Session;
+import io.stillpoint.support.concurrent.Stages;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -168,7 +169,7 @@ class OutageTest {
 
   private static Entry read(StorageEngine storage, StoredTable table) {
     List<ReadKey> keys = List.of(new ReadKey(table.id(), Spaces.ITEMS, KEY));
-    return storage.read(List.of(table.at()), keys, true, defaultDeadline()).get(0);
+    return Stages.await(storage.read(List.of(table.at()), keys, true, defaultDeadline())).get(0);
   }
 
   /** Runs a write, terminates its session while it waits for a standby, and returns its outcome. */

@@ -63,10 +63,8 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
     slots = new Permits(settings.instance(), settings.permits(), "slot");
     storage =
         new DelegatingStorage(
-            () -> requireSession().storage(),
-            () -> SqliteStorage.limits(slots),
-            /* commitMayBlock= */ false,
-            this::abort);
+            () -> requireSession().storage(), () -> SqliteStorage.limits(slots), this::abort);
+
     snapshots =
         new SqliteSnapshots(settings.instance(), () -> requireSession().database(), slots, options);
     copies =

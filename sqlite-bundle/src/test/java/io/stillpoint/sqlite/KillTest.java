@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.support.concurrent.Stages;
 import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,18 +78,19 @@ class KillTest {
   }
 
   private static List<Entry> all(SqliteFixture started, StoredTable table) {
-    return started
-        .storage()
-        .range(
-            new RangeRequest(
-                table.at(),
-                0,
-                new KeyRange.OfSpace(null, null),
-                1_000_000,
-                1L << 40,
-                Fetch.HEADERS,
-                true),
-            SqliteFixture.inSeconds(20))
+    return Stages.await(
+            started
+                .storage()
+                .range(
+                    new RangeRequest(
+                        table.at(),
+                        0,
+                        new KeyRange.OfSpace(null, null),
+                        1_000_000,
+                        1L << 40,
+                        Fetch.HEADERS,
+                        true),
+                    SqliteFixture.inSeconds(20)))
         .entries();
   }
 

@@ -14,6 +14,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.sqlite.snapshot.SnapshotOptions;
+import io.stillpoint.support.concurrent.Stages;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -92,8 +93,13 @@ public final class SqliteFixture implements AutoCloseable {
 
   /** Reads an item, or returns null. */
   public Entry read(StoredTable table, EntryKey key) {
-    return storage()
-        .read(List.of(table.at()), List.of(new ReadKey(table.id(), 0, key)), true, inSeconds(10))
+    return Stages.await(
+            storage()
+                .read(
+                    List.of(table.at()),
+                    List.of(new ReadKey(table.id(), 0, key)),
+                    true,
+                    inSeconds(10)))
         .get(0);
   }
 

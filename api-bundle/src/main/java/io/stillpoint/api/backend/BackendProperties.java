@@ -28,6 +28,13 @@ public final class BackendProperties {
   /** Integer: the maximum number of concurrent calls that the engine admits. Default: 64. */
   public static final String CONCURRENCY = "stillpoint.concurrency";
 
+  /**
+   * Boolean: whether the engine may trust the storage methods that return a stage never to block.
+   * If absent or false, the engine starts each call on a separate thread, which costs a handoff but
+   * protects other instances from a defect.
+   */
+  public static final String NON_BLOCKING = "stillpoint.nonBlocking";
+
   /** Integer: the maximum number of open snapshots (SNAP-8). Default: 0. */
   public static final String PERMITS = "stillpoint.permits";
 

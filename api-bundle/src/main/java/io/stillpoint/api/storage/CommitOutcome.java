@@ -16,10 +16,9 @@ import java.util.function.Supplier;
  */
 public sealed interface CommitOutcome {
   /**
-   * Runs a blocking commit on the calling thread and returns a completed stage, as {@link
-   * StorageEngine#commit} requires. A {@link TransientException} becomes {@link Transient}, an
-   * {@link OutcomeUnknownException} becomes {@link Unknown}, and any other {@link StorageException}
-   * fails the stage.
+   * Runs a commit on the calling thread and returns a completed stage. A {@link TransientException}
+   * becomes {@link Transient}, an {@link OutcomeUnknownException} becomes {@link Unknown}, and any
+   * other {@link StorageException} fails the stage.
    *
    * @param commit may throw {@code TransientException} only if the batch was not and never will be
    *     applied

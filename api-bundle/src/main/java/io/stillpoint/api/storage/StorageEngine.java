@@ -23,6 +23,14 @@ import org.osgi.annotation.versioning.ProviderType;
  * io.stillpoint.api.backend.BackendProperties}. It must be thread-safe. Methods may block unless
  * stated otherwise, but must return by their deadline and within one second of {@link #abort}.
  *
+ * <p>The methods that return a stage must never block. If the service declares {@link
+ * io.stillpoint.api.backend.BackendProperties#NON_BLOCKING}, the engine calls them on network
+ * threads and from the dependent actions of earlier stages, so complete a stage only after
+ * releasing locks and connections. A stage must complete no later than shortly after its deadline,
+ * and within one second of {@link #abort}. It reports every failure as a {@code StorageException},
+ * optionally wrapped in a {@code CompletionException}. Dependent actions must not block either.
+ * {@code BlockingCalls} in backend-support adapts a blocking driver.
+ *
  * <p>Any method may fail with {@code TransientException}, including while the instance is
  * connecting, or with {@code InternalException}. Other errors are listed per method.
  */
@@ -95,65 +103,38 @@ public interface StorageEngine {
    *
    * @param tables the expected revision of every table that the keys refer to
    * @param consistent whether the read must see every commit acknowledged before it started
-   * @return one element per key in request order, with null for an absent entry
-   * @throws StaleRevisionException if a table is missing, DELETING or at a different revision
+   * @return one element per key in request order, with null for an absent entry. The stage fails
+   *     with {@link StaleRevisionException} if a table is missing, DELETING or at a different
+   *     revision
    */
-  List<Entry> read(
+  CompletionStage<List<Entry>> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline);
 
   /**
    * Like {@link #read}, but each entry may be from a different instant. Override this method if an
    * atomic read costs more.
    */
-  default List<Entry> readEach(
+  default CompletionStage<List<Entry>> readEach(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     return read(tables, keys, consistent, deadline);
-  }
-
-  /**
-   * Starts an asynchronous {@link #read}. This optional method must not block: the engine calls it
-   * on network threads to avoid two thread handoffs.
-   *
-   * @return a stage that follows the rules of {@link #commit} and has the errors of {@link #read};
-   *     or empty, with nothing started, if starting the read would block
-   */
-  default Optional<CompletionStage<List<Entry>>> beginRead(
-      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    return Optional.empty();
   }
 
   /**
    * Reads one page of a range. The page has only committed entries, and is as of one instant if the
    * database can provide that. The page is empty only if the range is.
    *
-   * @throws StaleRevisionException as for {@link #read}
+   * @return the page, or a failure as for {@link #read}
    */
-  Page range(RangeRequest request, Deadline deadline);
+  CompletionStage<Page> range(RangeRequest request, Deadline deadline);
 
   /**
    * Applies a batch atomically, across any tables of this instance. Commits are serializable:
    * checking the revisions and expectations and applying the changes is one indivisible step.
    *
-   * <p>The commit may run asynchronously; a blocking backend can use {@link CommitOutcome#of}. The
-   * stage must complete no later than shortly after the deadline, and within one second of {@link
-   * #abort}. Dependent actions may run on a backend thread, so they must be short and must not
-   * block.
-   *
-   * <p>Report every failure through the stage as a {@code StorageException}, optionally wrapped in
-   * a {@code CompletionException}. Throw only for programming errors such as a null argument.
-   *
    * @return the outcome. The stage fails with {@code LimitExceededException}, before any lookup, if
    *     the batch exceeds the {@link #limits}
    */
   CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline);
-
-  /**
-   * Returns whether {@link #commit} may block, for example on a connection or a full queue. If
-   * false, the engine also commits on network threads. Must return a constant without blocking.
-   */
-  default boolean commitMayBlock() {
-    return true;
-  }
 
   /**
    * Locks present or absent keys against other writers. The engine uses this optional method after

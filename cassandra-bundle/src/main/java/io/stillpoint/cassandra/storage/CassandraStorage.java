@@ -33,6 +33,7 @@ import io.stillpoint.cassandra.cql.CqlErrors;
 import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.StoredRow;
+import io.stillpoint.support.concurrent.BlockingCalls;
 import io.stillpoint.support.drop.DropPoller;
 import io.stillpoint.support.drop.WakeReason;
 import java.time.Duration;
@@ -74,6 +75,7 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
   private final BatchWriter writer;
   private final PointReader points;
   private final RangeReader ranges;
+  private final BlockingCalls calls = new BlockingCalls("stillpoint-cassandra-call", 64);
 
   /** Creates the storage. The caller must close it before the database. */
   public CassandraStorage(
@@ -179,30 +181,33 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
   }
 
   @Override
-  public List<Entry> read(
+  public CompletionStage<List<Entry>> read(
       List<TableRevision> revisions, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     return consistent && keys.size() > 1
-        ? verified(revisions, deadline, tables -> points.readAtomically(tables, keys, deadline))
+        ? calls.submit(
+            deadline,
+            () ->
+                verified(
+                    revisions, deadline, tables -> points.readAtomically(tables, keys, deadline)))
         : readEach(revisions, keys, consistent, deadline);
   }
 
   @Override
-  public List<Entry> readEach(
+  public CompletionStage<List<Entry>> readEach(
       List<TableRevision> revisions, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    return verified(
-        revisions, deadline, tables -> points.readEach(tables, keys, consistent, deadline));
-  }
-
-  /** Starts only eventually consistent reads of one key, because resolving a lock blocks. */
-  @Override
-  public Optional<CompletionStage<List<Entry>>> beginRead(
-      List<TableRevision> revisions, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    // Only an eventually consistent read of one key never has to resolve a lock, which blocks.
     TableRecord table =
         consistent || keys.size() != 1 || revisions.size() != 1
             ? null
             : definitions.cached(revisions.get(0));
     if (table == null) {
-      return Optional.empty();
+      return calls.submit(
+          deadline,
+          () ->
+              verified(
+                  revisions,
+                  deadline,
+                  tables -> points.readEach(tables, keys, consistent, deadline)));
     }
     RowKey key = table.space(keys.get(0).space()).row(keys.get(0).key());
     CompletableFuture<List<Entry>> read =
@@ -210,28 +215,31 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
             .send(key.bind(StoredRow.SELECT).consistent(false), deadline)
             .thenApply(reply -> Collections.singletonList(StoredRow.of(key, reply.one()).entry()));
     // An absent entry or a failure may be due to the table's deletion, so both need a fresh check.
-    return Optional.of(
-        read.handle(
-                (entries, failure) ->
-                    failure == null
-                        && entries.get(0) != null
-                        && definitions.isRecent(revisions.get(0)))
-            .thenCompose(
-                trusted ->
-                    trusted
-                        ? read
-                        : definitions
-                            .beginVerify(revisions.get(0), deadline)
-                            .thenCompose(unused -> read)));
+    return read.handle(
+            (entries, failure) ->
+                failure == null && entries.get(0) != null && definitions.isRecent(revisions.get(0)))
+        .thenCompose(
+            trusted ->
+                trusted
+                    ? read
+                    : definitions
+                        .beginVerify(revisions.get(0), deadline)
+                        .thenCompose(unused -> read));
   }
 
   @Override
-  public Page range(RangeRequest request, Deadline deadline) {
-    return verified(
-        List.of(request.table()),
+  public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
+    return calls.submit(
         deadline,
-        tables ->
-            ranges.read(tables.space(request.table().table(), request.space()), request, deadline));
+        () ->
+            verified(
+                List.of(request.table()),
+                deadline,
+                tables ->
+                    ranges.read(
+                        tables.space(request.table().table(), request.space()),
+                        request,
+                        deadline)));
   }
 
   @Override
@@ -244,7 +252,8 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
 
   @Override
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
-    return CommitOutcome.of(
+    return calls.commit(
+        deadline,
         () -> {
           batch.requireWithin(LIMITS.maxBatchEntries(), LIMITS.maxBatchBytes());
           try {
@@ -342,6 +351,7 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
   public void abort() {
     poller.stop();
     database.abort();
+    calls.close();
   }
 
   @Override

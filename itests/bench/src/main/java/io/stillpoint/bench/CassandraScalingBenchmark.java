@@ -20,6 +20,7 @@ import io.stillpoint.bench.server.CassandraServer;
 import io.stillpoint.cassandra.CassandraInstance;
 import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.cassandra.cql.Request;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -190,11 +191,7 @@ final class CassandraScalingBenchmark {
   private static Entry read(
       StorageEngine storage, TableRevision table, EntryKey key, boolean consistent) {
     List<ReadKey> keys = List.of(new ReadKey(table.table(), Spaces.ITEMS, key));
-    return storage
-        .beginRead(List.of(table), keys, consistent, deadline())
-        .map(started -> started.toCompletableFuture().join())
-        .orElseGet(() -> storage.read(List.of(table), keys, consistent, deadline()))
-        .get(0);
+    return Stages.await(storage.read(List.of(table), keys, consistent, deadline())).get(0);
   }
 
   private static Deadline deadline() {

@@ -99,9 +99,13 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
   }
 
   private <T> T run(Deadline deadline, Function<Call<T>, T> work) {
+    return start(deadline, work).await();
+  }
+
+  private <T> Call<T> start(Deadline deadline, Function<Call<T>, T> work) {
     return database
         .calls()
-        .run(
+        .start(
             deadline,
             call -> {
               try {
@@ -204,20 +208,14 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
   }
 
   @Override
-  public List<Entry> read(
+  public CompletionStage<List<Entry>> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    return points.submit(tables, keys, consistent, deadline).await();
+    return points.submit(tables, keys, consistent, deadline).stage();
   }
 
   @Override
-  public Optional<CompletionStage<List<Entry>>> beginRead(
-      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    return Optional.of(points.submit(tables, keys, consistent, deadline).stage());
-  }
-
-  @Override
-  public Page range(RangeRequest request, Deadline deadline) {
-    return run(deadline, call -> ranges.read(request, deadline));
+  public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
+    return this.<Page>start(deadline, call -> ranges.read(request, deadline)).stage();
   }
 
   @Override
@@ -229,11 +227,6 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
       return CompletableFuture.failedStage(e);
     }
     return committer.submit(batch, deadline);
-  }
-
-  @Override
-  public boolean commitMayBlock() {
-    return false;
   }
 
   @Override

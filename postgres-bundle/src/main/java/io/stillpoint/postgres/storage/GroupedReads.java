@@ -10,7 +10,6 @@ import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -95,23 +94,6 @@ final class GroupedReads {
     Read read = new Read(table, key, deadline, averageEntryBytes);
     batcher.submit(read);
     return read.entry;
-  }
-
-  /** Reads an entry, returning null if it does not exist. */
-  Entry read(TableRevision table, ReadKey key, Deadline deadline) {
-    Read read = new Read(table, key, deadline, averageEntryBytes);
-    batcher.run(read);
-    try {
-      return read.entry.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new TransientException("interrupted", e);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof Error error) {
-        throw error;
-      }
-      throw (RuntimeException) e.getCause();
-    }
   }
 
   private void execute(List<Read> reads) {

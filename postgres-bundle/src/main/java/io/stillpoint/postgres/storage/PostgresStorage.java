@@ -27,6 +27,7 @@ import io.stillpoint.postgres.catalog.Databases;
 import io.stillpoint.postgres.catalog.Orphans;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.support.concurrent.Permits;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.drop.DropPoller;
 import io.stillpoint.support.drop.WakeReason;
@@ -182,31 +183,19 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
 
   /** Reads entries. All reads are strongly consistent, regardless of {@code consistent}. */
   @Override
-  public List<Entry> read(
+  public CompletionStage<List<Entry>> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     return tables.size() == 1 && keys.size() == 1
-        ? Collections.singletonList(reads.read(tables.get(0), keys.get(0), deadline))
-        : new EntryReader(data()).read(tables, keys, deadline);
-  }
-
-  /**
-   * Starts a grouped read of one entry. Returns empty for several entries, which need a blocking
-   * read.
-   */
-  @Override
-  public Optional<CompletionStage<List<Entry>>> beginRead(
-      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    return tables.size() == 1 && keys.size() == 1
-        ? Optional.of(
-            reads
-                .readAsync(tables.get(0), keys.get(0), deadline)
-                .thenApply(Collections::singletonList))
-        : Optional.empty();
+        ? reads
+            .readAsync(tables.get(0), keys.get(0), deadline)
+            .thenApply(Collections::singletonList)
+        : Stages.offload(executor, () -> new EntryReader(data()).read(tables, keys, deadline));
   }
 
   @Override
-  public Page range(RangeRequest request, Deadline deadline) {
-    return new RangeReader(new EntryReader(data())).page(request, deadline);
+  public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
+    return Stages.offload(
+        executor, () -> new RangeReader(new EntryReader(data())).page(request, deadline));
   }
 
   @Override
@@ -225,11 +214,6 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   /** Fails on the caller's thread if the instance is not connected, to avoid a needless handoff. */
   private void requireServing() {
     Databases unused = current.get();
-  }
-
-  @Override
-  public boolean commitMayBlock() {
-    return false;
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -73,12 +74,19 @@ class LongKeysTest {
     KeyRange remaining = range;
     while (true) {
       Page page =
-          fixture
-              .storage()
-              .range(
-                  new RangeRequest(
-                      fixture.table.at(), space, remaining, pageSize, 1 << 20, Fetch.KEYS, true),
-                  TestTable.defaultDeadline());
+          Stages.await(
+              fixture
+                  .storage()
+                  .range(
+                      new RangeRequest(
+                          fixture.table.at(),
+                          space,
+                          remaining,
+                          pageSize,
+                          1 << 20,
+                          Fetch.KEYS,
+                          true),
+                      TestTable.defaultDeadline()));
       page.entries().stream().map(Entry::key).forEach(scanned::add);
       if (!page.more()) {
         return scanned;

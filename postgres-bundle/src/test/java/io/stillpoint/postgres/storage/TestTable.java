@@ -20,6 +20,7 @@ import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.catalog.StoredKey;
+import io.stillpoint.support.concurrent.Stages;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -70,12 +71,13 @@ final class TestTable implements AutoCloseable {
   }
 
   Entry read(StoredTable at, EntryKey key) {
-    return storage()
-        .read(
-            List.of(at.at()),
-            List.of(new ReadKey(at.id(), Spaces.ITEMS, key)),
-            true,
-            defaultDeadline())
+    return Stages.await(
+            storage()
+                .read(
+                    List.of(at.at()),
+                    List.of(new ReadKey(at.id(), Spaces.ITEMS, key)),
+                    true,
+                    defaultDeadline()))
         .get(0);
   }
 

@@ -4,6 +4,7 @@ import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.support.concurrent.BlockingCalls;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,6 +70,7 @@ public final class Database {
   private final Connection writeConnection;
   private final Writer writer;
   private final ReaderPool readers;
+  private final BlockingCalls readThreads;
 
   /** Has two threads so that a slow checkpoint cannot delay the deadline checks. */
   private final ScheduledExecutorService housekeeping;
@@ -106,6 +108,7 @@ public final class Database {
     writer =
         new Writer(instance, writeConnection, connectionLock, new WriterEvents(), System::nanoTime);
     readers = new ReaderPool(readConnections);
+    readThreads = new BlockingCalls("stillpoint-sqlite-reader-" + instance, readConnections.size());
     longReaders = new LongReaders(path, this::withInstanceName, this::fail);
     housekeeping =
         Executors.newScheduledThreadPool(
@@ -251,6 +254,11 @@ public final class Database {
     }
   }
 
+  /** Queues a {@link #read} without blocking. Dependent actions may run on a reader thread. */
+  public <T> CompletionStage<T> submitRead(Query<T> query, Deadline deadline) {
+    return readThreads.submit(deadline, () -> read(query, deadline));
+  }
+
   private <T> T readLocked(Query<T> query, Deadline deadline)
       throws SQLException, ReaderPool.BusyException {
     try {
@@ -342,6 +350,7 @@ public final class Database {
   public void abort(String reason) {
     longReaders.abort(reason);
     readers.stop(reason);
+    readThreads.close();
     writer.abort(reason);
     try {
       var unused =
@@ -367,6 +376,7 @@ public final class Database {
   public boolean shutDown(String reason) {
     longReaders.abort(reason);
     readers.stop(reason);
+    readThreads.close();
     writer.abort(reason);
     housekeeping.shutdownNow();
     if (checkpointer != null) {

@@ -28,6 +28,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -169,21 +170,19 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
   }
 
   @Override
-  public List<Entry> read(
+  public CompletionStage<List<Entry>> read(
       List<TableRevision> planned, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    if (keys.size() == 1 && planned.size() == 1) {
-      Entry entry = database.read(c -> reads.readOne(c, planned.get(0), keys.get(0)), deadline);
-      // List.of rejects null elements.
-      List<Entry> entries = new ArrayList<>(1);
-      entries.add(entry);
-      return entries;
-    }
-    return database.read(c -> reads.readMany(c, planned, keys), deadline);
+    return database.submitRead(
+        c ->
+            keys.size() == 1 && planned.size() == 1
+                ? Collections.singletonList(reads.readOne(c, planned.get(0), keys.get(0)))
+                : reads.readMany(c, planned, keys),
+        deadline);
   }
 
   @Override
-  public Page range(RangeRequest request, Deadline deadline) {
-    return database.read(c -> ranges.page(c, request), deadline);
+  public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
+    return database.submitRead(c -> ranges.page(c, request), deadline);
   }
 
   @Override

@@ -22,6 +22,7 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.OpenTest;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteFixture;
+import io.stillpoint.support.concurrent.Stages;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -80,11 +81,18 @@ class DamagedValueTest {
   }
 
   private static Page page(SqliteFixture started, StoredTable table) {
-    return started
-        .storage()
-        .range(
-            new RangeRequest(
-                table.at(), 0, new KeyRange.OfSpace(null, null), 10, 10_000, Fetch.VALUES, true),
-            SqliteFixture.inSeconds(10));
+    return Stages.await(
+        started
+            .storage()
+            .range(
+                new RangeRequest(
+                    table.at(),
+                    0,
+                    new KeyRange.OfSpace(null, null),
+                    10,
+                    10_000,
+                    Fetch.VALUES,
+                    true),
+                SqliteFixture.inSeconds(10)));
   }
 }

@@ -18,6 +18,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteFixture;
+import io.stillpoint.support.concurrent.Stages;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -170,8 +171,10 @@ class RangeTest {
   }
 
   private Page page(int spaceIndex, KeyRange range, int maxEntries, long maxBytes, Fetch fetch) {
-    return storage.range(
-        new RangeRequest(table.at(), SPACES[spaceIndex], range, maxEntries, maxBytes, fetch, true),
-        inSeconds(10));
+    return Stages.await(
+        storage.range(
+            new RangeRequest(
+                table.at(), SPACES[spaceIndex], range, maxEntries, maxBytes, fetch, true),
+            inSeconds(10)));
   }
 }

@@ -33,6 +33,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteFixture;
+import io.stillpoint.support.concurrent.Stages;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.time.Duration;
@@ -67,9 +68,12 @@ class StorageTest {
   }
 
   private static Entry read(StorageEngine storage, StoredTable table, int space, EntryKey key) {
-    return storage
-        .read(
-            List.of(table.at()), List.of(new ReadKey(table.id(), space, key)), true, inSeconds(10))
+    return Stages.await(
+            storage.read(
+                List.of(table.at()),
+                List.of(new ReadKey(table.id(), space, key)),
+                true,
+                inSeconds(10)))
         .get(0);
   }
 
@@ -290,14 +294,15 @@ class StorageTest {
                   Change.put(b.id(), ITEMS, key, Expectation.any(), value(key, 2)))),
           inSeconds(10));
       List<Entry> entries =
-          storage.read(
-              List.of(a.at(), b.at()),
-              List.of(
-                  new ReadKey(b.id(), ITEMS, key),
-                  new ReadKey(a.id(), ITEMS, key("none")),
-                  new ReadKey(a.id(), ITEMS, key)),
-              true,
-              inSeconds(10));
+          Stages.await(
+              storage.read(
+                  List.of(a.at(), b.at()),
+                  List.of(
+                      new ReadKey(b.id(), ITEMS, key),
+                      new ReadKey(a.id(), ITEMS, key("none")),
+                      new ReadKey(a.id(), ITEMS, key)),
+                  true,
+                  inSeconds(10)));
       assertEquals(value(key, 2), entries.get(0).value());
       assertNull(entries.get(1));
       assertEquals(value(key, 1), entries.get(2).value());
@@ -333,7 +338,6 @@ class StorageTest {
     try (SqliteFixture started = start(false);
         var other = DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("t.db"));
         var statement = other.createStatement()) {
-      assertFalse(started.storage().commitMayBlock());
       StoredTable table = started.table("a");
       EntryKey one = key("one");
       Change put = Change.put(table.id(), ITEMS, one, Expectation.any(), value(one, 10));

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -42,8 +43,8 @@ import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 class FaultyBackendIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** The observed part of the 10 s that a request hangs before the engine aborts it. */
-  private static final long HUNG_NANOS = TimeUnit.SECONDS.toNanos(8);
+  /** The observed part of the 6 s that a request hangs before the engine aborts it. */
+  private static final long HUNG_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final String ADMIN = "io.stillpoint.engine.admin.";
 
@@ -108,6 +109,14 @@ class FaultyBackendIT {
             .orElseThrow();
   }
 
+  private static boolean isQuarantined(String instance) {
+    try {
+      return ((Duration) quarantineSummary(instance).call("remaining")).toMillis() > 0;
+    } catch (NoSuchElementException e) {
+      return false;
+    }
+  }
+
   private static void assertQuarantined(FaultyInstance instance, String cause) {
     DynamoDbException rejection = assertThrows(DynamoDbException.class, instance::get);
     assertEquals(503, rejection.statusCode());
@@ -138,7 +147,7 @@ class FaultyBackendIT {
         calls.add(
             clients.submit(
                 () -> {
-                  assertEquals(500, status(hanging));
+                  assertEquals(503, status(hanging));
                   return System.nanoTime();
                 }));
       }
@@ -146,6 +155,7 @@ class FaultyBackendIT {
       for (Future<Long> one : calls) {
         ended = Math.min(ended, one.get(60, TimeUnit.SECONDS));
       }
+      Waits.until("the instance is quarantined", () -> isQuarantined("hanging"));
       assertQuarantined(hanging, "had not returned from read 5 s after its deadline");
       int completed = healthy.within(ended - HUNG_NANOS, ended).size();
       assertTrue(

@@ -10,6 +10,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 
 /** Wraps backend services in proxies that inject the currently selected fault. */
@@ -49,7 +50,9 @@ final class Faults {
       throw e.getCause();
     }
     return switch (fault + ": " + operation) {
-      case "return wrong key: read" -> List.of(withWrongKey(((List<?>) result).get(0)));
+      case "return wrong key: read" ->
+          ((CompletionStage<?>) result)
+              .thenApply(entries -> List.of(withWrongKey(((List<?>) entries).get(0))));
       case "send out of order: next" -> result == null ? null : withWrongKey(result);
       default ->
           result instanceof TableSnapshot snapshot

@@ -1,5 +1,6 @@
 package io.stillpoint.system.faulty;
 
+import io.stillpoint.support.concurrent.BlockingCalls;
 import io.stillpoint.support.snapshot.PagedSnapshot;
 import io.stillpoint.vendor.MemoryStorage;
 import java.io.IOException;
@@ -49,7 +50,9 @@ public final class FaultyJar {
     headers.putValue(FaultyBackend.LIFECYCLE_FAULT, lifecycleFault);
     try (OutputStream file = Files.newOutputStream(to);
         JarOutputStream jar = new JarOutputStream(file, manifest)) {
-      for (Class<?> each : List.of(FaultyBackend.class, MemoryStorage.class, PagedSnapshot.class)) {
+      for (Class<?> each :
+          List.of(
+              FaultyBackend.class, MemoryStorage.class, PagedSnapshot.class, BlockingCalls.class)) {
         addPackage(jar, each, lifecycleFault);
       }
     }

@@ -22,6 +22,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.Commits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,8 +110,9 @@ public abstract class BundleContract {
             storage, new Batch(entry.writeId(), List.of(table.at()), List.of(put)), deadline));
     assertEquals(
         List.of(entry),
-        storage.read(
-            List.of(table.at()), List.of(new ReadKey(id, Spaces.ITEMS, key)), true, deadline));
+        Stages.await(
+            storage.read(
+                List.of(table.at()), List.of(new ReadKey(id, Spaces.ITEMS, key)), true, deadline)));
     if (storage.limits().permits() > 0) {
       try (TableSnapshot snapshot =
           framework

@@ -19,6 +19,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.support.concurrent.Stages;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -161,12 +162,13 @@ public abstract class ContractTest {
   /** Reads an entry, or returns null if it is absent. */
   protected final Entry read(TableRevision table, int space, EntryKey key) {
     List<Entry> entries =
-        storage()
-            .read(
-                List.of(table),
-                List.of(new ReadKey(table.table(), space, key)),
-                true,
-                defaultDeadline());
+        Stages.await(
+            storage()
+                .read(
+                    List.of(table),
+                    List.of(new ReadKey(table.table(), space, key)),
+                    true,
+                    defaultDeadline()));
     assertEquals(1, entries.size(), "read returns one element per key");
     return entries.get(0);
   }

@@ -21,6 +21,7 @@ import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.Commits;
 import io.stillpoint.tck.harness.ContractAssertions;
 import java.time.Duration;
@@ -111,11 +112,14 @@ final class TableWriter {
 
   private void write(List<Map<String, AttributeValue>> items, boolean put) {
     List<Entry> before =
-        storage.read(
-            List.of(table.at()),
-            items.stream().map(item -> new ReadKey(table.id(), Spaces.ITEMS, key(item))).toList(),
-            true,
-            Deadline.after(TIMEOUT));
+        Stages.await(
+            storage.read(
+                List.of(table.at()),
+                items.stream()
+                    .map(item -> new ReadKey(table.id(), Spaces.ITEMS, key(item)))
+                    .toList(),
+                true,
+                Deadline.after(TIMEOUT)));
     WriteId id = WriteId.fresh();
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i < items.size(); i++) {

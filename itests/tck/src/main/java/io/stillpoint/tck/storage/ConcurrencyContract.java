@@ -16,6 +16,7 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
 import java.util.ArrayList;
@@ -203,14 +204,15 @@ public abstract class ConcurrencyContract extends ContractTest {
     int count = 0;
     while (!done.get()) {
       List<Entry> pair =
-          storage()
-              .read(
-                  List.of(table.at()),
-                  List.of(
-                      new ReadKey(table.id(), Spaces.ITEMS, A),
-                      new ReadKey(table.id(), Spaces.ITEMS, B)),
-                  true,
-                  defaultDeadline());
+          Stages.await(
+              storage()
+                  .read(
+                      List.of(table.at()),
+                      List.of(
+                          new ReadKey(table.id(), Spaces.ITEMS, A),
+                          new ReadKey(table.id(), Spaces.ITEMS, B)),
+                      true,
+                      defaultDeadline()));
       assertEquals(
           pair.get(0).value(),
           pair.get(1).value(),
@@ -297,17 +299,18 @@ public abstract class ConcurrencyContract extends ContractTest {
     EntryKey from = null;
     while (true) {
       Page page =
-          storage()
-              .range(
-                  new RangeRequest(
-                      table.at(),
-                      Spaces.ITEMS,
-                      new KeyRange.OfSpace(from, null),
-                      1000,
-                      1 << 20,
-                      Fetch.KEYS,
-                      true),
-                  defaultDeadline());
+          Stages.await(
+              storage()
+                  .range(
+                      new RangeRequest(
+                          table.at(),
+                          Spaces.ITEMS,
+                          new KeyRange.OfSpace(from, null),
+                          1000,
+                          1 << 20,
+                          Fetch.KEYS,
+                          true),
+                      defaultDeadline()));
       count += page.entries().size();
       if (!page.more()) {
         return count;

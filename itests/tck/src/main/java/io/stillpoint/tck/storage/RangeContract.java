@@ -24,6 +24,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.LargeEntries;
 import java.util.ArrayList;
@@ -86,10 +87,12 @@ public abstract class RangeContract extends ContractTest {
   }
 
   private Page range(KeyRange range, int maxEntries, long maxBytes, Fetch fetch) {
-    return storage()
-        .range(
-            new RangeRequest(table.at(), Spaces.ITEMS, range, maxEntries, maxBytes, fetch, true),
-            defaultDeadline());
+    return Stages.await(
+        storage()
+            .range(
+                new RangeRequest(
+                    table.at(), Spaces.ITEMS, range, maxEntries, maxBytes, fetch, true),
+                defaultDeadline()));
   }
 
   private Page range(KeyRange range, int maxEntries) {
@@ -229,7 +232,8 @@ public abstract class RangeContract extends ContractTest {
     List<ReadKey> keys =
         loaded.stream().map(entry -> new ReadKey(table.id(), Spaces.ITEMS, entry.key())).toList();
     List<Entry> read =
-        storage().read(List.of(table.at()), keys, true, Deadline.after(LargeEntries.TIMEOUT));
+        Stages.await(
+            storage().read(List.of(table.at()), keys, true, Deadline.after(LargeEntries.TIMEOUT)));
     LargeEntries.requireAll(
         "DDB-3/short-read",
         "a read by key finds every entry",

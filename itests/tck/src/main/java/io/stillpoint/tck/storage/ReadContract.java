@@ -1,31 +1,34 @@
 package io.stillpoint.tck.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.ContractTest;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Verifies blocking and asynchronous reads by key. */
+/** Verifies reads by key. */
 @Tag("DDB-2")
 public abstract class ReadContract extends ContractTest {
   @Test
@@ -36,16 +39,17 @@ public abstract class ReadContract extends ContractTest {
     put(table.at(), key("p", "a"), "a");
     put(other.at(), key("p", "a"), "other");
     List<Entry> entries =
-        storage()
-            .read(
-                List.of(table.at(), other.at()),
-                List.of(
-                    new ReadKey(table.id(), Spaces.ITEMS, key("p", "b")),
-                    new ReadKey(other.id(), Spaces.ITEMS, key("p", "a")),
-                    new ReadKey(table.id(), Spaces.ITEMS, key("p", "none")),
-                    new ReadKey(table.id(), Spaces.ITEMS, key("p", "a"))),
-                true,
-                defaultDeadline());
+        Stages.await(
+            storage()
+                .read(
+                    List.of(table.at(), other.at()),
+                    List.of(
+                        new ReadKey(table.id(), Spaces.ITEMS, key("p", "b")),
+                        new ReadKey(other.id(), Spaces.ITEMS, key("p", "a")),
+                        new ReadKey(table.id(), Spaces.ITEMS, key("p", "none")),
+                        new ReadKey(table.id(), Spaces.ITEMS, key("p", "a"))),
+                    true,
+                    defaultDeadline()));
     assertEquals(
         Arrays.asList("b", "other", null, "a"),
         entries.stream().map(e -> e == null ? null : e.value().utf8()).toList());
@@ -87,39 +91,39 @@ public abstract class ReadContract extends ContractTest {
     assertEquals(0, thrown.currentRevision());
   }
 
-  /** Checks nothing if the backend declines asynchronous reads. */
+  /** The engine starts its next call on the thread that completes a stage. */
   @Test
-  void asyncReadMatchesBlockingRead() throws Exception {
-    StoredTable table = createTable("Music");
-    put(table.at(), key("p", "a"), "a");
-    for (String sort : List.of("a", "none")) {
-      Optional<CompletionStage<List<Entry>>> pending = begin(table.at(), key("p", sort));
-      if (pending.isPresent()) {
-        assertEquals(
-            Collections.singletonList(read(table.at(), Spaces.ITEMS, key("p", sort))),
-            pending.get().toCompletableFuture().get(20, TimeUnit.SECONDS),
-            "[DDB-2/begun] beginRead returns the same entries as read");
-      }
+  void acceptsCallsFromDependentActions() throws Exception {
+    TableRevision table = createTable("Music").at();
+    List<CompletableFuture<List<Entry>>> chains = new ArrayList<>();
+    for (int i = 0; i < 16; i++) {
+      EntryKey key = key("p" + i, "a");
+      Change put = Change.put(table.table(), Spaces.ITEMS, key, Expectation.absent(), text("a"));
+      Batch batch = new Batch(WriteId.fresh(), List.of(table), List.of(put));
+      chains.add(
+          begin(table, key)
+              .thenCompose(absent -> storage().commit(batch, defaultDeadline()))
+              .thenCompose(outcome -> begin(table, key))
+              .toCompletableFuture());
     }
-    StoredTable altered =
-        storage()
-            .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
-    Optional<CompletionStage<List<Entry>>> stale = begin(table.at(), key("p", "a"));
-    if (stale.isPresent()) {
-      ExecutionException thrown =
-          assertThrows(
-              ExecutionException.class,
-              () -> stale.get().toCompletableFuture().get(20, TimeUnit.SECONDS),
-              "[DDB-5/begun-fence] beginRead reports an old revision through its stage");
+    for (CompletableFuture<List<Entry>> chain : chains) {
       assertEquals(
-          altered.revision(),
-          assertInstanceOf(StaleRevisionException.class, thrown.getCause()).currentRevision());
+          text("a"),
+          chain.get(20, TimeUnit.SECONDS).get(0).value(),
+          "[DDB-2/chained] a read started by a commit's dependent action sees the commit");
     }
   }
 
-  private Optional<CompletionStage<List<Entry>>> begin(TableRevision table, EntryKey key) {
+  @Test
+  void reportsFailureThroughStage() {
+    CompletionStage<List<Entry>> read =
+        begin(new TableRevision(TableId.random(), 1), key("p", "a"));
+    assertThrows(StaleRevisionException.class, () -> Stages.await(read));
+  }
+
+  private CompletionStage<List<Entry>> begin(TableRevision table, EntryKey key) {
     return storage()
-        .beginRead(
+        .read(
             List.of(table),
             List.of(new ReadKey(table.table(), Spaces.ITEMS, key)),
             true,

@@ -22,6 +22,7 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.Weakening;
@@ -119,7 +120,7 @@ public abstract class WeakeningContract extends ContractTest {
     checkDuringWrites(
         acknowledged -> {
           List<Integer> page =
-              storage().range(all, defaultDeadline()).entries().stream()
+              Stages.await(storage().range(all, defaultDeadline())).entries().stream()
                   .map(WeakeningContract::version)
                   .toList();
           ContractAssertions.require(
@@ -226,7 +227,7 @@ public abstract class WeakeningContract extends ContractTest {
             new ReadKey(table.id(), Spaces.FIRST_INDEX, DERIVED));
     assertEquals(
         List.of(item, derived),
-        storage().readEach(List.of(table.at()), keys, true, defaultDeadline()));
+        Stages.await(storage().readEach(List.of(table.at()), keys, true, defaultDeadline())));
   }
 
   private Change consume() {

@@ -24,6 +24,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.cassandra.FaultyNetwork.Held;
 import io.stillpoint.tck.harness.Commits;
 import io.stillpoint.tck.harness.ContractTest;
@@ -137,17 +138,18 @@ abstract class CommitFaultCases extends ContractTest {
   void scanFinishesCommittedBatchOfCrashedWriter() {
     crashBefore("apply");
     Page page =
-        storage()
-            .range(
-                new RangeRequest(
-                    table.at(),
-                    Spaces.ITEMS,
-                    new KeyRange.OfSpace(null, null),
-                    10,
-                    1_000,
-                    Fetch.VALUES,
-                    true),
-                defaultDeadline());
+        Stages.await(
+            storage()
+                .range(
+                    new RangeRequest(
+                        table.at(),
+                        Spaces.ITEMS,
+                        new KeyRange.OfSpace(null, null),
+                        10,
+                        1_000,
+                        Fetch.VALUES,
+                        true),
+                    defaultDeadline()));
     assertEquals(
         List.of(text("new"), text("new")), page.entries().stream().map(Entry::value).toList());
   }

@@ -18,6 +18,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.cassandra.CassandraInstances;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.ContractTest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -156,17 +157,18 @@ abstract class KeyspaceCases extends ContractTest {
             .toList();
     storage().load(table.at(), Spaces.ITEMS, entries, Deadline.after(TIMEOUT));
     Page page =
-        storage()
-            .range(
-                new RangeRequest(
-                    table.at(),
-                    Spaces.ITEMS,
-                    new KeyRange.OfSpace(null, null),
-                    1_000,
-                    1 << 20,
-                    Fetch.VALUES,
-                    true),
-                Deadline.after(TIMEOUT));
+        Stages.await(
+            storage()
+                .range(
+                    new RangeRequest(
+                        table.at(),
+                        Spaces.ITEMS,
+                        new KeyRange.OfSpace(null, null),
+                        1_000,
+                        1 << 20,
+                        Fetch.VALUES,
+                        true),
+                    Deadline.after(TIMEOUT)));
     assertEquals(entries.subList(0, 35), page.entries());
   }
 }

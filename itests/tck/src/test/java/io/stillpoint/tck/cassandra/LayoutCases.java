@@ -15,6 +15,7 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.ContractTest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -156,10 +157,11 @@ abstract class LayoutCases extends ContractTest {
   }
 
   private List<EntryKey> readKeys(StoredTable table, int space, KeyRange range, int limit) {
-    return storage()
-        .range(
-            new RangeRequest(table.at(), space, range, limit, 1 << 20, Fetch.KEYS, true),
-            Deadline.after(TIMEOUT))
+    return Stages.await(
+            storage()
+                .range(
+                    new RangeRequest(table.at(), space, range, limit, 1 << 20, Fetch.KEYS, true),
+                    Deadline.after(TIMEOUT)))
         .entries()
         .stream()
         .map(Entry::key)

@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.mongodb.testing.MongoBinaries;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.BackendSource;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.ContractTest;
@@ -108,17 +109,18 @@ class MongoContractTest implements BackendSource {
     @Test
     void countsOnlySnapshotFetches() {
       StoredTable table = createTable("Music");
-      storage()
-          .range(
-              new RangeRequest(
-                  table.at(),
-                  Spaces.ITEMS,
-                  new KeyRange.OfSpace(null, null),
-                  10,
-                  1000,
-                  Fetch.VALUES,
-                  true),
-              defaultDeadline());
+      Stages.await(
+          storage()
+              .range(
+                  new RangeRequest(
+                      table.at(),
+                      Spaces.ITEMS,
+                      new KeyRange.OfSpace(null, null),
+                      10,
+                      1000,
+                      Fetch.VALUES,
+                      true),
+                  defaultDeadline()));
       assertEquals(0, instance().hooks().orElseThrow().roundTrips(), "[MONGO-5/counter]");
     }
   }

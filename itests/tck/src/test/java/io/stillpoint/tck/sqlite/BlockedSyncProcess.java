@@ -14,6 +14,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.Commits;
 import java.nio.file.Files;
@@ -82,7 +83,7 @@ final class BlockedSyncProcess {
   private static void awaitCommitted(StorageEngine storage, StoredTable table, String partition) {
     Deadline limit = Deadline.after(TIMEOUT);
     List<ReadKey> keys = List.of(new ReadKey(table.id(), Spaces.ITEMS, key(partition)));
-    while (storage.read(List.of(table.at()), keys, true, limit).get(0) == null) {
+    while (Stages.await(storage.read(List.of(table.at()), keys, true, limit)).get(0) == null) {
       if (limit.hasPassed()) {
         throw new IllegalStateException("an acknowledged commit never became visible");
       }

@@ -28,9 +28,14 @@ public abstract class BackendComponent {
       InstanceRegistration.Factory factory) {
     Map<String, ?> properties =
         Map.of(
-            BackendProperties.BACKEND, backend,
-            BackendProperties.UPDATE_MODE, updateMode.name(),
-            BackendProperties.SCAN_ORDER, scanOrder.name());
+            BackendProperties.BACKEND,
+            backend,
+            BackendProperties.UPDATE_MODE,
+            updateMode.name(),
+            BackendProperties.NON_BLOCKING,
+            true,
+            BackendProperties.SCAN_ORDER,
+            scanOrder.name());
     registration = new InstanceRegistration(context, configuration, properties, factory);
   }
 

@@ -19,6 +19,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,24 +34,20 @@ import java.util.function.Supplier;
 public final class DelegatingStorage implements StorageEngine {
   private final Supplier<StorageEngine> current;
   private final Supplier<Limits> limits;
-  private final boolean commitMayBlock;
   private final Runnable onAbort;
 
   /**
-   * Creates the service. The last three arguments implement the methods that must also work without
-   * a session.
+   * Creates the service. The last two arguments implement the methods that must also work without a
+   * session.
    *
    * @param current returns the session's storage, or throws {@link TransientException} if there is
    *     none
    */
   public DelegatingStorage(
-      Supplier<StorageEngine> current,
-      Supplier<Limits> limits,
-      boolean commitMayBlock,
-      Runnable onAbort) {
+      Supplier<StorageEngine> current, Supplier<Limits> limits, Runnable onAbort) {
+
     this.current = current;
     this.limits = limits;
-    this.commitMayBlock = commitMayBlock;
     this.onAbort = onAbort;
   }
 
@@ -90,26 +87,15 @@ public final class DelegatingStorage implements StorageEngine {
   }
 
   @Override
-  public List<Entry> read(
+  public CompletionStage<List<Entry>> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    return current.get().read(tables, keys, consistent, deadline);
+    return Stages.call(() -> current.get().read(tables, keys, consistent, deadline));
   }
 
   @Override
-  public List<Entry> readEach(
+  public CompletionStage<List<Entry>> readEach(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    return current.get().readEach(tables, keys, consistent, deadline);
-  }
-
-  @Override
-  public Optional<CompletionStage<List<Entry>>> beginRead(
-      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    try {
-      return current.get().beginRead(tables, keys, consistent, deadline);
-    } catch (TransientException e) {
-      // The caller falls back to read(), which reports the error.
-      return Optional.empty();
-    }
+    return Stages.call(() -> current.get().readEach(tables, keys, consistent, deadline));
   }
 
   @Override
@@ -118,8 +104,8 @@ public final class DelegatingStorage implements StorageEngine {
   }
 
   @Override
-  public Page range(RangeRequest request, Deadline deadline) {
-    return current.get().range(request, deadline);
+  public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
+    return Stages.call(() -> current.get().range(request, deadline));
   }
 
   @Override
@@ -131,11 +117,6 @@ public final class DelegatingStorage implements StorageEngine {
       return CompletableFuture.completedStage(new CommitOutcome.Transient(e.getMessage()));
     }
     return storage.commit(batch, deadline);
-  }
-
-  @Override
-  public boolean commitMayBlock() {
-    return commitMayBlock;
   }
 
   @Override

@@ -20,8 +20,7 @@ import io.stillpoint.api.storage.StorageEngine;
 final class MisconfiguredInstance implements BackendInstance, CoordinationStore {
   private final String message;
   private final StorageEngine storage =
-      new DelegatingStorage(
-          this::reject, () -> new Limits(0, 0, 0, 0, 0, 0), /* commitMayBlock= */ false, () -> {});
+      new DelegatingStorage(this::reject, () -> new Limits(0, 0, 0, 0, 0, 0), () -> {});
 
   MisconfiguredInstance(String message) {
     this.message = message;

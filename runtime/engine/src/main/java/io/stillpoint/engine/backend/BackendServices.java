@@ -6,11 +6,16 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.guard.BackendMonitor;
 import io.stillpoint.engine.backend.guard.ContractViolation;
 import io.stillpoint.engine.backend.guard.GuardedStorage;
+import io.stillpoint.support.concurrent.Threads;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -31,6 +36,20 @@ public final class BackendServices {
   private final Map<String, BackendMonitor> monitors = new ConcurrentHashMap<>();
   private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
   private final boolean skipAdmission;
+
+  /**
+   * Starts the calls of backends that might block (RT-6). The bulkheads and the quarantine bound
+   * its threads, which exit when idle.
+   */
+  private final Executor starters =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          1,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Threads.numberedFactory("stillpoint-backend-call"));
+
   private volatile Consumer<ContractViolation> violationListener = violation -> {};
   private volatile boolean closed;
 
@@ -42,7 +61,12 @@ public final class BackendServices {
   public void addStorage(StorageEngine storage, Map<String, ?> properties) {
     add(
         storage,
-        declared -> new GuardedStorage(storage, declared.scanOrder(), monitor(declared.name())),
+        declared ->
+            new GuardedStorage(
+                storage,
+                declared.scanOrder(),
+                monitor(declared.name()),
+                declared.nonBlocking() ? Runnable::run : starters),
         properties,
         "StorageEngine",
         InstanceServices::storage,

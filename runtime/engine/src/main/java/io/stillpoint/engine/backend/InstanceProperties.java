@@ -32,6 +32,7 @@ public record InstanceProperties(
     int slots,
     UpdateMode updateMode,
     boolean durable,
+    boolean nonBlocking,
     ScanOrder scanOrder,
     Duration controlPlaneDelay,
     Duration pauseBudget) {
@@ -72,6 +73,7 @@ public record InstanceProperties(
         (int) Math.max(0, number(properties, BackendProperties.SLOTS, 0)),
         choice(properties, BackendProperties.UPDATE_MODE, UpdateMode.EXCLUSIVE),
         Boolean.parseBoolean(text(properties, BackendProperties.DURABLE, "false")),
+        Boolean.parseBoolean(text(properties, BackendProperties.NON_BLOCKING, "false")),
         choice(properties, BackendProperties.SCAN_ORDER, ScanOrder.TOKEN),
         Duration.ofMillis(
             Math.max(

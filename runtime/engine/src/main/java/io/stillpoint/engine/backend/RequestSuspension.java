@@ -3,13 +3,11 @@ package io.stillpoint.engine.backend;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Parks new requests for one instance while its bundle is replaced (RT-3). A parked request has
@@ -25,33 +23,16 @@ public final class RequestSuspension implements AutoCloseable {
 
   static final long MAX_PARKED_BYTES = 64L << 20;
 
-  /** How long parked requests wait for bulkhead capacity after the suspension ends. */
-  private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(5);
-
-  private static final long POLL_INTERVAL_NANOS = 1_000_000;
-
   private final String instance;
   private final RequestSuspensions suspensions;
   private final CountDownLatch end = new CountDownLatch(1);
 
   /** Null once the suspension has ended. */
-  private Deque<ParkedRequest> parked = new ArrayDeque<>();
+  private Deque<Runnable> parked = new ArrayDeque<>();
 
   private long bytes;
 
   private int totalParked;
-
-  /** A request that waits for the suspension to end. */
-  @FunctionalInterface
-  public interface ParkedRequest {
-    /**
-     * Tries to start the request without blocking.
-     *
-     * @param lastAttempt whether to fail the request if a bulkhead is full
-     * @return false if a bulkhead is full and the request must keep waiting
-     */
-    boolean tryResume(boolean lastAttempt);
-  }
 
   RequestSuspension(String instance, RequestSuspensions suspensions) {
     this.instance = instance;
@@ -65,11 +46,12 @@ public final class RequestSuspension implements AutoCloseable {
   /**
    * Parks a request.
    *
+   * @param request resumes the request without blocking
    * @param size the request size in bytes
    * @return false if the suspension has ended and the request can start now
    * @throws ServiceException SERVICE_UNAVAILABLE if the count or size limit is reached
    */
-  public boolean park(ParkedRequest request, long size) {
+  public boolean park(Runnable request, long size) {
     synchronized (this) {
       if (parked == null) {
         return false;
@@ -111,35 +93,19 @@ public final class RequestSuspension implements AutoCloseable {
     return awaitEnd(Deadline.after(timeout));
   }
 
-  /**
-   * Ends the suspension and resumes the parked requests in arrival order. A background thread
-   * retries those that find a full bulkhead. Idempotent.
-   */
+  /** Ends the suspension and resumes the parked requests in arrival order. Idempotent. */
   @Override
   public void close() {
-    Deque<ParkedRequest> waiting;
+    // Unregister first, so that a request that cannot park does not find this suspension again.
+    suspensions.remove(this);
+    Deque<Runnable> waiting;
     synchronized (this) {
       waiting = parked;
       parked = null;
     }
+    end.countDown();
     if (waiting != null) {
-      // Unregister first, so that resumed requests do not find this suspension again.
-      suspensions.remove(this);
-      end.countDown();
-      waiting.removeIf(request -> request.tryResume(false));
-      if (!waiting.isEmpty()) {
-        Threads.start("stillpoint-resume-" + instance, () -> resumeAll(waiting));
-      }
-    }
-  }
-
-  private static void resumeAll(Deque<ParkedRequest> waiting) {
-    Deadline deadline = Deadline.after(RESUME_TIMEOUT);
-    while (!waiting.isEmpty()) {
-      LockSupport.parkNanos(POLL_INTERVAL_NANOS);
-      boolean lastAttempt = deadline.hasPassed();
-      // Try every request: the first may be blocked by the bulkhead of a different instance.
-      waiting.removeIf(request -> request.tryResume(lastAttempt));
+      waiting.forEach(Runnable::run);
     }
   }
 }

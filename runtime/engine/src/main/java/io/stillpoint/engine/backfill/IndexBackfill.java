@@ -32,6 +32,7 @@ import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -174,18 +175,19 @@ final class IndexBackfill {
 
   private Step backfillPage(Target target) {
     Page page =
-        target
-            .storage()
-            .range(
-                new RangeRequest(
-                    target.stored().at(),
-                    Spaces.ITEMS,
-                    new KeyRange.OfSpace(nextKey, null),
-                    pageEntries,
-                    PAGE_BYTES,
-                    Fetch.VALUES,
-                    true),
-                deadline());
+        Stages.await(
+            target
+                .storage()
+                .range(
+                    new RangeRequest(
+                        target.stored().at(),
+                        Spaces.ITEMS,
+                        new KeyRange.OfSpace(nextKey, null),
+                        pageEntries,
+                        PAGE_BYTES,
+                        Fetch.VALUES,
+                        true),
+                    deadline()));
     List<Entry> items = page.entries();
     for (int i = 0; i < items.size(); i += ITEMS_PER_BATCH) {
       if (!putEntries(target, items.subList(i, Math.min(items.size(), i + ITEMS_PER_BATCH)))) {

@@ -9,13 +9,16 @@ import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -33,10 +36,40 @@ public final class TableAccess {
 
   private final BackendDirectory backends;
   private final TableDirectory tables;
+  private final Executor workers;
 
-  public TableAccess(BackendDirectory backends, TableDirectory tables) {
+  /**
+   * Creates an accessor whose asynchronous methods never block.
+   *
+   * @param workers runs lookups that miss the cache, and waits for swaps and bundle updates; owned
+   *     by the caller
+   */
+  public TableAccess(BackendDirectory backends, TableDirectory tables, Executor workers) {
     this.backends = backends;
     this.tables = tables;
+    this.workers = workers;
+  }
+
+  /** Creates an accessor for a background job that uses only {@link #withTableBlocking}. */
+  public TableAccess(BackendDirectory backends, TableDirectory tables) {
+    this(backends, tables, Runnable::run);
+  }
+
+  /**
+   * Returns the executor for the rare steps of a request that block. It rejects a task with a 503
+   * error.
+   */
+  public Executor workers() {
+    return workers;
+  }
+
+  /** Signals that an attempt could not lease its instance. Never leaves this class. */
+  private static final class NotLeasedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    NotLeasedException() {
+      super(null, null, false, false);
+    }
   }
 
   /**
@@ -46,8 +79,8 @@ public final class TableAccess {
    */
   @FunctionalInterface
   public interface Callback<T> {
-    /** Runs the operation. May be called again with a newer definition. */
-    T apply(TableHandle table, StorageEngine storage);
+    /** Starts the operation without blocking. May be called again with a newer definition. */
+    CompletionStage<T> apply(TableHandle table, StorageEngine storage);
   }
 
   /**
@@ -58,45 +91,49 @@ public final class TableAccess {
   @FunctionalInterface
   public interface MultiTableCallback<T> {
     /**
-     * Runs the operation on tables keyed by {@link TableRef#name}. May be called again with newer
+     * Starts the operation on tables keyed by {@link TableRef#name}. May be called again with newer
      * definitions.
      */
-    T apply(Map<String, TableHandle> tables, StorageEngine storage);
+    CompletionStage<T> apply(Map<String, TableHandle> tables, StorageEngine storage);
   }
 
   /**
-   * Runs a callback on a table.
+   * Runs a callback on a table, and holds the lease until the callback's stage completes.
    *
-   * @throws ServiceException RESOURCE_NOT_FOUND if the table does not exist; SERVICE_UNAVAILABLE if
-   *     its instance is unavailable
+   * @return the callback's result. Fails with RESOURCE_NOT_FOUND if the table does not exist, and
+   *     with SERVICE_UNAVAILABLE if its instance is unavailable
    */
-  public <T> T withTable(String account, TableRef ref, Deadline deadline, Callback<T> call) {
-    TableHandle table = open(account, ref, deadline);
-    while (true) {
-      try (Lease<StorageEngine> lease = awaitLeaseOrNull(table, deadline)) {
-        if (lease != null) {
-          return call.apply(table, lease.service());
-        }
-      } catch (StaleRevisionException e) {
-        table = reloadAfterStaleRevision(table, deadline);
-        continue;
-      } catch (ServiceException e) {
-        table = reloadOrRethrow(table, e, deadline);
-        continue;
-      }
-      table = relocate(table, deadline);
-    }
+  public <T> CompletionStage<T> withTable(
+      String account, TableRef ref, Deadline deadline, Callback<T> call) {
+    return withHandle(
+        account, ref, deadline, table -> leased(table, storage -> call.apply(table, storage)));
+  }
+
+  /**
+   * Like {@link #withTable}, but runs a blocking callback and all lookups on the calling thread.
+   */
+  public <T> T withTableBlocking(
+      String account,
+      TableRef ref,
+      Deadline deadline,
+      BiFunction<TableHandle, StorageEngine, T> call) {
+    return Stages.await(
+        new TableAccess(backends, tables)
+            .withTable(
+                account,
+                ref,
+                deadline,
+                (table, storage) -> Stages.completed(call.apply(table, storage))));
   }
 
   /**
    * Runs a validator against a table's definition without leasing its storage.
    *
-   * @throws ServiceException if the table cannot be resolved, or the validator rejects the latest
-   *     definition
+   * @return fails if the table cannot be resolved, or the validator rejects the latest definition
    */
-  public void validate(
+  public CompletionStage<Void> validate(
       String account, TableRef ref, Deadline deadline, Consumer<TableHandle> validator) {
-    plan(
+    return plan(
         account,
         ref,
         deadline,
@@ -109,147 +146,112 @@ public final class TableAccess {
   /**
    * Computes a result from a table's definition, with the retries and errors of {@link #validate}.
    */
-  public <T> T plan(
+  public <T> CompletionStage<T> plan(
       String account, TableRef ref, Deadline deadline, Function<TableHandle, T> planner) {
-    TableHandle table = open(account, ref, deadline);
-    while (true) {
-      try {
-        return planner.apply(table);
-      } catch (ServiceException e) {
-        table = reloadOrRethrow(table, e, deadline);
-      }
-    }
+    return withHandle(account, ref, deadline, table -> Stages.completed(planner.apply(table)));
   }
 
-  /**
-   * Reloads a table after an error, because another server may have changed its definition.
-   *
-   * @throws ServiceException the given error, unless a newer definition could avoid it
-   */
-  private TableHandle reloadOrRethrow(
-      TableHandle table, ServiceException error, Deadline deadline) {
-    if (error.dependsOnDefinition()) {
-      TableHandle current = tables.reopen(table, deadline);
-      if (!current.equals(table)) {
-        return current;
-      }
-    }
-    throw error;
+  private <T> CompletionStage<T> withHandle(
+      String account,
+      TableRef ref,
+      Deadline deadline,
+      Function<TableHandle, CompletionStage<T>> attempt) {
+    return new RetryLoop<>(
+            workers,
+            attempt,
+            TableAccess::needsReload,
+            (table, failure) -> requireChanged(table, reload(table, failure, deadline), failure))
+        .run(cached(account, ref), () -> open(account, ref, deadline));
   }
 
-  /** Leases a table's storage without waiting. Returns null if the instance is unavailable. */
-  private Lease<StorageEngine> leaseOrNull(TableHandle table) {
+  private static boolean needsReload(RuntimeException failure) {
+    return failure instanceof StaleRevisionException
+        || failure instanceof NotLeasedException
+        || (failure instanceof ServiceException error && error.dependsOnDefinition());
+  }
+
+  /** Returns the handle for the next attempt. Blocks. */
+  private TableHandle reload(TableHandle table, RuntimeException failure, Deadline deadline) {
+    if (failure instanceof NotLeasedException) {
+      return relocate(table, deadline);
+    }
+    return failure instanceof StaleRevisionException
+        ? reloadAfterStaleRevision(table, deadline)
+        : tables.reopen(table, deadline);
+  }
+
+  /** Rethrows a validation error unless a newer definition could avoid it. */
+  private static <H> H requireChanged(H previous, H current, RuntimeException failure) {
+    if (failure instanceof ServiceException && current.equals(previous)) {
+      throw failure;
+    }
+    return current;
+  }
+
+  /** Leases a table's storage, without waiting, until the call's stage completes. */
+  private <T> CompletionStage<T> leased(
+      TableHandle table, Function<StorageEngine, CompletionStage<T>> call) {
+    Lease<StorageEngine> lease;
     try {
-      return backends.lease(table.instance());
+      lease = backends.lease(table.instance());
     } catch (ServiceException e) {
-      return null;
+      return CompletableFuture.failedFuture(new NotLeasedException());
     }
+    return Stages.call(() -> call.apply(lease.service()))
+        .whenComplete((result, failure) -> lease.close());
   }
 
-  /**
-   * Leases a table's storage, waiting out a bundle update. Returns null if the instance is
-   * unavailable.
-   */
-  private Lease<StorageEngine> awaitLeaseOrNull(TableHandle table, Deadline deadline) {
-    try {
-      return backends.lease(table.instance(), deadline);
-    } catch (ServiceException e) {
-      return null;
-    }
-  }
-
-  /**
-   * Finds a table whose instance was unavailable. If the table has not moved, leases the instance
-   * again to throw the error that names it.
-   */
+  /** Waits out a bundle update, or else finds the instance to which the table has moved. */
   private TableHandle relocate(TableHandle table, Deadline deadline) {
-    return tables
-        .findRelocated(table, deadline)
-        .orElseGet(
-            () -> {
-              backends.lease(table.instance()).close();
-              return table;
-            });
-  }
-
-  /**
-   * Starts a non-blocking callback on a cached table, and holds the lease until the callback's
-   * stage completes. Does not retry after a stale revision.
-   *
-   * @param call returns null if it would block
-   * @return the callback's stage, or null if nothing was started and the caller must use {@link
-   *     #withTable}
-   */
-  public <T> CompletionStage<T> tryWithTableAsync(
-      String account, TableRef ref, Callback<CompletionStage<T>> call) {
-    TableHandle table = cached(account, ref);
-    if (table == null || backends.suspensions().find(table.instance()) != null) {
-      return null;
-    }
-    Lease<StorageEngine> lease = leaseOrNull(table);
-    if (lease == null) {
-      return null;
-    }
-    CompletionStage<T> stage = null;
     try {
-      stage = call.apply(table, lease.service());
-      return stage == null ? null : stage.whenComplete((result, failure) -> lease.close());
-    } catch (ServiceException e) {
-      if (e.dependsOnDefinition()) {
-        // The cached definition may be outdated, and reloading it would block.
-        return null;
-      }
-      throw e;
-    } finally {
-      if (stage == null) {
-        lease.close();
-      }
+      backends.lease(table.instance(), deadline).close();
+      return table;
+    } catch (ServiceException unavailable) {
+      return tables
+          .findRelocated(table, deadline)
+          .orElseGet(
+              () -> {
+                // Throws the error that names the instance, unless the instance has returned.
+                backends.lease(table.instance()).close();
+                return table;
+              });
     }
   }
 
   /**
    * Runs a callback on tables that must share an instance.
    *
-   * @throws ServiceException as for {@link #withTable}; VALIDATION if the tables are on different
+   * @return as for {@link #withTable}. Fails with VALIDATION if the tables are on different
    *     instances, or SERVICE_UNAVAILABLE if they are apart while all are being swapped
    */
-  public <T> T withTables(
+  public <T> CompletionStage<T> withTables(
       String account, List<TableRef> refs, Deadline deadline, MultiTableCallback<T> call) {
-    Map<String, TableHandle> opened = new LinkedHashMap<>();
+    Map<String, TableHandle> cached = byName(refs, ref -> cached(account, ref));
+    boolean usable = !cached.containsValue(null) && isColocated(cached);
+    return new RetryLoop<Map<String, TableHandle>, T>(
+            workers,
+            opened ->
+                leased(opened.values().iterator().next(), storage -> call.apply(opened, storage)),
+            TableAccess::needsReload,
+            (opened, failure) -> {
+              Map<String, TableHandle> current =
+                  byName(refs, ref -> reload(opened.get(ref.name()), failure, deadline));
+              return requireOneInstance(requireChanged(opened, current, failure), deadline);
+            })
+        .run(
+            usable ? cached : null,
+            () -> requireOneInstance(byName(refs, ref -> open(account, ref, deadline)), deadline));
+  }
+
+  private static Map<String, TableHandle> byName(
+      List<TableRef> refs, Function<TableRef, TableHandle> lookup) {
+    Map<String, TableHandle> handles = new LinkedHashMap<>();
     for (TableRef ref : refs) {
-      if (!opened.containsKey(ref.name())) {
-        opened.put(ref.name(), open(account, ref, deadline));
+      if (!handles.containsKey(ref.name())) {
+        handles.put(ref.name(), lookup.apply(ref));
       }
     }
-    boolean reloaded = false;
-    while (true) {
-      if (!reloaded && instances(opened).size() > 1) {
-        // A cached route may predate a swap.
-        opened.replaceAll((name, table) -> tables.reopen(table, deadline));
-        reloaded = true;
-      }
-      TableHandle any = requireOneInstance(opened);
-      try (Lease<StorageEngine> lease = awaitLeaseOrNull(any, deadline)) {
-        if (lease != null) {
-          return call.apply(opened, lease.service());
-        }
-      } catch (StaleRevisionException e) {
-        opened.replaceAll((name, table) -> reloadAfterStaleRevision(table, deadline));
-        reloaded = false;
-        continue;
-      } catch (ServiceException e) {
-        Map<String, TableHandle> previous = Map.copyOf(opened);
-        if (e.dependsOnDefinition()) {
-          opened.replaceAll((name, table) -> tables.reopen(table, deadline));
-        }
-        if (opened.equals(previous)) {
-          throw e;
-        }
-        reloaded = false;
-        continue;
-      }
-      opened.replaceAll((name, table) -> relocate(table, deadline));
-    }
+    return handles;
   }
 
   private TableHandle open(String account, TableRef ref, Deadline deadline) {
@@ -295,14 +297,21 @@ public final class TableAccess {
     return current;
   }
 
-  private static Set<String> instances(Map<String, TableHandle> opened) {
-    return opened.values().stream().map(TableHandle::instance).collect(Collectors.toSet());
+  private static boolean isColocated(Map<String, TableHandle> opened) {
+    String first = opened.values().iterator().next().instance();
+    return opened.size() == 1
+        || opened.values().stream().allMatch(table -> table.instance().equals(first));
   }
 
-  /** Checks that all tables are on one instance and returns any of them. */
-  private static TableHandle requireOneInstance(Map<String, TableHandle> opened) {
-    if (instances(opened).size() == 1) {
-      return opened.values().iterator().next();
+  /** Checks that all tables are on one instance and returns them. May block. */
+  private Map<String, TableHandle> requireOneInstance(
+      Map<String, TableHandle> opened, Deadline deadline) {
+    if (!isColocated(opened)) {
+      // A cached route may predate a swap.
+      opened.replaceAll((name, table) -> tables.reopen(table, deadline));
+    }
+    if (isColocated(opened)) {
+      return opened;
     }
     String locations =
         opened.entrySet().stream()

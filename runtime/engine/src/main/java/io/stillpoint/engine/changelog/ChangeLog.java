@@ -19,6 +19,7 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.write.MaintenanceWrites;
 import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -94,9 +95,10 @@ public record ChangeLog(TableHandle table, StorageEngine storage, Supplier<Deadl
 
   /** Reads a page of any space of the table. */
   public Page range(int space, KeyRange range, int limit, Fetch fetch) {
-    return storage.range(
-        new RangeRequest(table.at(), space, range, limit, BYTES_PER_READ, fetch, true),
-        deadlines.get());
+    return Stages.await(
+        storage.range(
+            new RangeRequest(table.at(), space, range, limit, BYTES_PER_READ, fetch, true),
+            deadlines.get()));
   }
 
   Page outbox(SortRange sorts, boolean backwards, int limit, Fetch fetch) {
@@ -108,12 +110,12 @@ public record ChangeLog(TableHandle table, StorageEngine storage, Supplier<Deadl
   }
 
   Entry read(EntryKey key) {
-    return storage
-        .read(
-            List.of(table.at()),
-            List.of(new ReadKey(table.id(), Spaces.STREAM, key)),
-            true,
-            deadlines.get())
+    return Stages.await(
+            storage.read(
+                List.of(table.at()),
+                List.of(new ReadKey(table.id(), Spaces.STREAM, key)),
+                true,
+                deadlines.get()))
         .get(0);
   }
 

@@ -55,7 +55,7 @@ public final class ChangeLogs implements AutoCloseable {
    */
   public <T> T withLog(
       String account, TableRef ref, Deadline deadline, Function<ChangeLog, T> call) {
-    return access.withTable(
+    return access.withTableBlocking(
         account,
         ref,
         deadline,
@@ -64,7 +64,7 @@ public final class ChangeLogs implements AutoCloseable {
 
   /** Runs background work on a table's log. Each backend call has its own deadline. */
   public <T> T withLog(TableDefinition expected, Function<ChangeLog, T> call) {
-    return access.withTable(
+    return access.withTableBlocking(
         expected.account(),
         TableRef.of(expected.name()),
         TableData.defaultDeadline(),

@@ -7,11 +7,16 @@ import io.stillpoint.engine.backend.RequestSuspension;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -23,6 +28,7 @@ final class AdmissionController {
   private final BackendDirectory backends;
   private final TableAccess access;
   private final Supplier<String> home;
+  private final Executor starter;
   private final Gate gate = new Gate();
 
   /**
@@ -30,11 +36,14 @@ final class AdmissionController {
    *
    * @param home supplies the name of the home instance, which admits calls whose tables are not
    *     cached
+   * @param starter continues a call that had to wait for a permit
    */
-  AdmissionController(BackendDirectory backends, TableAccess access, Supplier<String> home) {
+  AdmissionController(
+      BackendDirectory backends, TableAccess access, Supplier<String> home, Executor starter) {
     this.backends = backends;
     this.access = access;
     this.home = home;
+    this.starter = starter;
   }
 
   /**
@@ -61,34 +70,31 @@ final class AdmissionController {
   }
 
   /**
-   * Acquires a permit from each instance that a call accesses.
+   * Acquires a permit from each instance that a call accesses. Does not block. Throws or fails with
+   * SERVICE_UNAVAILABLE if an instance is overloaded or the engine is stopping.
    *
    * @param size the size of the request in bytes, which counts toward the limit on parked calls
-   * @param resume restarts the call if it is parked
-   * @return the bulkheads to pass to {@link #release}, or null if the call was parked
-   * @throws io.stillpoint.engine.backend.OverloadException if a bulkhead is full
-   * @throws io.stillpoint.engine.error.ServiceException SERVICE_UNAVAILABLE if the engine is
-   *     stopping
+   * @return the bulkheads to pass to {@link #release}
    */
-  List<Bulkhead> admit(
-      String account, Call call, long size, RequestSuspension.ParkedRequest resume) {
+  CompletionStage<List<Bulkhead>> admit(String account, Call call, long size) {
     SortedSet<String> instances = instances(account, call);
-    while (true) {
-      RequestSuspension suspension = findSuspension(instances);
-      if (suspension == null) {
-        List<Bulkhead> entered = admit(instances);
-        // Check again: a suspension that began in between may have drained without seeing this
-        // call.
-        suspension = findSuspension(instances);
-        if (suspension == null) {
-          return entered;
-        }
-        release(entered);
-      }
-      if (suspension.park(resume, size)) {
-        return null;
+    RequestSuspension suspension = findSuspension(instances);
+    if (suspension != null) {
+      CompletableFuture<Void> resumed = new CompletableFuture<>();
+      if (suspension.park(() -> resumed.complete(null), size)) {
+        return resumed.thenCompose(ended -> admit(account, call, size));
       }
     }
+    return enter(instances)
+        .thenCompose(
+            entered -> {
+              // Check again: a suspension that began in between may have drained without this call.
+              if (findSuspension(instances) == null) {
+                return Stages.completed(entered);
+              }
+              release(entered);
+              return admit(account, call, size);
+            });
   }
 
   private RequestSuspension findSuspension(SortedSet<String> instances) {
@@ -101,25 +107,34 @@ final class AdmissionController {
     return null;
   }
 
-  private List<Bulkhead> admit(SortedSet<String> instances) {
+  private CompletionStage<List<Bulkhead>> enter(SortedSet<String> instances) {
     if (!gate.tryEnter()) {
       throw WorkerPool.shutdownError();
     }
     List<Bulkhead> entered = new ArrayList<>(instances.size());
-    try {
-      for (String instance : instances) {
-        Bulkhead bulkhead = backends.bulkhead(instance);
-        bulkhead.enter();
-        entered.add(bulkhead);
-      }
-      return entered;
-    } catch (RuntimeException e) {
-      release(entered);
-      throw e;
-    }
+    // All calls enter in name order, so they cannot deadlock.
+    return Stages.call(() -> enter(instances.iterator(), entered))
+        .whenComplete(
+            (all, failure) -> {
+              if (failure != null) {
+                release(entered);
+              }
+            });
   }
 
-  void release(List<Bulkhead> entered) {
+  private CompletionStage<List<Bulkhead>> enter(
+      Iterator<String> remaining, List<Bulkhead> entered) {
+    if (!remaining.hasNext()) {
+      return Stages.completed(entered);
+    }
+    Bulkhead bulkhead = backends.bulkhead(remaining.next());
+    CompletableFuture<Void> permit = bulkhead.enter().thenRun(() -> entered.add(bulkhead));
+    return permit.isDone()
+        ? permit.thenCompose(held -> enter(remaining, entered))
+        : permit.thenComposeAsync(held -> enter(remaining, entered), starter);
+  }
+
+  private void release(List<Bulkhead> entered) {
     release(entered, () -> {});
   }
 

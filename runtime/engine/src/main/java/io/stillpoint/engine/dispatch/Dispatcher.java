@@ -1,12 +1,10 @@
 package io.stillpoint.engine.dispatch;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.auth.Authenticator;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
-import io.stillpoint.engine.backend.OverloadException;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
@@ -19,26 +17,24 @@ import io.stillpoint.engine.request.ApiOperation;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Authenticates, parses, authorizes, admits and runs requests. Thread-safe.
  *
- * <p>Each call needs a permit from the bulkhead of every instance it accesses. A call that can run
- * without blocking starts on the current thread; any other call gets a worker thread. If no permit
- * or thread is free, the request fails at once with 503. While a backend bundle is being updated,
- * calls to its instances are parked and then admitted again.
+ * <p>Each call needs a permit from the bulkhead of every instance it accesses. An item call starts
+ * on the current thread, continues on the threads that complete its backend calls, and holds no
+ * thread in between. Table, backup and stream calls block on a worker thread. While a backend
+ * bundle is being updated, calls to its instances are parked and then admitted again.
  */
 final class Dispatcher implements RequestHandler, AutoCloseable {
-  /** Larger than an instance's bulkhead, so that one stuck instance cannot occupy all workers. */
-  private static final int MAX_WORKERS = 512;
 
   /**
    * Larger bodies go to the parser pool, so that they do not delay the transport's other
@@ -59,7 +55,9 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
   private final Duration timeout;
   private final MemoryBudget requestBudget;
   private final MemoryBudget responseBudget;
-  private final WorkerPool workers = WorkerPool.withoutQueue("stillpoint-call", MAX_WORKERS);
+  private final Executor workers;
+  private final WorkerPool starters =
+      WorkerPool.withQueue("stillpoint-admit", Runtime.getRuntime().availableProcessors());
   private final WorkerPool parsers =
       WorkerPool.withQueue("stillpoint-parse", Runtime.getRuntime().availableProcessors());
 
@@ -82,7 +80,8 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
     this.authenticator = authenticator;
     this.recorder = recorder;
     this.operations = operations;
-    admission = new AdmissionController(backends, access, home);
+    admission = new AdmissionController(backends, access, home, starters);
+    workers = access.workers();
     this.timeout = timeout;
     this.requestBudget = requestBudget;
     this.responseBudget = responseBudget;
@@ -115,17 +114,14 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
     }
   }
 
-  /**
-   * Tracks one request from parsing to its response. It is also the worker's task and the
-   * completion callback of a non-blocking call.
-   */
-  private final class InFlightRequest implements Runnable, BiConsumer<Bytes, Throwable> {
+  /** Tracks one request from parsing to its response. */
+  private final class InFlightRequest {
     private final Consumer<Response> reply;
     private final MemoryBudget.Reservation memory = requestBudget.newReservation();
+    private final MemoryBudget.Reservation responseMemory = responseBudget.newReservation();
     private final long startNanos = System.nanoTime();
     private Request request;
     private Call call;
-    private Deadline deadline;
     private List<Bulkhead> bulkheads;
     private ErrorType error;
 
@@ -161,98 +157,45 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
         // Drop the large raw body now that it is parsed.
         request = request.withoutBody();
       }
-      tryStart(true);
-    }
-
-    /**
-     * Starts, parks or rejects the call. Also resumes a parked call.
-     *
-     * @param lastAttempt whether to reject the call if a bulkhead is full
-     * @return false if a bulkhead is full and the caller should try again
-     */
-    private boolean tryStart(boolean lastAttempt) {
-      try {
-        start();
-      } catch (OverloadException e) {
-        if (!lastAttempt) {
-          return false;
-        }
-        reject(e);
-      } catch (Throwable e) {
-        reject(e);
-      }
-      return true;
-    }
-
-    /** Starts or parks the call. If this throws, the caller must send the error response. */
-    private void start() {
       long size = Math.max(request.body().length(), memory.bytes());
-      List<Bulkhead> entered =
-          admission.admit(request.caller().account(), call, size, this::tryStart);
-      if (entered == null) {
-        // The call is parked, and another thread may already have resumed it.
+      Stages.call(() -> admission.admit(request.caller().account(), call, size))
+          .whenComplete(this::start);
+    }
+
+    /** Runs the call, unless its admission failed. */
+    private void start(List<Bulkhead> entered, Throwable failure) {
+      if (failure != null) {
+        reject(failure);
         return;
       }
       bulkheads = entered;
-      deadline = Deadline.after(timeout);
-      try {
-        CompletionStage<Bytes> stage = call.tryRunAsync(deadline, workers);
-        if (stage == null) {
-          workers.execute(this);
-        } else {
-          stage.whenComplete(this);
-        }
-      } catch (Throwable e) {
-        admission.release(bulkheads);
-        throw e;
-      }
+      Deadline deadline = Deadline.after(timeout);
+      Supplier<CompletionStage<Bytes>> run = () -> call.run(deadline, responseMemory);
+      CompletionStage<Bytes> body =
+          call.isBlocking()
+              ? Stages.offload(workers, run).thenCompose(stage -> stage)
+              : Stages.call(run);
+      body.whenComplete(this::finish);
     }
 
-    @Override
-    public void run() {
-      MemoryBudget.Reservation reservation = responseBudget.newReservation();
-      Response response;
-      try {
-        Bytes body = call.run(deadline, reservation);
-        response =
-            reservation.bytes() == 0
-                ? new Response(200, body)
-                : reservedResponse(body, reservation);
-      } catch (Throwable e) {
+    private void finish(Bytes body, Throwable failure) {
+      if (failure == null) {
+        complete(reservedResponse(body, responseMemory));
+      } else {
         // Respond even to an Error. Otherwise the client hangs and the permits leak.
-        reservation.close();
-        response = errorResponse(e);
+        responseMemory.close();
+        complete(errorResponse(failure));
       }
-      complete(response);
     }
 
     /** Builds a response that, if large, keeps its reservation until the transport releases it. */
     private static Response reservedResponse(Bytes body, MemoryBudget.Reservation reservation) {
-      if (body.length() <= SMALL_RESPONSE_BYTES) {
+      if (reservation.bytes() == 0 || body.length() <= SMALL_RESPONSE_BYTES) {
         reservation.close();
         return new Response(200, body);
       }
       reservation.resize(body.length());
       return new Response(200, body, reservation::close);
-    }
-
-    @Override
-    public void accept(Bytes body, Throwable failure) {
-      if (failure == null) {
-        complete(new Response(200, body));
-        return;
-      }
-      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-      if (cause instanceof StaleRevisionException) {
-        // Nothing was applied. Reloading the definition blocks, so retry on a worker.
-        try {
-          workers.execute(this);
-          return;
-        } catch (ServiceException e) {
-          cause = e;
-        }
-      }
-      complete(errorResponse(cause));
     }
 
     /** Sends an error response for a request that holds no permits. */
@@ -267,7 +210,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
     }
 
     private Response errorResponse(Throwable failure) {
-      ServiceException translated = ErrorResponses.translate(request, failure);
+      ServiceException translated = ErrorResponses.translate(request, Stages.unwrap(failure));
       error = translated.type();
       return ErrorResponses.of(translated);
     }
@@ -283,7 +226,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
     }
   }
 
-  /** Rejects new calls, waits briefly for in-flight calls, and then interrupts them. */
+  /** Rejects new calls and waits briefly for in-flight calls. */
   @Override
   public void close() {
     admission.close();
@@ -292,7 +235,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      workers.close();
+      starters.close();
       parsers.close();
     }
   }

@@ -40,6 +40,10 @@ import java.util.function.Supplier;
 
 /** Wires the executors, operations and dispatcher together. Does not depend on OSGi. */
 final class EngineAssembly implements AutoCloseable {
+  /** Larger than an instance's bulkhead, so that one stuck instance cannot occupy all workers. */
+  private static final int MAX_WORKERS = 512;
+
+  private final WorkerPool workers = WorkerPool.withoutQueue("stillpoint-call", MAX_WORKERS);
   private final Dispatcher dispatcher;
   private final OperationRegistry operationRegistry;
   private final TokenSweeper tokenSweeper;
@@ -63,7 +67,7 @@ final class EngineAssembly implements AutoCloseable {
       InstantSource clock,
       MemoryBudget requestBudget,
       MemoryBudget responseBudget) {
-    TableAccess access = new TableAccess(backends, tables);
+    TableAccess access = new TableAccess(backends, tables, workers);
     tokenSweeper = new TokenSweeper(access, clock);
     WriteCommitter committer = new WriteCommitter();
     TransactionAffinity affinity = new TransactionAffinity(NameRegistry.on(backends, home), clock);
@@ -121,5 +125,6 @@ final class EngineAssembly implements AutoCloseable {
   @Override
   public void close() {
     dispatcher.close();
+    workers.close();
   }
 }

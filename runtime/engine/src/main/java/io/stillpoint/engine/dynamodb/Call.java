@@ -4,14 +4,11 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 
-/**
- * A parsed request that is ready to run. The dispatcher first tries {@link #tryRunAsync} and falls
- * back to {@link #run} on a worker thread.
- */
+/** A parsed request that is ready to run. */
 public interface Call {
   /**
    * Returns the tables that the call accesses, which determine the bulkheads it must enter. An
@@ -32,63 +29,60 @@ public interface Call {
     return false;
   }
 
+  /** Returns whether {@link #run} blocks, and so needs a worker thread. */
+  default boolean isBlocking() {
+    return false;
+  }
+
   /**
-   * Runs the call, blocking on backends.
+   * Starts the call. It may throw, or fail the stage, with a {@code ServiceException} for an API
+   * error or a {@code StorageException} if a backend fails.
    *
    * @param memory an empty reservation that the call grows for a large response; the caller closes
    *     it
-   * @return the response as JSON
-   * @throws io.stillpoint.engine.error.ServiceException to return an API error
-   * @throws io.stillpoint.api.error.StorageException if a backend fails
+   * @return the response as JSON. Dependent actions may run on a backend thread and must not block
    */
-  Bytes run(Deadline deadline, MemoryBudget.Reservation memory);
+  CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory);
 
-  /**
-   * Starts the call if it can do so without blocking. The returned stage may complete on a backend
-   * thread, so dependent actions must not block either.
-   *
-   * @param blocking runs follow-up work that turns out to block; may reject it
-   * @return the response or an error of {@link #run}, or null if nothing was started. After null or
-   *     a stale revision error, the caller falls back to {@code run}
-   */
-  default CompletionStage<Bytes> tryRunAsync(Deadline deadline, Executor blocking) {
-    return null;
+  /** Returns a call that does not block. */
+  static Call of(List<TableRef> tables, Body body) {
+    return new Simple(tables, tables, false, body);
   }
 
-  /** Returns a call that always runs on a worker thread. */
-  static Call blocking(List<TableRef> tables, Body body) {
-    return of(tables, tables, body);
+  /** Returns a call that runs on a worker thread. */
+  static Call blocking(List<TableRef> tables, BlockingBody body) {
+    return new Simple(tables, tables, true, adapt(body));
   }
 
   /** Returns a blocking call on the given {@link #resources} that the home instance admits. */
-  static Call control(List<TableRef> resources, Body body) {
-    return of(List.of(), resources, body);
+  static Call control(List<TableRef> resources, BlockingBody body) {
+    return new Simple(List.of(), resources, true, adapt(body));
   }
 
-  private static Call of(List<TableRef> tables, List<TableRef> resources, Body body) {
-    List<TableRef> copy = List.copyOf(tables);
-    return new Call() {
-      @Override
-      public List<TableRef> tables() {
-        return copy;
-      }
+  private static Body adapt(BlockingBody body) {
+    return (deadline, memory) -> Stages.completed(body.run(deadline, memory));
+  }
 
-      @Override
-      public List<TableRef> resources() {
-        return resources;
-      }
+  /** A call that delegates to a function. */
+  record Simple(List<TableRef> tables, List<TableRef> resources, boolean isBlocking, Body body)
+      implements Call {
+    @Override
+    public CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory) {
+      return body.run(deadline, memory);
+    }
+  }
 
-      @Override
-      public Bytes run(Deadline deadline, MemoryBudget.Reservation memory) {
-        return body.run(deadline, memory);
-      }
-    };
+  /** The implementation of a call. */
+  @FunctionalInterface
+  interface Body {
+    /** Starts the call as specified by {@link Call#run}. */
+    CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory);
   }
 
   /** The implementation of a blocking call. */
   @FunctionalInterface
-  interface Body {
-    /** Runs the call as specified by {@link Call#run}. */
+  interface BlockingBody {
+    /** Runs the call and returns the response as JSON. */
     Bytes run(Deadline deadline, MemoryBudget.Reservation memory);
   }
 }

@@ -10,15 +10,19 @@ import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.concurrent.Stages;
 import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Collects the item collections that a request wrote to, and writes the response's {@code
- * ItemCollectionMetrics} member. Writing may block on the backend. Not thread-safe.
+ * ItemCollectionMetrics} member. Not thread-safe.
  */
 public final class CollectionMetrics {
   private static final long GIGABYTE = 1L << 30;
@@ -27,6 +31,8 @@ public final class CollectionMetrics {
 
   /** One write for each collection, by table and partition key. */
   private final Map<TableRef, Map<Bytes, WriteResult>> tables = new LinkedHashMap<>();
+
+  private final IdentityHashMap<WriteResult, OptionalLong> estimates = new IdentityHashMap<>();
 
   public CollectionMetrics(CollectionSizes sizes) {
     this.sizes = sizes;
@@ -42,27 +48,39 @@ public final class CollectionMetrics {
     }
   }
 
+  /** Estimates the sizes of the added collections, which must precede writing them. Never fails. */
+  public CompletionStage<?> measure(Deadline deadline) {
+    List<WriteResult> writes = new ArrayList<>();
+    tables.values().forEach(collections -> writes.addAll(collections.values()));
+    return Stages.inOrder(
+        writes,
+        write ->
+            sizes
+                .estimate(write.table().definition(), write.key().partition(), deadline)
+                .thenAccept(bytes -> estimates.put(write, bytes)));
+  }
+
   public boolean isEmpty() {
     return tables.isEmpty();
   }
 
   /** Writes the member for a single-item write, if its table reports collections. */
-  public void writeSingle(JsonWriter out, Deadline deadline) {
-    tables.values().forEach(writes -> write(out.name("ItemCollectionMetrics"), writes, deadline));
+  public void writeSingle(JsonWriter out) {
+    tables.values().forEach(writes -> write(out.name("ItemCollectionMetrics"), writes));
   }
 
   /** Writes the member for a batch or transaction: an array of collections for each table. */
-  public void writeByTable(JsonWriter out, Deadline deadline) {
+  public void writeByTable(JsonWriter out) {
     out.name("ItemCollectionMetrics").object();
     tables.forEach(
         (table, writes) -> {
-          write(out.name(table.requested()).array(), writes, deadline);
+          write(out.name(table.requested()).array(), writes);
           out.endArray();
         });
     out.endObject();
   }
 
-  private void write(JsonWriter out, Map<Bytes, WriteResult> writes, Deadline deadline) {
+  private void write(JsonWriter out, Map<Bytes, WriteResult> writes) {
     for (WriteResult write : writes.values()) {
       TableDefinition table = write.table().definition();
       KeyAttribute hash = table.key().hash();
@@ -70,7 +88,7 @@ public final class CollectionMetrics {
       out.object().name("ItemCollectionKey").object();
       out.name(hash.name()).value(KeyCodec.decode(hash.type(), partition)).endObject();
       // The API Reference makes the estimate optional.
-      OptionalLong bytes = sizes.estimate(table, partition, deadline);
+      OptionalLong bytes = estimates.get(write);
       if (bytes.isPresent()) {
         long low = bytes.getAsLong() / GIGABYTE;
         out.name("SizeEstimateRangeGB").array();

@@ -166,12 +166,29 @@ public final class MemoryBudget {
      * @throws ServiceException SERVICE_UNAVAILABLE if the budget is exhausted
      */
     public void reserveInitial(long max, Deadline deadline) {
-      close();
-      long min = Math.min(max, MIN_PAGE_BYTES);
       // Try before queuing, so that a waiter that needs a lot does not delay a small page.
-      if (!tryAcquire(min) && !acquire(min, deadline) && !tryAcquire(min)) {
+      if (tryReserveInitial(max)) {
+        return;
+      }
+      long min = Math.min(max, MIN_PAGE_BYTES);
+      if (!acquire(min, deadline) && !tryAcquire(min)) {
         throw exhaustedError();
       }
+      startPage(min, max);
+    }
+
+    /** Like {@link #reserveInitial}, but returns false instead of waiting. */
+    public boolean tryReserveInitial(long max) {
+      close();
+      long min = Math.min(max, MIN_PAGE_BYTES);
+      if (!tryAcquire(min)) {
+        return false;
+      }
+      startPage(min, max);
+      return true;
+    }
+
+    private void startPage(long min, long max) {
       bytes = min;
       growUpTo(Math.min(max - min, (capacity - reserved.get()) / INITIAL_PAGE_DIVISOR));
     }
@@ -248,12 +265,19 @@ public final class MemoryBudget {
      * @return the number of items reserved, possibly 0
      */
     public int growForItems(int max, Deadline deadline) {
+      int items = tryGrowForItems(max);
+      if (bytes == 0 && acquire(MAX_ITEM_BYTES, deadline)) {
+        bytes = MAX_ITEM_BYTES;
+        return 1;
+      }
+      return items;
+    }
+
+    /** Like {@link #growForItems}, but never waits. */
+    public int tryGrowForItems(int max) {
       int items = max;
       while (items > 0 && !tryAcquire(items * MAX_ITEM_BYTES)) {
         items--;
-      }
-      if (items == 0 && bytes == 0 && acquire(MAX_ITEM_BYTES, deadline)) {
-        items = 1;
       }
       bytes += items * MAX_ITEM_BYTES;
       return items;

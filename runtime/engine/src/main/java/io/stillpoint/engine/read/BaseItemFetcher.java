@@ -10,32 +10,42 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.index.IndexEntries;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.format.entry.IndexEntry;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Fetches full items from the table for entries of a local index that does not project all
  * requested attributes.
  */
 record BaseItemFetcher(
-    ReadSource source, boolean consistent, StorageEngine storage, Deadline deadline) {
+    ReadSource source,
+    boolean consistent,
+    StorageEngine storage,
+    SlowSteps slow,
+    Deadline deadline) {
 
   /**
    * Returns the item for each index entry, or null where the entry has since been removed. Each
    * item is a version that had this entry.
    */
-  List<StoredItem> fetch(List<Entry> entries) {
+  CompletionStage<List<StoredItem>> fetch(List<Entry> entries) {
     if (entries.isEmpty()) {
-      return List.of();
+      return Stages.completed(List.of());
     }
     List<IndexEntry> parsed =
         entries.stream().map(entry -> IndexEntry.read(entry.value())).toList();
-    List<Entry> items =
-        storage.readEach(
+    return storage
+        .readEach(
             List.of(source.table().at()),
             parsed.stream().map(this::itemKey).toList(),
             consistent,
-            deadline);
+            deadline)
+        .thenCompose(items -> slow.process(items, () -> match(entries, parsed, items)));
+  }
+
+  private List<StoredItem> match(List<Entry> entries, List<IndexEntry> parsed, List<Entry> items) {
     List<StoredItem> result = new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
       Entry item = items.get(i);

@@ -3,13 +3,11 @@ package io.stillpoint.engine.read;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
-import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
@@ -17,12 +15,17 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
-import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Estimates the size of an item collection: the items with one partition key and their local index
@@ -55,62 +58,71 @@ public final class CollectionSizes {
    * Returns the DynamoDB size in bytes of the collection with an encoded partition key, or empty if
    * it is unknown.
    */
-  public OptionalLong estimate(TableDefinition table, Bytes partition, Deadline deadline) {
+  public CompletionStage<OptionalLong> estimate(
+      TableDefinition table, Bytes partition, Deadline deadline) {
     Collection collection = new Collection(table.id(), partition);
     long now = System.nanoTime();
     Estimate cached = estimates.getIfPresent(collection);
     OptionalLong bytes = cached == null ? OptionalLong.empty() : cached.bytes;
     if ((cached != null && now - cached.nanoTime < REFRESH_NANOS) || deadline.hasPassed()) {
-      return bytes;
+      return Stages.completed(bytes);
     }
     Deadline limit = new Deadline(now + Math.min(TIMEOUT.toNanos(), deadline.remainingNanos()));
-    try {
-      TableAccess.Callback<Long> measure =
-          (handle, storage) -> sum(handle, partition, storage, limit);
-      bytes =
-          OptionalLong.of(
-              access.withTable(table.account(), TableRef.of(table.name()), limit, measure));
-    } catch (StorageException | ServiceException e) {
-      // The write has already committed, so keep the previous estimate instead of failing.
-    }
-    estimates.put(collection, new Estimate(bytes, now));
-    return bytes;
+    return access
+        .withTable(
+            table.account(),
+            TableRef.of(table.name()),
+            limit,
+            (handle, storage) -> sum(handle, partition, storage, limit))
+        .handle(
+            (sum, failure) -> {
+              // The write has already committed, so keep the previous estimate instead of failing.
+              OptionalLong latest = failure == null ? OptionalLong.of(sum) : bytes;
+              estimates.put(collection, new Estimate(latest, now));
+              return latest;
+            });
   }
 
-  private static long sum(
+  private static CompletionStage<Long> sum(
       TableHandle table, Bytes partition, StorageEngine storage, Deadline deadline) {
-    long bytes = sum(table, Spaces.ITEMS, partition, storage, deadline);
+    List<Integer> spaces = new ArrayList<>(List.of(Spaces.ITEMS));
     for (IndexDefinition index : table.definition().maintainedIndexes()) {
       if (index.kind() == IndexDefinition.Kind.LOCAL) {
-        bytes += sum(table, index.space(), partition, storage, deadline);
+        spaces.add(index.space());
       }
     }
-    return bytes;
+    LongAdder bytes = new LongAdder();
+    return Stages.inOrder(
+            spaces, space -> addSizes(table, space, partition, storage, bytes, deadline))
+        .thenApply(done -> bytes.sum());
   }
 
-  private static long sum(
-      TableHandle table, int space, Bytes partition, StorageEngine storage, Deadline deadline) {
-    long bytes = 0;
-    SortRange remaining = SortRange.ALL;
-    while (true) {
-      Page page =
-          storage.range(
+  private static CompletionStage<Void> addSizes(
+      TableHandle table,
+      int space,
+      Bytes partition,
+      StorageEngine storage,
+      LongAdder bytes,
+      Deadline deadline) {
+    AtomicReference<SortRange> remaining = new AtomicReference<>(SortRange.ALL);
+    return Stages.loop(
+        () -> {
+          KeyRange range = new KeyRange.OfPartition(partition, remaining.get(), false);
+          RangeRequest request =
               new RangeRequest(
-                  table.at(),
-                  space,
-                  new KeyRange.OfPartition(partition, remaining, false),
-                  PAGE_ENTRIES,
-                  PAGE_BYTES,
-                  Fetch.HEADERS,
-                  false),
-              deadline);
-      for (Entry entry : page.entries()) {
-        bytes += EntryHeader.read(entry.value()).size();
-      }
-      if (!page.more() || page.entries().isEmpty()) {
-        return bytes;
-      }
-      remaining = remaining.after(page.entries().get(page.entries().size() - 1).key().sort());
-    }
+                  table.at(), space, range, PAGE_ENTRIES, PAGE_BYTES, Fetch.HEADERS, false);
+          return storage
+              .range(request, deadline)
+              .thenApply(
+                  page -> {
+                    List<Entry> entries = page.entries();
+                    entries.forEach(entry -> bytes.add(EntryHeader.read(entry.value()).size()));
+                    if (page.more()) {
+                      remaining.set(
+                          SortRange.ALL.after(entries.get(entries.size() - 1).key().sort()));
+                    }
+                    return page.more();
+                  });
+        });
   }
 }

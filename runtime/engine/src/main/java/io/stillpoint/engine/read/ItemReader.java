@@ -1,6 +1,5 @@
 package io.stillpoint.engine.read;
 
-import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
@@ -17,6 +16,7 @@ import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.validation.KeyValidation;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +27,8 @@ import java.util.stream.IntStream;
 /**
  * Reads items by primary key: directly, as a batch, or as a transaction. Thread-safe.
  *
- * <p>All methods throw {@link ServiceException} for an invalid lookup or a missing or unavailable
- * table, and {@link StorageException} if the backend fails.
+ * <p>No method blocks. The stages fail with {@link ServiceException} for an invalid lookup or a
+ * missing or unavailable table, and {@link StorageException} if the backend fails.
  */
 public final class ItemReader {
   /** Maximum total item size of a batch (API Reference, BatchGetItem). */
@@ -44,40 +44,22 @@ public final class ItemReader {
   private static final int SMALL_ITEM_BYTES = 16 * 1024;
 
   private final TableAccess access;
+  private final SlowSteps slow;
 
   public ItemReader(TableAccess access) {
     this.access = access;
+    slow = new SlowSteps(access.workers());
   }
 
   /** Returns one result per key, in order. Reserves no memory, so it suits only a few keys. */
-  public List<ReadItem> get(String account, KeyLookup lookup, Deadline deadline) {
+  public CompletionStage<List<ReadItem>> get(String account, KeyLookup lookup, Deadline deadline) {
     TableAccess.Callback<List<Entry>> read =
         (table, storage) ->
             storage.readEach(
                 List.of(table.at()), lookup.encode(table), lookup.consistent(), deadline);
-    return lookup.project(access.withTable(account, lookup.table(), deadline, read));
-  }
-
-  /**
-   * Starts a read without blocking the calling thread.
-   *
-   * @return the results, or null if the read would block. After null or a {@link
-   *     StaleRevisionException} the caller falls back to {@link #get}
-   */
-  public CompletionStage<List<ReadItem>> tryGetAsync(
-      String account, KeyLookup lookup, Deadline deadline) {
-    if (lookup.projection() != null) {
-      // A projection parses the item, which is too slow for a thread that other requests share.
-      return null;
-    }
-    return access.tryWithTableAsync(
-        account,
-        lookup.table(),
-        (table, storage) ->
-            storage
-                .beginRead(List.of(table.at()), lookup.encode(table), lookup.consistent(), deadline)
-                .map(entries -> entries.thenApply(lookup::project))
-                .orElse(null));
+    return access
+        .withTable(account, lookup.table(), deadline, read)
+        .thenCompose(entries -> slow.process(entries, () -> lookup.project(entries)));
   }
 
   /**
@@ -88,58 +70,80 @@ public final class ItemReader {
    * @return for each lookup, the results for a prefix of its keys; the remaining keys are
    *     unprocessed
    */
-  public List<List<ReadItem>> getBatch(
+  public CompletionStage<List<List<ReadItem>>> getBatch(
       String account, List<KeyLookup> lookups, MemoryBudget.Reservation memory, Deadline deadline) {
-    lookups.forEach(lookup -> access.validate(account, lookup.table(), deadline, lookup::encode));
-    BatchRead batch = new BatchRead();
-    List<List<ReadItem>> results = new ArrayList<>();
-    RuntimeException failure = null;
-    for (KeyLookup lookup : lookups) {
-      List<ReadItem> items = new ArrayList<>();
-      results.add(items);
-      try {
-        while (items.size() < lookup.keys().size() && !batch.isFull()) {
-          int count = batch.reserve(lookup.keys().size() - items.size(), memory, deadline);
-          if (count > 0) {
-            batch.collect(get(account, lookup.slice(items.size(), count), deadline), items);
-            memory.resize(batch.jsonBytes);
-          }
-        }
-      } catch (TransientException | ServiceException e) {
-        if (e instanceof ServiceException error && !error.isRetryable()) {
-          throw e;
-        }
-        failure = e;
-      }
-    }
-    if (batch.keysRead == 0) {
-      throw failure != null ? failure : memory.exhaustedError();
-    }
-    return results;
+    BatchRead batch = new BatchRead(account, memory, deadline);
+    return Stages.inOrder(
+            lookups, lookup -> access.validate(account, lookup.table(), deadline, lookup::encode))
+        .thenCompose(valid -> Stages.inOrder(lookups, batch::readTable))
+        .thenApply(batch::requireProgress);
   }
 
-  /** Tracks a batch against the response size limit and the memory budget. */
-  private static final class BatchRead {
+  /** Reads a batch within the response size limit and the memory budget. */
+  private final class BatchRead {
+    private final String account;
+    private final MemoryBudget.Reservation memory;
+    private final Deadline deadline;
+    private RuntimeException failure;
     private int keysRead;
     private long itemBytes;
     private long jsonBytes;
     private boolean outOfMemory;
 
-    boolean isFull() {
-      return outOfMemory || itemBytes >= MAX_BATCH_BYTES;
+    BatchRead(String account, MemoryBudget.Reservation memory, Deadline deadline) {
+      this.account = account;
+      this.memory = memory;
+      this.deadline = deadline;
     }
 
-    /** Reserves memory for the next backend read and returns the number of keys it may include. */
-    int reserve(int remaining, MemoryBudget.Reservation memory, Deadline deadline) {
+    CompletionStage<List<ReadItem>> readTable(KeyLookup lookup) {
+      List<ReadItem> items = new ArrayList<>();
+      return Stages.recover(Stages.loop(() -> readNext(lookup, items)), this::skipIfRetryable)
+          .thenApply(done -> items);
+    }
+
+    /** Reads as many of the next keys as there is memory for, and yields whether to continue. */
+    private CompletionStage<Boolean> readNext(KeyLookup lookup, List<ReadItem> items) {
+      int remaining = lookup.keys().size() - items.size();
+      if (remaining == 0 || outOfMemory || itemBytes >= MAX_BATCH_BYTES) {
+        return Stages.completed(false);
+      }
       boolean small = keysRead > 0 && itemBytes / keysRead <= SMALL_ITEM_BYTES;
       int wanted = Math.min(remaining, small ? SMALL_ITEMS_PER_READ : LARGE_ITEMS_PER_READ);
-      int granted = memory.growForItems(wanted, deadline);
-      outOfMemory = granted == 0;
-      return granted;
+      return slow.growForItems(memory, wanted, deadline)
+          .thenCompose(
+              count -> {
+                outOfMemory = count == 0;
+                return outOfMemory
+                    ? Stages.completed(List.<ReadItem>of())
+                    : get(account, lookup.slice(items.size(), count), deadline);
+              })
+          .thenApply(
+              read -> {
+                collect(read, items);
+                memory.resize(jsonBytes);
+                return true;
+              });
+    }
+
+    private CompletionStage<Void> skipIfRetryable(RuntimeException e) {
+      if (e instanceof TransientException
+          || (e instanceof ServiceException error && error.isRetryable())) {
+        failure = e;
+        return Stages.completed(null);
+      }
+      throw e;
+    }
+
+    List<List<ReadItem>> requireProgress(List<List<ReadItem>> results) {
+      if (keysRead == 0) {
+        throw failure != null ? failure : memory.exhaustedError();
+      }
+      return results;
     }
 
     /** Adds items to {@code results} up to the first one that exceeds the size limit. */
-    void collect(List<ReadItem> items, List<ReadItem> results) {
+    private void collect(List<ReadItem> items, List<ReadItem> results) {
       for (ReadItem item : items) {
         itemBytes += item.size();
         if (itemBytes > MAX_BATCH_BYTES) {
@@ -157,28 +161,37 @@ public final class ItemReader {
    *
    * @param lookups each with exactly one key
    * @param memory grows to cover the results; the caller closes it
-   * @return one result per lookup, in order
-   * @throws TransactionCanceledException if a lookup does not match its table's schema
+   * @return one result per lookup, in order. Fails with {@link TransactionCanceledException} if a
+   *     lookup does not match its table's schema
    */
-  public List<ReadItem> getTransaction(
+  public CompletionStage<List<ReadItem>> getTransaction(
       String account, List<KeyLookup> lookups, MemoryBudget.Reservation memory, Deadline deadline) {
     List<TableRef> refs = lookups.stream().map(KeyLookup::table).toList();
-    List<Entry> entries =
-        access.withTables(
-            account,
-            refs,
-            deadline,
-            (tables, storage) -> {
-              List<ReadKey> keys = encode(lookups, tables);
-              List<TableRevision> revisions =
-                  tables.values().stream().map(TableHandle::at).toList();
-              if (!memory.tryReserveWorstCase(keys.size() * MemoryBudget.MAX_ITEM_BYTES)) {
-                memory.reserve(measure(revisions, keys, storage, memory, deadline), deadline);
-              }
-              return storage.read(revisions, keys, true, deadline);
+    TableAccess.MultiTableCallback<List<Entry>> read =
+        (tables, storage) -> {
+          List<ReadKey> keys = encode(lookups, tables);
+          List<TableRevision> revisions = tables.values().stream().map(TableHandle::at).toList();
+          CompletionStage<?> reserved =
+              memory.tryReserveWorstCase(keys.size() * MemoryBudget.MAX_ITEM_BYTES)
+                  ? Stages.completed(memory)
+                  : Stages.offload(
+                      slow.workers(),
+                      () ->
+                          memory.reserve(
+                              measure(revisions, keys, storage, memory, deadline), deadline));
+          return reserved.thenCompose(held -> storage.read(revisions, keys, true, deadline));
+        };
+    return access
+        .withTables(account, refs, deadline, read)
+        .thenCompose(
+            entries -> {
+              memory.resize(SlowSteps.storedBytes(entries));
+              addItemSizes(0, entries);
+              return slow.process(entries, () -> project(lookups, entries));
             });
-    memory.resize(storedBytes(entries));
-    addItemSizes(0, entries);
+  }
+
+  private static List<ReadItem> project(List<KeyLookup> lookups, List<Entry> entries) {
     return IntStream.range(0, entries.size())
         .mapToObj(i -> ReadItem.of(StoredItem.of(entries.get(i)), lookups.get(i).projection()))
         .toList();
@@ -201,7 +214,7 @@ public final class ItemReader {
 
   /**
    * Measures the stored bytes of a transaction's items, a few at a time, when the budget cannot
-   * cover the worst case.
+   * cover the worst case. Blocks.
    */
   private static long measure(
       List<TableRevision> tables,
@@ -217,17 +230,13 @@ public final class ItemReader {
         throw memory.exhaustedError();
       }
       List<Entry> entries =
-          storage.readEach(tables, keys.subList(from, from + count), false, deadline);
-      storedBytes += storedBytes(entries);
+          Stages.await(storage.readEach(tables, keys.subList(from, from + count), false, deadline));
+      storedBytes += SlowSteps.storedBytes(entries);
       itemBytes = addItemSizes(itemBytes, entries);
       memory.close();
       from += count;
     }
     return storedBytes;
-  }
-
-  private static long storedBytes(List<Entry> entries) {
-    return entries.stream().filter(Objects::nonNull).mapToLong(e -> e.value().length()).sum();
   }
 
   /** Adds item sizes to a running total and enforces the transaction size limit. */

@@ -12,8 +12,10 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Reads, filters and projects one page of a query or scan. Items are parsed only for a filter or
@@ -31,6 +33,7 @@ final class PageReader {
   private final ResultSelection selection;
   private final PageSpec spec;
   private final StorageEngine storage;
+  private final SlowSteps slow;
   private final List<ReadItem> items = new ArrayList<>();
   private final List<Long> fetchedSizes = new ArrayList<>();
   private PageBounds bounds;
@@ -38,23 +41,34 @@ final class PageReader {
   private long scannedBytes;
   private Entry last;
 
+  /** The part of the range that has not been read; null at its end. */
+  private KeyRange remaining;
+
   /** Creates a reader, validating the projection and filter against the source. */
-  PageReader(ReadSource source, PageSpec spec, StorageEngine storage) {
+  PageReader(ReadSource source, PageSpec spec, StorageEngine storage, SlowSteps slow) {
     this.source = source;
     this.selection = ResultSelection.of(source, spec.select(), spec.filter(), spec.projection());
     this.spec = spec;
     this.storage = storage;
+    this.slow = slow;
   }
 
   /** Reads from the start of a range until the page is full. A null range yields an empty page. */
-  ItemPage read(KeyRange range, MemoryBudget.Reservation memory, Deadline deadline) {
+  CompletionStage<ItemPage> read(
+      KeyRange range, MemoryBudget.Reservation memory, Deadline deadline) {
     boolean readsValues = selection.needsValues(source);
-    if (readsValues) {
-      memory.reserveInitial(PageBounds.MAX_PAGE_BYTES, deadline);
-    }
     bounds = new PageBounds(spec.limit(), readsValues ? memory : null);
+    remaining = range;
     KeyRange.Segment segment = range == null ? null : range.segment();
-    boolean more = segment == null ? fill(range, deadline) : fillSegment(range, deadline);
+    CompletionStage<Void> reserved =
+        readsValues ? slow.reservePage(memory, deadline) : Stages.completed(null);
+    return reserved
+        .thenCompose(held -> segment == null ? fill(deadline) : fillSegment(range, deadline))
+        .thenApply(filled -> toPage(segment));
+  }
+
+  private ItemPage toPage(KeyRange.Segment segment) {
+    boolean more = bounds.isFull() || remaining != null;
     return new ItemPage(
         selection.countOnly() ? null : items,
         count,
@@ -67,60 +81,85 @@ final class PageReader {
         fetchedSizes);
   }
 
-  /** Adds the entries of a range, and returns whether more may follow. */
-  private boolean fill(KeyRange range, Deadline deadline) {
-    KeyRange remaining = range;
+  /** Adds the remaining entries until the page is full. */
+  private CompletionStage<Void> fill(Deadline deadline) {
     Deadline halfway = new Deadline(deadline.nanoTime() - deadline.remainingNanos() / 2);
-    while (remaining != null && !bounds.isFull()) {
-      if (last != null && halfway.hasPassed()) {
-        // A short page lets the client progress through a range that is mostly deleted entries.
-        return true;
-      }
-      Page page = storage.range(request(remaining, bounds.remainingEntries()), deadline);
-      addAll(page.entries(), deadline);
-      remaining = page.more() && last != null && !bounds.isFull() ? after(remaining, last) : null;
-    }
-    return bounds.isFull();
+    return Stages.loop(
+        () -> {
+          // A short page lets the client progress through a range of mostly deleted entries.
+          if (remaining == null || bounds.isFull() || (last != null && halfway.hasPassed())) {
+            return Stages.completed(false);
+          }
+          return readNext(bounds.remainingEntries(), null, deadline);
+        });
   }
 
   /**
-   * Adds the entries of a segment, and returns whether more may follow. The backend skips other
-   * segments faster than the engine can, but reports no position if it runs out of time. The engine
-   * then takes over, so that every request makes progress.
+   * Adds the entries of a segment. The backend skips other segments faster than the engine can, but
+   * reports no position if it runs out of time. The engine then takes over, so that every request
+   * makes progress.
    */
-  private boolean fillSegment(KeyRange range, Deadline deadline) {
+  private CompletionStage<Void> fillSegment(KeyRange range, Deadline deadline) {
     long quarter = deadline.remainingNanos() / 4;
     Deadline backendLimit = new Deadline(deadline.nanoTime() - 2 * quarter);
+    Deadline stop = new Deadline(deadline.nanoTime() - quarter);
     // A start in another segment means that the backend has already timed out on this gap.
-    if (range.first().equals(EntryKey.LEAST) || range.segment().contains(range.first())) {
-      try {
-        return fill(range, backendLimit);
-      } catch (TransientException e) {
-        if (backendLimit.remainingNanos() > quarter) {
-          // A failure this early is not a timeout.
-          throw e;
-        }
-      }
+    if (!range.first().equals(EntryKey.LEAST) && !range.segment().contains(range.first())) {
+      return filterSegment(range.segment(), stop, deadline);
     }
-    EntryKey from = last == null ? ((KeyRange.OfSpace) range).from() : last.key().next();
-    return filterSegment(
-        from, range.segment(), new Deadline(deadline.nanoTime() - quarter), deadline);
+    return Stages.recover(
+        fill(backendLimit),
+        failure -> {
+          // A failure long before the limit is not a timeout.
+          if (!(failure instanceof TransientException) || backendLimit.remainingNanos() > quarter) {
+            throw failure;
+          }
+          return filterSegment(range.segment(), stop, deadline);
+        });
   }
 
   /** Reads all segments and keeps one, until the page is full or {@code stop} has passed. */
-  private boolean filterSegment(
-      EntryKey from, KeyRange.Segment segment, Deadline stop, Deadline deadline) {
-    KeyRange remaining = new KeyRange.OfSpace(from, null);
-    do {
-      Page page = storage.range(request(remaining, UNFILTERED_ENTRIES_PER_READ), deadline);
-      List<Entry> entries = page.entries();
-      addAll(entries.stream().filter(entry -> segment.contains(entry.key())).toList(), deadline);
-      if (bounds.isFull() || !page.more()) {
-        return bounds.isFull();
-      }
-      last = entries.get(entries.size() - 1);
-      remaining = after(remaining, last);
-    } while (!stop.hasPassed());
+  private CompletionStage<Void> filterSegment(
+      KeyRange.Segment segment, Deadline stop, Deadline deadline) {
+    remaining = new KeyRange.OfSpace(((KeyRange.OfSpace) remaining).from(), null);
+    return Stages.loop(
+        () ->
+            readNext(UNFILTERED_ENTRIES_PER_READ, segment, deadline)
+                .thenApply(more -> more && !stop.hasPassed()));
+  }
+
+  /**
+   * Adds one backend page, and yields whether to read another.
+   *
+   * @param only the segment whose entries to keep, or null to keep all
+   */
+  private CompletionStage<Boolean> readNext(int limit, KeyRange.Segment only, Deadline deadline) {
+    return storage
+        .range(request(remaining, limit), deadline)
+        .thenCompose(
+            page -> {
+              List<Entry> kept =
+                  only == null
+                      ? page.entries()
+                      : page.entries().stream()
+                          .filter(entry -> only.contains(entry.key()))
+                          .toList();
+              return selection.fetchesItems()
+                  ? new BaseItemFetcher(source, spec.consistent(), storage, slow, deadline)
+                      .fetch(kept)
+                      .thenApply(fetched -> advance(page, kept, fetched))
+                  : slow.process(kept, () -> advance(page, kept, null));
+            });
+  }
+
+  private boolean advance(Page page, List<Entry> kept, List<StoredItem> fetched) {
+    addAll(kept, fetched);
+    if (bounds.isFull() || !page.more()) {
+      remaining = null;
+      return false;
+    }
+    last = page.entries().get(page.entries().size() - 1);
+    remaining = after(remaining, last);
     return true;
   }
 
@@ -145,11 +184,8 @@ final class PageReader {
     return new KeyRange.OfSpace(last.key().next(), ((KeyRange.OfSpace) range).segment());
   }
 
-  private void addAll(List<Entry> entries, Deadline deadline) {
-    List<StoredItem> fetched =
-        selection.fetchesItems()
-            ? new BaseItemFetcher(source, spec.consistent(), storage, deadline).fetch(entries)
-            : null;
+  /** Adds entries or, if {@code fetched} is not null, the items that were fetched for them. */
+  private void addAll(List<Entry> entries, List<StoredItem> fetched) {
     for (int i = 0; i < entries.size() && !bounds.isFull(); i++) {
       last = entries.get(i);
       if (fetched == null) {

@@ -21,23 +21,26 @@ import io.stillpoint.format.key.SortKeyLayout;
 import io.stillpoint.format.table.KeyAttribute;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Executes queries and scans on tables and indexes, one page per call. Thread-safe.
  *
  * <p>Both methods grow the given memory reservation to cover the page; the caller closes it. They
- * throw {@link ServiceException} for invalid parameters or a missing or unavailable table, and
- * {@link StorageException} if the backend fails.
+ * do not block. The stages fail with {@link ServiceException} for invalid parameters or a missing
+ * or unavailable table, and {@link StorageException} if the backend fails.
  */
 public final class RangeReader {
   private final TableAccess access;
+  private final SlowSteps slow;
 
   public RangeReader(TableAccess access) {
     this.access = access;
+    slow = new SlowSteps(access.workers());
   }
 
   /** Reads a page of one partition, in ascending or descending sort key order. */
-  public ItemPage query(
+  public CompletionStage<ItemPage> query(
       String account,
       PageSpec spec,
       KeyConditions keys,
@@ -54,7 +57,7 @@ public final class RangeReader {
           EntryKey start = PaginationKeys.toEntryKey(source, spec.startKey(), true);
           KeyRange range = queryRange(source, condition, start, descending);
           requireNonKeyFilter(source, spec.filter());
-          PageReader reader = new PageReader(source, spec, storage);
+          PageReader reader = new PageReader(source, spec, storage, slow);
           requireProjectedFilter(source, spec.filter());
           return reader.read(range, memory, deadline);
         });
@@ -65,7 +68,7 @@ public final class RangeReader {
    *
    * @param segment the segment of a parallel scan, or null to scan everything
    */
-  public ItemPage scan(
+  public CompletionStage<ItemPage> scan(
       String account,
       PageSpec spec,
       KeyRange.Segment segment,
@@ -81,7 +84,9 @@ public final class RangeReader {
               new ScanOrderMarker(
                   table.definition().lineage().scanOrderSince(), System.currentTimeMillis());
           KeyRange range = scanRange(source, marker.strip(spec.startKey()), segment);
-          return marker.mark(new PageReader(source, spec, storage).read(range, memory, deadline));
+          return new PageReader(source, spec, storage, slow)
+              .read(range, memory, deadline)
+              .thenApply(marker::mark);
         });
   }
 

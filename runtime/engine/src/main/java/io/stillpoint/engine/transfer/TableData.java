@@ -25,6 +25,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.write.Commits;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -78,7 +79,7 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
     KeyRange range = new KeyRange.OfSpace(from, null);
     RangeRequest request =
         new RangeRequest(copy.stored().at(), space, range, limit, PAGE_BYTES, Fetch.VALUES, true);
-    return call(storage -> storage.range(request, defaultDeadline()));
+    return call(storage -> Stages.await(storage.range(request, defaultDeadline())));
   }
 
   /**
@@ -96,7 +97,9 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
       List<Entry> entries =
           call(
               storage ->
-                  storage.readEach(List.of(copy.stored().at()), batch, true, defaultDeadline()));
+                  Stages.await(
+                      storage.readEach(
+                          List.of(copy.stored().at()), batch, true, defaultDeadline())));
       long bytes = 0;
       for (Entry entry : entries) {
         bytes += entry == null ? 0 : entry.value().length();

@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 
 /**
@@ -29,7 +30,7 @@ public record Watermark(ReadKey key, String run, Entry stored) {
     ReadKey key =
         new ReadKey(table.table(), Spaces.WATERMARKS, new EntryKey(Bytes.utf8(job), Bytes.EMPTY));
     return new Watermark(
-        key, run, storage.read(List.of(table), List.of(key), true, deadline).get(0));
+        key, run, Stages.await(storage.read(List.of(table), List.of(key), true, deadline)).get(0));
   }
 
   public long value() {

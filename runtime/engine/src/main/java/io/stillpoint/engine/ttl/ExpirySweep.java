@@ -20,6 +20,7 @@ import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -124,13 +125,13 @@ final class ExpirySweep {
   private List<Entry> read(KeyRange range) {
     Deadline deadline = Deadline.after(TIMEOUT);
     try {
-      return access.withTable(
+      return access.withTableBlocking(
           target.account(),
           ref,
           deadline,
           (table, storage) ->
               target.isIn(table)
-                  ? storage.range(request(table, range), deadline).entries()
+                  ? Stages.await(storage.range(request(table, range), deadline)).entries()
                   : List.of());
     } catch (TransientException e) {
       LOG.info(

@@ -15,6 +15,7 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,7 +64,7 @@ final class IdempotencyGuard {
   void requireUnused(StorageEngine storage, Deadline deadline) {
     List<ReadKey> keys =
         tables.stream().map(table -> new ReadKey(table.id(), Spaces.TOKENS, key)).toList();
-    List<Entry> entries = storage.readEach(revisions(), keys, true, deadline);
+    List<Entry> entries = Stages.await(storage.readEach(revisions(), keys, true, deadline));
     for (int i = 0; i < entries.size(); i++) {
       observe(tables.get(i).id(), entries.get(i));
     }

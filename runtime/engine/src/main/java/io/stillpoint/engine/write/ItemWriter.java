@@ -2,7 +2,6 @@ package io.stillpoint.engine.write;
 
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.OutcomeUnknownException;
-import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
@@ -14,10 +13,11 @@ import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.validation.KeyValidation;
 import io.stillpoint.engine.write.ItemAction.Context;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 
 /** Executes single-item writes and non-transactional batches. Thread-safe. */
 public final class ItemWriter {
@@ -49,7 +49,7 @@ public final class ItemWriter {
    * @throws StorageException if the backend fails; after {@link OutcomeUnknownException} the write
    *     may have been applied
    */
-  public WriteResult write(
+  public CompletionStage<WriteResult> write(
       String account, TableRef ref, ItemAction action, boolean wantsOld, Deadline deadline) {
     return access.withTable(
         account,
@@ -57,34 +57,8 @@ public final class ItemWriter {
         deadline,
         (table, storage) -> {
           ItemWrite write = ItemWrite.validated(table, action, Context.SINGLE, wantsOld);
-          return commit(storage, List.of(write), deadline).get(0);
-        });
-  }
-
-  /**
-   * Starts a blind write without blocking the calling thread.
-   *
-   * @param blocking runs the read that resolves an unknown outcome
-   * @return the result, without the old image, or null if the write would block. After null or a
-   *     {@link StaleRevisionException}, nothing was written and the caller falls back to {@link
-   *     #write}
-   */
-  public CompletionStage<WriteResult> tryWriteAsync(
-      String account, TableRef ref, ItemAction action, Deadline deadline, Executor blocking) {
-    if (!action.isBlind()) {
-      return null;
-    }
-    return access.tryWithTableAsync(
-        account,
-        ref,
-        (table, storage) -> {
-          if (storage.commitMayBlock()
-              || table.definition().isPaused()
-              || WriteContributors.needOldImage(table.definition())) {
-            return null;
-          }
-          ItemWrite write = ItemWrite.validated(table, action, Context.SINGLE, false);
-          return committer.tryWriteAsync(storage, write, deadline, blocking);
+          return Stages.offload(
+              access.workers(), () -> commit(storage, List.of(write), deadline).get(0));
         });
   }
 
@@ -95,11 +69,20 @@ public final class ItemWriter {
    *
    * @return one result per batch, in order
    */
-  public List<BatchResult> writeBatch(
+  public CompletionStage<List<BatchResult>> writeBatch(
+      String account, List<TableBatch> batches, boolean wantsOld, Deadline deadline) {
+    return Stages.offload(access.workers(), () -> writeAll(account, batches, wantsOld, deadline));
+  }
+
+  private List<BatchResult> writeAll(
       String account, List<TableBatch> batches, boolean wantsOld, Deadline deadline) {
     for (TableBatch batch : batches) {
-      access.validate(
-          account, batch.table(), deadline, table -> validate(table, batch.actions(), wantsOld));
+      Stages.await(
+          access.validate(
+              account,
+              batch.table(),
+              deadline,
+              table -> validate(table, batch.actions(), wantsOld)));
     }
     List<BatchResult> results = new ArrayList<>();
     RuntimeException failure = null;
@@ -128,9 +111,9 @@ public final class ItemWriter {
       Deadline deadline) {
     RuntimeException failure = null;
     try {
-      TableAccess.Callback<List<WriteResult>> write =
+      BiFunction<TableHandle, StorageEngine, List<WriteResult>> write =
           (table, storage) -> commit(storage, validate(table, actions, wantsOld), deadline);
-      result.applied().addAll(access.withTable(account, result.table(), deadline, write));
+      result.applied().addAll(access.withTableBlocking(account, result.table(), deadline, write));
     } catch (LimitExceededException | UnsupportedException e) {
       if (actions.size() == 1) {
         throw e;

@@ -16,6 +16,7 @@ import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -85,7 +86,7 @@ public final class TokenSweeper {
       EntryKey from = next.get();
       Deadline deadline = Deadline.after(PAGE_TIMEOUT);
       next =
-          access.withTable(
+          access.withTableBlocking(
               table.account(),
               TableRef.of(table.name()),
               deadline,
@@ -107,16 +108,17 @@ public final class TokenSweeper {
     // During a swap, each delete also writes a dirty key.
     int limit = Math.max(1, Math.min(PAGE_ENTRIES, storage.limits().maxBatchEntries() / 2));
     Page page =
-        storage.range(
-            new RangeRequest(
-                table.at(),
-                Spaces.TOKENS,
-                new KeyRange.OfSpace(from, null),
-                limit,
-                PAGE_BYTES,
-                Fetch.VALUES,
-                false),
-            deadline);
+        Stages.await(
+            storage.range(
+                new RangeRequest(
+                    table.at(),
+                    Spaces.TOKENS,
+                    new KeyRange.OfSpace(from, null),
+                    limit,
+                    PAGE_BYTES,
+                    Fetch.VALUES,
+                    false),
+                deadline));
     List<Entry> entries = page.entries();
     List<Change> deletes =
         entries.stream()

@@ -15,12 +15,14 @@ import io.stillpoint.engine.error.TransactionCanceledException.Reason;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.validation.EmptyKeyException;
 import io.stillpoint.engine.validation.KeyValidation;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /** Executes write transactions, each as one batch on one instance. Thread-safe. */
@@ -60,12 +62,15 @@ public final class TransactionWriter {
    * @throws StorageException if the backend fails; after {@link OutcomeUnknownException} the
    *     transaction may have been applied
    */
-  public Transaction.Result write(String account, Transaction transaction, Deadline deadline) {
+  public CompletionStage<Transaction.Result> write(
+      String account, Transaction transaction, Deadline deadline) {
     return access.withTables(
         account,
         transaction.tables(),
         deadline,
-        (tables, storage) -> write(account, transaction, tables, storage, deadline));
+        (tables, storage) ->
+            Stages.offload(
+                access.workers(), () -> write(account, transaction, tables, storage, deadline)));
   }
 
   private Transaction.Result write(

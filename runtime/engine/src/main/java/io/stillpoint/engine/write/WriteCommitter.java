@@ -15,6 +15,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -224,8 +225,8 @@ public final class WriteCommitter {
         writes.stream().map(write -> write.table().at()).distinct().toList();
     List<ReadKey> keys = writes.stream().map(ItemWrite::address).toList();
     return writes.stream().allMatch(write -> write.action().isBlind())
-        ? storage.readEach(tables, keys, true, deadline)
-        : storage.read(tables, keys, true, deadline);
+        ? Stages.await(storage.readEach(tables, keys, true, deadline))
+        : Stages.await(storage.read(tables, keys, true, deadline));
   }
 
   private static List<Entry> readUnlessBlind(
@@ -276,7 +277,7 @@ public final class WriteCommitter {
     if (!puts.isEmpty() && !oldImageLost) {
       Deadline deadline = Deadline.after(RESOLVE_TIMEOUT);
       try {
-        List<Entry> entries = storage.readEach(batch.tables(), puts, true, deadline);
+        List<Entry> entries = Stages.await(storage.readEach(batch.tables(), puts, true, deadline));
         for (int i = 0; i < puts.size(); i++) {
           Entry entry = entries.get(i);
           if (entry != null

@@ -202,15 +202,9 @@ class BackendDirectoryTest {
     Storage storage = new Storage();
     directory.services().addStorage(storage.service, properties);
     Bulkhead bulkhead = directory.bulkhead("local");
-    bulkhead.enter();
+    bulkhead.enter().join();
     assertTrue(bulkhead.tryEnter());
     assertFalse(bulkhead.tryEnter());
-    ServiceException error = assertThrows(ServiceException.class, bulkhead::enter);
-    assertEquals(ErrorType.SERVICE_UNAVAILABLE, error.type());
-    assertEquals(
-        "The backend instance 'local' is running 2 requests, its limit. The request was not"
-            + " applied; send it again.",
-        error.getMessage());
     bulkhead.exit();
     assertTrue(bulkhead.tryEnter());
 

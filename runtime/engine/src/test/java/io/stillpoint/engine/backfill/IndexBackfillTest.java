@@ -40,6 +40,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
+import io.stillpoint.support.concurrent.Stages;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -247,12 +248,12 @@ class IndexBackfillTest {
       Entry old;
       try {
         old =
-            engine
-                .read(
-                    List.of(stored.at()),
-                    List.of(new ReadKey(table, Spaces.ITEMS, key)),
-                    true,
-                    deadline())
+            Stages.await(
+                    engine.read(
+                        List.of(stored.at()),
+                        List.of(new ReadKey(table, Spaces.ITEMS, key)),
+                        true,
+                        deadline()))
                 .get(0);
       } catch (StaleRevisionException e) {
         return;
@@ -378,17 +379,17 @@ class IndexBackfillTest {
     }
 
     private List<Entry> space(StoredTable stored, int space) {
-      return backend
-          .range(
-              new RangeRequest(
-                  stored.at(),
-                  space,
-                  new KeyRange.OfSpace(null, null),
-                  1000,
-                  1 << 20,
-                  Fetch.VALUES,
-                  true),
-              deadline())
+      return Stages.await(
+              backend.range(
+                  new RangeRequest(
+                      stored.at(),
+                      space,
+                      new KeyRange.OfSpace(null, null),
+                      1000,
+                      1 << 20,
+                      Fetch.VALUES,
+                      true),
+                  deadline()))
           .entries();
     }
 

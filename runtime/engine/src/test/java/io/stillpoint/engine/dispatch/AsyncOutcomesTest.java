@@ -1,11 +1,14 @@
 package io.stillpoint.engine.dispatch;
 
+import static io.stillpoint.engine.dispatch.OutcomesTest.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.engine.write.Commits;
@@ -16,16 +19,27 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Repeats the outcome tests on an asynchronous backend, and tests the non-blocking fast paths. */
-class AsyncOutcomesTest extends OutcomesTest {
-  @Override
-  boolean commitMayBlock() {
-    return false;
+/** Tests requests while they wait for the backend or for a permit. */
+class AsyncOutcomesTest {
+  private static final String PUT = OutcomesTest.PUT;
+  private static final String GET = OutcomesTest.GET;
+
+  private final Sqlite sqlite = Sqlite.inMemory();
+  private final FaultyStorage storage = new FaultyStorage(sqlite.storage());
+  private final Server server = new Server(storage);
+  private final StoredTable table = server.create("tab", false);
+
+  @AfterEach
+  void stop() {
+    server.close();
+    sqlite.close();
   }
 
   private CompletableFuture<Response> sendAsync(Server server, String operation, String body) {
@@ -43,54 +57,53 @@ class AsyncOutcomesTest extends OutcomesTest {
     return response.get(10, TimeUnit.SECONDS).status();
   }
 
-  @Test
-  @Tag("DDB-11")
-  void blindPutsUseNoWorkerAndBlockUpdateOfSameKey() throws Exception {
+  /** The calling thread stands for a network thread. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "GetItem " + GET,
+        "Query {'TableName':'tab','KeyConditionExpression':'h = :h','ExpressionAttributeValues':{':h':{'S':'a'}}}",
+        "Scan {'TableName':'tab'}",
+        "BatchGetItem {'RequestItems':{'tab':{'Keys':[{'h':{'S':'a'}}]}}}",
+        "TransactGetItems {'TransactItems':[{'Get':" + GET + "}]}",
+        "ExecuteStatement {'Statement':'SELECT * FROM tab'}"
+      })
+  void startsOnCallingThreadWithoutBlockingIt(String request) throws Exception {
+    CountDownLatch release = holdBackend();
+    server.route(table, Server.INSTANCE);
+    String[] words = request.split(" ", 2);
+    CompletableFuture<Response> response = sendAsync(server, words[0], words[1]);
+    assertEquals(Thread.currentThread(), storage.lastCaller);
+    assertFalse(response.isDone());
+    release.countDown();
+    assertEquals(200, status(response));
+    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "permits in use");
+  }
+
+  private CountDownLatch holdBackend() {
     CountDownLatch release = new CountDownLatch(1);
+    storage.beforeRead = real -> await(release);
+    storage.beforeRange = (real, deadline) -> await(release);
     storage.onCommit =
         (real, batch, deadline) -> {
           await(release);
           return Commits.commit(real, batch, deadline);
         };
-    List<CompletableFuture<Response>> puts = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      puts.add(sendAsync(server, "PutItem", PUT));
-    }
-    awaitCondition("three commits are in flight", () -> storage.commits.get() == 3);
-    assertEquals(0, busyWorkers(), "no thread waits for a commit");
-    CompletableFuture<Response> update = sendAsync(server, "UpdateItem", ADD);
-    awaitCondition("the update queues on a worker thread", () -> busyWorkers() == 1);
-    assertTrue(!update.isDone(), "the update waits for the puts of its key");
-    release.countDown();
-    for (CompletableFuture<Response> put : puts) {
-      assertEquals(200, status(put));
-    }
-    assertEquals(200, status(update));
-    assertEquals("{'Item':{'h':{'S':'a'},'v':{'N':'2'}}}", server.ok("GetItem", GET));
-    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "permits in use");
+    return release;
   }
 
   @Test
-  void getsUseNoWorker() throws Exception {
-    server.ok("PutItem", PUT);
-    CountDownLatch release = new CountDownLatch(1);
-    AtomicInteger reads = new AtomicInteger();
-    storage.beforeRead =
-        real -> {
-          reads.incrementAndGet();
-          await(release);
-        };
-    List<CompletableFuture<Response>> gets = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      gets.add(sendAsync(server, "GetItem", GET));
+  void queuesRequestsBeyondConcurrencyLimit() throws Exception {
+    CountDownLatch release = holdBackend();
+    List<CompletableFuture<Response>> responses = new ArrayList<>();
+    for (int i = 0; i < 512; i++) {
+      responses.add(sendAsync(server, "GetItem", GET));
     }
-    awaitCondition("three reads are in flight", () -> reads.get() == 3);
-    assertEquals(0, busyWorkers(), "no thread waits for a read");
+    assertEquals(64, server.backends.bulkhead(Server.INSTANCE).inFlight(), "permits in use");
     release.countDown();
-    for (CompletableFuture<Response> get : gets) {
-      assertEquals(200, status(get));
+    for (CompletableFuture<Response> response : responses) {
+      assertEquals(200, status(response));
     }
-    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "permits in use");
   }
 
   @Test
@@ -133,16 +146,5 @@ class AsyncOutcomesTest extends OutcomesTest {
       assertTrue(!deadline.hasPassed(), () -> "not within 10 s: " + what);
       Thread.onSpinWait();
     }
-  }
-
-  /** Counts the worker threads that are running a call. */
-  private static long busyWorkers() {
-    return Thread.getAllStackTraces().entrySet().stream()
-        .filter(thread -> thread.getKey().getName().startsWith("stillpoint-call-"))
-        .filter(
-            thread ->
-                List.of(thread.getValue()).stream()
-                    .anyMatch(frame -> frame.getClassName().endsWith("Dispatcher$InFlightRequest")))
-        .count();
   }
 }

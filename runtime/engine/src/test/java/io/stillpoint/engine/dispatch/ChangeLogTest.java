@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 @Tag("DDB-6")
 class ChangeLogTest {
   private final Sqlite sqlite = Sqlite.inMemory();
-  private final FaultyStorage storage = new FaultyStorage(sqlite.storage(), true);
+  private final FaultyStorage storage = new FaultyStorage(sqlite.storage());
   private final Server server = new Server(storage);
   private final StoredTable created = server.create("Log", false);
   private Duration clockOffset = Duration.ZERO;

@@ -21,7 +21,7 @@ class CollectionSizesTest {
       "{'TableName':'one','Item':{'h':{'S':'a'},'r':{'N':'1'}},'ReturnItemCollectionMetrics':'SIZE'}";
 
   private final Sqlite sqlite = Sqlite.inMemory();
-  private final FaultyStorage storage = new FaultyStorage(sqlite.storage(), true);
+  private final FaultyStorage storage = new FaultyStorage(sqlite.storage());
   private final Server server = new Server(storage);
 
   @BeforeEach

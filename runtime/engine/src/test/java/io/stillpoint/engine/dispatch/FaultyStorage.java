@@ -2,7 +2,6 @@ package io.stillpoint.engine.dispatch;
 
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
@@ -19,11 +18,15 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.engine.write.Commits;
+import io.stillpoint.support.concurrent.Stages;
+import io.stillpoint.support.concurrent.Threads;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Wraps real storage so that a test can count, delay, replace or fail commits and reads. */
@@ -43,6 +46,10 @@ final class FaultyStorage implements StorageEngine {
     void run(StorageEngine real, Deadline deadline);
   }
 
+  /** Runs the hooks, which may block. */
+  private static final Executor HOOKS =
+      Executors.newCachedThreadPool(Threads.factory("faulty-storage"));
+
   /** Counts the batches that contain a put or delete. */
   final AtomicInteger commits = new AtomicInteger();
 
@@ -53,21 +60,14 @@ final class FaultyStorage implements StorageEngine {
 
   volatile BeforeRead beforeRead = real -> {};
   volatile BeforeRange beforeRange = (real, deadline) -> {};
+
+  /** The thread that started the latest read or commit. */
+  volatile Thread lastCaller;
+
   private final StorageEngine real;
-  private final boolean commitMayBlock;
 
-  /**
-   * Wraps storage. If {@code commitMayBlock} is false, commits and reads complete on another
-   * thread.
-   */
-  FaultyStorage(StorageEngine real, boolean commitMayBlock) {
+  FaultyStorage(StorageEngine real) {
     this.real = real;
-    this.commitMayBlock = commitMayBlock;
-  }
-
-  @Override
-  public boolean commitMayBlock() {
-    return commitMayBlock;
   }
 
   @Override
@@ -78,30 +78,16 @@ final class FaultyStorage implements StorageEngine {
     if (!checksOnly) {
       commits.incrementAndGet();
     }
-    if (!commitMayBlock) {
-      return CompletableFuture.supplyAsync(() -> commit.commit(real, batch, deadline));
-    }
-    try {
-      return CompletableFuture.completedStage(commit.commit(real, batch, deadline));
-    } catch (StorageException e) {
-      return CompletableFuture.failedStage(e);
-    }
+    lastCaller = Thread.currentThread();
+    return Stages.offload(HOOKS, () -> commit.commit(real, batch, deadline));
   }
 
   @Override
-  public List<Entry> read(
+  public CompletionStage<List<Entry>> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    beforeRead.run(real);
-    return real.read(tables, keys, consistent, deadline);
-  }
-
-  @Override
-  public Optional<CompletionStage<List<Entry>>> beginRead(
-      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    return commitMayBlock
-        ? Optional.empty()
-        : Optional.of(
-            CompletableFuture.supplyAsync(() -> read(tables, keys, consistent, deadline)));
+    lastCaller = Thread.currentThread();
+    return CompletableFuture.runAsync(() -> beforeRead.run(real), HOOKS)
+        .thenCompose(ran -> real.read(tables, keys, consistent, deadline));
   }
 
   @Override
@@ -110,9 +96,10 @@ final class FaultyStorage implements StorageEngine {
   }
 
   @Override
-  public Page range(RangeRequest request, Deadline deadline) {
-    beforeRange.run(real, deadline);
-    return real.range(request, deadline);
+  public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
+    lastCaller = Thread.currentThread();
+    return CompletableFuture.runAsync(() -> beforeRange.run(real, deadline), HOOKS)
+        .thenCompose(ran -> real.range(request, deadline));
   }
 
   @Override

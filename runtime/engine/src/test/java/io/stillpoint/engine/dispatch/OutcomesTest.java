@@ -50,15 +50,10 @@ class OutcomesTest {
   @BeforeEach
   void start() {
     sqlite = Sqlite.inMemory();
-    storage = new FaultyStorage(sqlite.storage(), commitMayBlock());
+    storage = new FaultyStorage(sqlite.storage());
     server = new Server(storage);
     table = server.create("tab", false);
     storage.commits.set(0);
-  }
-
-  /** Returns whether commits block, so that each needs a worker thread. */
-  boolean commitMayBlock() {
-    return true;
   }
 
   @AfterEach
@@ -450,7 +445,7 @@ class OutcomesTest {
   }
 
   @Test
-  void fullBulkheadRejectsImmediatelyAndRecovers() throws Exception {
+  void stalledBulkheadRejectsAndRecovers() throws Exception {
     Server small = new Server(storage, Duration.ofSeconds(5), InstantSource.system(), 2);
     try {
       small.route(table, Server.INSTANCE);

@@ -162,7 +162,7 @@ class ResponseMemoryTest {
   void readsSmallTransactionWithoutWorstCaseReservation() {
     withSmallItems(
         memory,
-        new FaultyStorage(sqlite.storage(), true),
+        new FaultyStorage(sqlite.storage()),
         () -> {
           try (MemoryBudget.Reservation others = memory.newReservation().reserve(1, DEADLINE)) {
             assertEquals(1, others.bytes());
@@ -176,7 +176,7 @@ class ResponseMemoryTest {
   void admitsManyConcurrentSmallQueries() {
     MemoryBudget budget = MemoryBudget.forResponses(32 << 20);
     CountDownLatch inStorage = new CountDownLatch(64);
-    FaultyStorage storage = new FaultyStorage(sqlite.storage(), true);
+    FaultyStorage storage = new FaultyStorage(sqlite.storage());
     storage.beforeRange =
         (real, deadline) -> {
           inStorage.countDown();

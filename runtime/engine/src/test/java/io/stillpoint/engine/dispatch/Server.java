@@ -94,6 +94,8 @@ final class Server implements AutoCloseable {
                 name,
                 BackendProperties.CONTRACT,
                 BackendProperties.CONTRACT_VERSION,
+                BackendProperties.NON_BLOCKING,
+                true,
                 BackendProperties.CONCURRENCY,
                 concurrency));
   }

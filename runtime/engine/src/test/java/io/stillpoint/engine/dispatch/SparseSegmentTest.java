@@ -54,7 +54,7 @@ class SparseSegmentTest {
 
   /** Makes the first read time out, and the second use most of the remaining time. */
   private static StorageEngine slowOnFirstPage(StorageEngine storage) {
-    FaultyStorage faulty = new FaultyStorage(storage, true);
+    FaultyStorage faulty = new FaultyStorage(storage);
     AtomicInteger reads = new AtomicInteger();
     faulty.beforeRange =
         (real, deadline) -> {

@@ -58,7 +58,7 @@ class SuspendedRequestsTest {
     CountDownLatch release = new CountDownLatch(1);
     CountDownLatch started = new CountDownLatch(1);
     Sqlite first = Sqlite.inFile(folder.resolve("db"));
-    FaultyStorage old = new FaultyStorage(first.storage(), true);
+    FaultyStorage old = new FaultyStorage(first.storage());
     old.onCommit =
         (real, batch, deadline) -> {
           started.countDown();
@@ -90,7 +90,7 @@ class SuspendedRequestsTest {
       first.close();
 
       try (Sqlite second = Sqlite.inFile(folder.resolve("db"))) {
-        FaultyStorage fresh = new FaultyStorage(second.storage(), false);
+        FaultyStorage fresh = new FaultyStorage(second.storage());
         server.addInstance(Server.INSTANCE, fresh, LIMIT);
         assertFalse(after.isDone(), "the instance is still suspended");
         suspension.close();
@@ -141,13 +141,13 @@ class SuspendedRequestsTest {
       server.backends.services().removeStorage(first.storage());
       first.close();
       try (Sqlite second = Sqlite.inFile(folder.resolve("db"))) {
-        server.addInstance(Server.INSTANCE, new FaultyStorage(second.storage(), true), LIMIT);
+        server.addInstance(Server.INSTANCE, new FaultyStorage(second.storage()), LIMIT);
         suspension.close();
         for (CompletableFuture<Response> each : parked) {
           assertEquals(200, status(each), "status of a resumed request");
         }
       }
-      assertFalse(suspension.park(isLast -> true, 1), "a closed suspension parks no requests");
+      assertFalse(suspension.park(() -> {}, 1), "a closed suspension parks no requests");
     }
   }
 
@@ -162,7 +162,7 @@ class SuspendedRequestsTest {
               .suspensions()
               .suspend(Server.INSTANCE, RequestSuspensions.DEFAULT_TIMEOUT)) {
         for (int i = 0; i < 1_000; i++) {
-          assertTrue(suspension.park(isLast -> true, 1));
+          assertTrue(suspension.park(() -> {}, 1));
         }
         assertRejected(server);
       }
@@ -171,7 +171,7 @@ class SuspendedRequestsTest {
               .backends
               .suspensions()
               .suspend(Server.INSTANCE, RequestSuspensions.DEFAULT_TIMEOUT)) {
-        assertTrue(suspension.park(isLast -> true, 64 << 20));
+        assertTrue(suspension.park(() -> {}, 64 << 20));
         assertRejected(server);
       }
     }

@@ -36,7 +36,7 @@ class TwoServersTest {
   void start() {
     firstInstance = RunningInstance.serving(TestServer.address(database));
     secondInstance = RunningInstance.serving(TestServer.address(database));
-    storage = new FaultyStorage(firstInstance.instance.storage(), true);
+    storage = new FaultyStorage(firstInstance.instance.storage());
     first = new Server(storage);
     second = new Server(secondInstance.instance.storage());
     StoredTable table =

@@ -36,6 +36,7 @@ import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.support.concurrent.Stages;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -248,18 +249,19 @@ class IndexLifecycleTest {
       boolean more = true;
       while (more) {
         var page =
-            lease
-                .service()
-                .range(
-                    new RangeRequest(
-                        table.at(),
-                        space,
-                        new KeyRange.OfSpace(from, null),
-                        100,
-                        1 << 20,
-                        Fetch.VALUES,
-                        true),
-                    TestEngine.deadline());
+            Stages.await(
+                lease
+                    .service()
+                    .range(
+                        new RangeRequest(
+                            table.at(),
+                            space,
+                            new KeyRange.OfSpace(from, null),
+                            100,
+                            1 << 20,
+                            Fetch.VALUES,
+                            true),
+                        TestEngine.deadline()));
         entries.addAll(page.entries());
         more = page.more();
         from = entries.isEmpty() ? null : entries.get(entries.size() - 1).key().next();
@@ -278,13 +280,14 @@ class IndexLifecycleTest {
     EntryKey key = ItemEntry.key(table.definition().key(), item);
     try (var lease = engine.backends.lease("local")) {
       Entry old =
-          lease
-              .service()
-              .read(
-                  List.of(table.at()),
-                  List.of(new ReadKey(table.id(), Spaces.ITEMS, key)),
-                  true,
-                  TestEngine.deadline())
+          Stages.await(
+                  lease
+                      .service()
+                      .read(
+                          List.of(table.at()),
+                          List.of(new ReadKey(table.id(), Spaces.ITEMS, key)),
+                          true,
+                          TestEngine.deadline()))
               .get(0);
       WriteId writeId = WriteId.fresh();
       List<Change> changes = new ArrayList<>();

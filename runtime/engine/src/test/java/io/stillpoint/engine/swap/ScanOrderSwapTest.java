@@ -17,6 +17,7 @@ import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.dispatch.Client;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.transfer.TableData;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -73,14 +74,15 @@ class ScanOrderSwapTest {
                   true);
           Page page =
               Page.of(
-                  real.storage().range(all, defaultDeadline()).entries().stream()
+                  Stages.await(real.storage().range(all, defaultDeadline())).entries().stream()
                       .filter(entry -> from == null || order.compare(entry.key(), from) >= 0)
                       .sorted(Comparator.comparing(Entry::key, order))
                       .toList(),
                   request);
-          return request.equals(all) || page.entries().size() <= pageLimit
-              ? page
-              : new Page(page.entries().subList(0, pageLimit), true);
+          return Stages.completed(
+              request.equals(all) || page.entries().size() <= pageLimit
+                  ? page
+                  : new Page(page.entries().subList(0, pageLimit), true));
         });
   }
 

@@ -34,6 +34,7 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.settings.EngineSettings;
 import io.stillpoint.engine.settings.SettingsSource;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -370,17 +371,17 @@ final class SwapServer implements AutoCloseable {
     StorageEngine storage = instances.get(instance).storage();
     Map<String, String> dump = new TreeMap<>();
     for (Entry entry :
-        storage
-            .range(
-                new RangeRequest(
-                    stored(instance, table).at(),
-                    space,
-                    new KeyRange.OfSpace(null, null),
-                    100_000,
-                    Long.MAX_VALUE,
-                    Fetch.VALUES,
-                    true),
-                Deadline.after(TIMEOUT))
+        Stages.await(
+                storage.range(
+                    new RangeRequest(
+                        stored(instance, table).at(),
+                        space,
+                        new KeyRange.OfSpace(null, null),
+                        100_000,
+                        Long.MAX_VALUE,
+                        Fetch.VALUES,
+                        true),
+                    Deadline.after(TIMEOUT)))
             .entries()) {
       dump.put(
           entry.key().toString(),

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.backend.guard;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.support.concurrent.ExpiryTimer;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,11 +17,15 @@ public final class BackendMonitor {
    */
   static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
+  /** How long past the deadline a caller waits for the backend's own outcome. */
+  private static final Duration STAGE_GRACE_PERIOD = Duration.ofSeconds(1);
+
   private static final Logger LOG = LoggerFactory.getLogger(BackendMonitor.class);
 
   private final String instance;
   private final Consumer<ContractViolation> listener;
   private final Set<RunningCall> running = ConcurrentHashMap.newKeySet();
+  private final ExpiryTimer timer = new ExpiryTimer(this::timeOutLateStages);
 
   /**
    * Creates a monitor.
@@ -44,16 +49,20 @@ public final class BackendMonitor {
   }
 
   RunningCall begin(String operation, Deadline deadline) {
-    return begin(new RunningCall(operation, deadline, Thread.currentThread(), null));
+    RunningCall call = new RunningCall(operation, deadline, null);
+    call.attachThread();
+    return begin(call);
   }
 
   /**
    * Starts tracking an asynchronous call.
    *
-   * @param onCancel fails the caller's future if the call becomes overdue
+   * @param onCancel completes the caller's future if the call is late; may run more than once
    */
   RunningCall begin(String operation, Deadline deadline, Runnable onCancel) {
-    return begin(new RunningCall(operation, deadline, null, onCancel));
+    RunningCall call = begin(new RunningCall(operation, deadline, onCancel));
+    timer.arm();
+    return call;
   }
 
   private RunningCall begin(RunningCall call) {
@@ -74,6 +83,7 @@ public final class BackendMonitor {
   void cancelOverdueCalls(Duration grace) {
     for (RunningCall call : running) {
       if (call.cancelIfOverdue(grace.toNanos())) {
+        running.remove(call);
         reportViolation(
             "had not returned from "
                 + call.operation()
@@ -83,5 +93,13 @@ public final class BackendMonitor {
             null);
       }
     }
+  }
+
+  private boolean timeOutLateStages() {
+    boolean pending = false;
+    for (RunningCall call : running) {
+      pending |= call.timeOutIfLate(STAGE_GRACE_PERIOD.toNanos());
+    }
+    return pending;
   }
 }

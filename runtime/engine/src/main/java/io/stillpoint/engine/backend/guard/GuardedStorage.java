@@ -6,6 +6,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
@@ -25,14 +26,15 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -44,18 +46,25 @@ public final class GuardedStorage implements StorageEngine {
   /** Deadline for methods that must not block, so that the monitor notices if they do. */
   private static final Duration NON_BLOCKING_TIMEOUT = Duration.ofSeconds(1);
 
+  private static final CommitOutcome TIMED_OUT =
+      new CommitOutcome.Unknown("The backend did not complete the commit by its deadline");
+
   private final StorageEngine storage;
   private final BackendMonitor monitor;
+  private final Executor starter;
   private final ResponseValidator validator;
 
   /**
    * Wraps a storage engine.
    *
    * @param order the scan order that the instance declares
+   * @param starter calls the methods that return a stage
    */
-  public GuardedStorage(StorageEngine storage, ScanOrder order, BackendMonitor monitor) {
+  public GuardedStorage(
+      StorageEngine storage, ScanOrder order, BackendMonitor monitor, Executor starter) {
     this.storage = storage;
     this.monitor = monitor;
+    this.starter = starter;
     validator = new ResponseValidator(order);
   }
 
@@ -76,11 +85,7 @@ public final class GuardedStorage implements StorageEngine {
     }
   }
 
-  /**
-   * Runs a call and translates unexpected exceptions.
-   *
-   * @param running the tracked call, or null if the monitor does not track it
-   */
+  /** Runs a call and translates unexpected exceptions. */
   private <T> T guarded(String operation, Supplier<T> call, boolean mutating, RunningCall running) {
     try {
       return call.get();
@@ -88,7 +93,7 @@ public final class GuardedStorage implements StorageEngine {
       // Not violations: the contract allows the first, and the second affects the whole process.
       throw e;
     } catch (RuntimeException | Error e) {
-      if (running == null || !running.wasCanceled()) {
+      if (!running.wasCanceled()) {
         monitor.reportViolation("threw " + e + " in " + operation, e);
       }
       throw translate(operation, e, mutating);
@@ -102,19 +107,24 @@ public final class GuardedStorage implements StorageEngine {
         : new InternalException(message, cause);
   }
 
-  /** Returns a stage that mirrors the backend's stage, but fails if that one becomes overdue. */
-  private <T> CompletionStage<T> watch(
-      String operation, Deadline deadline, CompletionStage<T> stage, boolean mutating) {
+  /**
+   * Starts an asynchronous call. The returned stage completes soon after the deadline even if the
+   * backend's stage does not.
+   *
+   * @param unknown the result of a write that times out; null for a read, which fails instead
+   */
+  private <T> CompletionStage<T> start(
+      String operation, Deadline deadline, Supplier<CompletionStage<T>> call, T unknown) {
+    boolean mutating = unknown != null;
     CompletableFuture<T> response = new CompletableFuture<>();
-    RunningCall running =
-        monitor.begin(
-            operation,
-            deadline,
-            () -> response.completeExceptionally(translate(operation, null, mutating)));
+    RunningCall running = monitor.begin(operation, deadline, () -> timeOut(response, unknown));
+    CompletionStage<T> stage =
+        Stages.offload(starter, () -> invoke(running, call, mutating))
+            .thenCompose(started -> started);
     stage.whenComplete(
         (result, failure) -> {
           monitor.end(running);
-          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          Throwable cause = Stages.unwrap(failure);
           if (cause == null && result != null) {
             response.complete(result);
           } else if (cause instanceof StorageException || cause instanceof OutOfMemoryError) {
@@ -125,6 +135,30 @@ public final class GuardedStorage implements StorageEngine {
           }
         });
     return response;
+  }
+
+  private <T> CompletionStage<T> invoke(
+      RunningCall running, Supplier<CompletionStage<T>> call, boolean mutating) {
+    running.attachThread();
+    try {
+      return guarded(
+          running.operation(),
+          () -> Objects.requireNonNull(call.get(), "the returned stage"),
+          mutating,
+          running);
+    } finally {
+      running.detachThread();
+    }
+  }
+
+  private static <T> void timeOut(CompletableFuture<T> response, T unknown) {
+    if (unknown != null) {
+      response.complete(unknown);
+    } else {
+      response.completeExceptionally(
+          new TransientException(
+              "The backend did not complete a read by its deadline. Send the request again."));
+    }
   }
 
   /** Returns the response if {@code violation} is null; otherwise reports it and throws. */
@@ -180,65 +214,28 @@ public final class GuardedStorage implements StorageEngine {
   }
 
   @Override
-  public List<Entry> read(
+  public CompletionStage<List<Entry>> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    List<Entry> entries =
-        read("read", deadline, () -> storage.read(tables, keys, consistent, deadline));
-    return requireValid(entries, validator.violation(keys, entries));
+    return start("read", deadline, () -> storage.read(tables, keys, consistent, deadline), null)
+        .thenApply(entries -> requireValid(entries, validator.violation(keys, entries)));
   }
 
   @Override
-  public List<Entry> readEach(
+  public CompletionStage<List<Entry>> readEach(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    List<Entry> entries =
-        read("read", deadline, () -> storage.readEach(tables, keys, consistent, deadline));
-    return requireValid(entries, validator.violation(keys, entries));
+    return start("read", deadline, () -> storage.readEach(tables, keys, consistent, deadline), null)
+        .thenApply(entries -> requireValid(entries, validator.violation(keys, entries)));
   }
 
   @Override
-  public Optional<CompletionStage<List<Entry>>> beginRead(
-      List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    return guarded(
-            "read",
-            () -> Objects.requireNonNull(storage.beginRead(tables, keys, consistent, deadline)),
-            false,
-            null)
-        .map(
-            stage ->
-                watch("read", deadline, stage, false)
-                    .thenApply(
-                        entries -> requireValid(entries, validator.violation(keys, entries))));
-  }
-
-  @Override
-  public Page range(RangeRequest request, Deadline deadline) {
-    Page page = read("range", deadline, () -> storage.range(request, deadline));
-    return requireValid(page, validator.violation(request, page));
+  public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
+    return start("range", deadline, () -> storage.range(request, deadline), null)
+        .thenApply(page -> requireValid(page, validator.violation(request, page)));
   }
 
   @Override
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
-    CompletionStage<CommitOutcome> stage;
-    try {
-      // A non-blocking commit is tracked only through its stage.
-      stage =
-          commitMayBlock()
-              ? mutate("commit", deadline, () -> storage.commit(batch, deadline))
-              : guarded("commit", () -> storage.commit(batch, deadline), true, null);
-    } catch (StorageException e) {
-      return CompletableFuture.failedStage(e);
-    }
-    if (stage == null) {
-      monitor.reportViolation("returned null from commit", null);
-      return CompletableFuture.failedStage(
-          new OutcomeUnknownException("the backend returned null from commit"));
-    }
-    return watch("commit", deadline, stage, true);
-  }
-
-  @Override
-  public boolean commitMayBlock() {
-    return storage.commitMayBlock();
+    return start("commit", deadline, () -> storage.commit(batch, deadline), TIMED_OUT);
   }
 
   @Override

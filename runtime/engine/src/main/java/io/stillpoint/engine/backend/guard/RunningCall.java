@@ -9,21 +9,19 @@ import io.stillpoint.api.storage.Deadline;
 final class RunningCall {
   private final String operation;
   private final Deadline deadline;
-  private final Thread thread;
   private final Runnable onCancel;
+  private Thread thread;
   private boolean completed;
   private boolean canceled;
 
   /**
    * Creates a blocking or an asynchronous call.
    *
-   * @param thread the calling thread, or null if the call is asynchronous
-   * @param onCancel fails the caller's future; null if the call is blocking
+   * @param onCancel completes the caller's future; null if the call is blocking
    */
-  RunningCall(String operation, Deadline deadline, Thread thread, Runnable onCancel) {
+  RunningCall(String operation, Deadline deadline, Runnable onCancel) {
     this.operation = operation;
     this.deadline = deadline;
-    this.thread = thread;
     this.onCancel = onCancel;
   }
 
@@ -39,10 +37,33 @@ final class RunningCall {
   /** Marks the call as complete. A blocking call must do this on its own thread. */
   synchronized void complete() {
     completed = true;
+    detachThread();
+  }
+
+  /** Records that the current thread is entering the backend. */
+  synchronized void attachThread() {
+    thread = Thread.currentThread();
+  }
+
+  /** Records that the calling thread has left the backend. Must be called on that thread. */
+  synchronized void detachThread() {
     if (canceled && thread != null) {
       // Clear the interrupt so that it does not affect the thread's next task.
       boolean unused = Thread.interrupted();
     }
+    thread = null;
+  }
+
+  /**
+   * Completes the caller's stage if the call has overrun its deadline by the given time. Returns
+   * whether a stage is still pending.
+   */
+  boolean timeOutIfLate(long lateNanos) {
+    if (onCancel != null && deadline.remainingNanos() <= -lateNanos) {
+      onCancel.run();
+      return false;
+    }
+    return onCancel != null;
   }
 
   /**

@@ -29,11 +29,13 @@ public record BatchGetItemOperation(DataPlane engine) implements Operation {
   public Call parse(Caller caller, Json.Obj body) {
     BatchGetItem request = BatchGetItem.from(body);
     List<KeyLookup> lookups = request.tables().stream().map(this::bind).toList();
-    return Call.blocking(
+    return Call.of(
         lookups.stream().map(KeyLookup::table).toList(),
         (deadline, memory) ->
-            response(
-                request, engine.reader().getBatch(caller.account(), lookups, memory, deadline)));
+            engine
+                .reader()
+                .getBatch(caller.account(), lookups, memory, deadline)
+                .thenApply(items -> response(request, items)));
   }
 
   private KeyLookup bind(BatchGetItem.Keys keys) {

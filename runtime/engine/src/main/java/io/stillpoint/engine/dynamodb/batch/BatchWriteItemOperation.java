@@ -21,8 +21,10 @@ import io.stillpoint.engine.write.ItemWriter.TableBatch;
 import io.stillpoint.engine.write.Precondition;
 import io.stillpoint.engine.write.PutAction;
 import io.stillpoint.engine.write.WriteResult;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Maps BatchWriteItem requests and responses. Only writes that were definitely not applied become
@@ -34,7 +36,7 @@ public record BatchWriteItemOperation(DataPlane engine) implements Operation {
     BatchWriteItem request = BatchWriteItem.from(body);
     List<TableBatch> batches =
         request.tables().stream().map(BatchWriteItemOperation::toBatch).toList();
-    return Call.blocking(
+    return Call.of(
         batches.stream().map(TableBatch::table).toList(),
         (deadline, memory) -> run(caller.account(), request, batches, deadline));
   }
@@ -50,12 +52,21 @@ public record BatchWriteItemOperation(DataPlane engine) implements Operation {
     return new TableBatch(writes.table(), actions);
   }
 
-  private Bytes run(
+  private CompletionStage<Bytes> run(
       String account, BatchWriteItem request, List<TableBatch> batches, Deadline deadline) {
     CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
+    return engine
+        .writer()
+        .writeBatch(account, batches, capacity.isRequested(), deadline)
+        .thenCompose(results -> response(request, results, capacity, deadline));
+  }
+
+  private CompletionStage<Bytes> response(
+      BatchWriteItem request,
+      List<BatchResult> results,
+      CapacityReport capacity,
+      Deadline deadline) {
     CollectionMetrics metrics = new CollectionMetrics(engine.collections());
-    List<BatchResult> results =
-        engine.writer().writeBatch(account, batches, capacity.isRequested(), deadline);
     JsonWriter out = new JsonWriter().object().name("UnprocessedItems").object();
     for (BatchResult result : results) {
       if (!result.unprocessed().isEmpty()) {
@@ -67,11 +78,15 @@ public record BatchWriteItemOperation(DataPlane engine) implements Operation {
       }
     }
     out.endObject();
-    if (request.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE) {
-      metrics.writeByTable(out, deadline);
-    }
-    capacity.writeArray(out);
-    return out.endObject().toBytes();
+    CompletionStage<Void> measured =
+        request.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE
+            ? metrics.measure(deadline).thenRun(() -> metrics.writeByTable(out))
+            : Stages.completed(null);
+    return measured.thenApply(
+        done -> {
+          capacity.writeArray(out);
+          return out.endObject().toBytes();
+        });
   }
 
   private static void writeUnprocessed(JsonWriter out, BatchResult result) {

@@ -20,7 +20,6 @@ import io.stillpoint.engine.read.ReadItem;
 import io.stillpoint.engine.request.Caller;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 
 /** Maps GetItem requests and responses. */
 public record GetItemOperation(DataPlane engine) implements Operation {
@@ -44,14 +43,8 @@ public record GetItemOperation(DataPlane engine) implements Operation {
     }
 
     @Override
-    public Bytes run(Deadline deadline, MemoryBudget.Reservation memory) {
-      return response(reader.get(account, lookup, deadline));
-    }
-
-    @Override
-    public CompletionStage<Bytes> tryRunAsync(Deadline deadline, Executor blocking) {
-      CompletionStage<List<ReadItem>> read = reader.tryGetAsync(account, lookup, deadline);
-      return read == null ? null : read.thenApply(this::response);
+    public CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory) {
+      return reader.get(account, lookup, deadline).thenApply(this::response);
     }
 
     private Bytes response(List<ReadItem> items) {

@@ -16,9 +16,9 @@ import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.write.ItemAction;
 import io.stillpoint.engine.write.WriteResult;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 
 /**
  * Runs a parsed PutItem, UpdateItem or DeleteItem request and builds the response, which has the
@@ -33,7 +33,6 @@ record SingleWriteCall(
     ReturnConsumedCapacity returnCapacity,
     ReturnItemCollectionMetrics returnMetrics)
     implements Call {
-  private static final Bytes EMPTY_RESPONSE = Bytes.utf8("{}");
 
   @Override
   public List<TableRef> tables() {
@@ -41,18 +40,14 @@ record SingleWriteCall(
   }
 
   @Override
-  public CompletionStage<Bytes> tryRunAsync(Deadline deadline, Executor blocking) {
-    if (needsOldImage() || returnMetrics == ReturnItemCollectionMetrics.SIZE) {
-      return null;
-    }
-    CompletionStage<WriteResult> write =
-        engine.writer().tryWriteAsync(account, table, action, deadline, blocking);
-    return write == null ? null : write.thenApply(result -> EMPTY_RESPONSE);
+  public CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory) {
+    return engine
+        .writer()
+        .write(account, table, action, needsOldImage(), deadline)
+        .thenCompose(result -> response(result, deadline));
   }
 
-  @Override
-  public Bytes run(Deadline deadline, MemoryBudget.Reservation memory) {
-    WriteResult result = engine.writer().write(account, table, action, needsOldImage(), deadline);
+  private CompletionStage<Bytes> response(WriteResult result, Deadline deadline) {
     JsonWriter out = new JsonWriter(64).object();
     StoredItem attributes = result.returned(returnValues);
     if (attributes != null) {
@@ -64,9 +59,15 @@ record SingleWriteCall(
     if (returnMetrics == ReturnItemCollectionMetrics.SIZE) {
       CollectionMetrics metrics = new CollectionMetrics(engine.collections());
       metrics.add(table, result);
-      metrics.writeSingle(out, deadline);
+      return metrics
+          .measure(deadline)
+          .thenApply(
+              measured -> {
+                metrics.writeSingle(out);
+                return out.endObject().toBytes();
+              });
     }
-    return out.endObject().toBytes();
+    return Stages.completed(out.endObject().toBytes());
   }
 
   private boolean needsOldImage() {

@@ -23,8 +23,12 @@ import io.stillpoint.engine.model.ReturnValues;
 import io.stillpoint.engine.model.StatementRequest;
 import io.stillpoint.engine.partiql.BoundStatement;
 import io.stillpoint.engine.partiql.StatementCache;
+import io.stillpoint.engine.read.SlowSteps;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.concurrent.Stages;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,11 +47,12 @@ final class BatchEntry {
   private ServiceException error;
 
   BatchEntry(StatementCache cache, StatementRequest request) {
-    attempt(
-        () -> {
-          statement = cache.bind(request);
-          PointWrite.rejectExists(statement);
-        });
+    try {
+      statement = cache.bind(request);
+      PointWrite.rejectExists(statement);
+    } catch (ServiceException e) {
+      error = e;
+    }
   }
 
   /** Returns the statement, or null if it could not be parsed. */
@@ -60,8 +65,8 @@ final class BatchEntry {
     return address;
   }
 
-  void plan(TableAccess access, String account, Deadline deadline) {
-    attempt(
+  CompletionStage<Void> plan(TableAccess access, String account, Deadline deadline) {
+    return attempt(
         () ->
             access.validate(
                 account, statement.table(), deadline, table -> plan(table.definition())));
@@ -81,13 +86,14 @@ final class BatchEntry {
                 table.key(), read == null ? write.action().key() : read.lookup().keys().get(0)));
   }
 
-  void execute(
+  CompletionStage<Void> execute(
       DataPlane engine,
+      SlowSteps slow,
       String account,
       CapacityReport capacity,
       MemoryBudget.Reservation memory,
       Deadline deadline) {
-    attempt(
+    return attempt(
         () -> {
           if (deadline.hasPassed()) {
             throw new TransientException(
@@ -97,39 +103,59 @@ final class BatchEntry {
               read != null
                   || write.returning() != ReturnValues.NONE
                   || statement.request().returnsItemOnFailure();
-          if (mayReturnItem && memory.growForItems(1, deadline) == 0) {
-            throw memory.exhaustedError();
-          }
-          item =
-              read == null
-                  ? write.execute(engine.writer(), account, capacity, deadline)
-                  : read.result(
-                      engine.reader().get(account, read.lookup(), deadline).get(0), capacity);
+          CompletionStage<Integer> reserved =
+              mayReturnItem ? slow.growForItems(memory, 1, deadline) : Stages.completed(1);
+          return reserved
+              .thenCompose(
+                  items -> {
+                    if (items == 0) {
+                      throw memory.exhaustedError();
+                    }
+                    return run(engine, account, capacity, deadline);
+                  })
+              .thenAccept(json -> item = json);
         });
   }
 
+  private CompletionStage<Bytes> run(
+      DataPlane engine, String account, CapacityReport capacity, Deadline deadline) {
+    return read == null
+        ? write.execute(engine.writer(), account, capacity, deadline)
+        : engine
+            .reader()
+            .get(account, read.lookup(), deadline)
+            .thenApply(items -> read.result(items.get(0), capacity));
+  }
+
   /** Never fails the whole request, because a 503 would wrongly cover the statements before it. */
-  private void attempt(Runnable stage) {
+  private CompletionStage<Void> attempt(Supplier<CompletionStage<Void>> stage) {
     if (error != null) {
-      return;
+      return Stages.completed(null);
     }
-    try {
-      stage.run();
-    } catch (ServiceException e) {
-      error = e;
-    } catch (TransientException | StaleRevisionException e) {
-      error = new ServiceException(ErrorType.SERVICE_UNAVAILABLE, e.getMessage());
-    } catch (LimitExceededException | UnsupportedException e) {
-      error = ServiceException.validation(e.getMessage());
-    } catch (TableNotFoundException e) {
-      error = TableDirectory.notFound();
-    } catch (StorageException e) {
+    return Stages.call(stage)
+        .exceptionally(
+            failure -> {
+              error = translate(Stages.unchecked(failure));
+              return null;
+            });
+  }
+
+  private ServiceException translate(RuntimeException e) {
+    if (e instanceof ServiceException service) {
+      return service;
+    } else if (e instanceof TransientException || e instanceof StaleRevisionException) {
+      return new ServiceException(ErrorType.SERVICE_UNAVAILABLE, e.getMessage());
+    } else if (e instanceof LimitExceededException || e instanceof UnsupportedException) {
+      return ServiceException.validation(e.getMessage());
+    } else if (e instanceof TableNotFoundException) {
+      return TableDirectory.notFound();
+    } else if (e instanceof StorageException) {
       LOG.warn("A statement of a batch on table '{}' failed", statement.table().name(), e);
-      error =
-          new ServiceException(
-              ErrorType.INTERNAL_SERVER_ERROR,
-              "The statement may or may not have been applied. Read the item before you send it again.");
+      return new ServiceException(
+          ErrorType.INTERNAL_SERVER_ERROR,
+          "The statement may or may not have been applied. Read the item before you send it again.");
     }
+    throw e;
   }
 
   /**

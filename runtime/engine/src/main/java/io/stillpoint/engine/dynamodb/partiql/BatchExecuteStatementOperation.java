@@ -14,10 +14,13 @@ import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.model.BatchExecuteStatement;
 import io.stillpoint.engine.model.StatementRequest;
 import io.stillpoint.engine.partiql.StatementCache;
+import io.stillpoint.engine.read.SlowSteps;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.validation.KeyValidation;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Maps BatchExecuteStatement requests and responses. The statements run in order, independently.
@@ -31,9 +34,12 @@ public record BatchExecuteStatementOperation(
         request.statements().stream().map(each -> new BatchEntry(cache, each)).toList();
     CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
     StatementCall call =
-        new StatementCall.Blocking(
+        new StatementCall.Multiple(
             entries.stream().map(BatchEntry::statement).filter(Objects::nonNull).toList(),
-            (deadline, memory) -> run(caller.account(), entries, capacity, memory, deadline));
+            (deadline, memory) ->
+                Stages.inOrder(entries, entry -> entry.plan(access, caller.account(), deadline))
+                    .thenCompose(
+                        planned -> run(caller.account(), entries, capacity, memory, deadline)));
     if (call.mixesReadsAndWrites()) {
       throw ServiceException.validation(
           "Read and write requests together in the same batch is not supported.");
@@ -46,23 +52,32 @@ public record BatchExecuteStatementOperation(
     return StatementRequest.estimateMemory(body, "Statements");
   }
 
-  private Bytes run(
+  private CompletionStage<Bytes> run(
       String account,
       List<BatchEntry> entries,
       CapacityReport capacity,
       MemoryBudget.Reservation memory,
       Deadline deadline) {
-    entries.forEach(entry -> entry.plan(access, account, deadline));
+
     KeyValidation.checkDistinct(
         entries.stream().map(BatchEntry::address).filter(Objects::nonNull).toList(),
         KeyValidation.DUPLICATE_KEYS);
     JsonWriter out = new JsonWriter().object().name("Responses").array();
-    for (BatchEntry entry : entries) {
-      entry.execute(engine, account, capacity, memory, deadline);
-      entry.writeTo(out);
-      memory.resize(out.length());
-    }
-    capacity.writeArray(out.endArray());
-    return out.endObject().toBytes();
+    SlowSteps slow = new SlowSteps(access.workers());
+    return Stages.inOrder(
+            entries,
+            entry ->
+                entry
+                    .execute(engine, slow, account, capacity, memory, deadline)
+                    .thenRun(
+                        () -> {
+                          entry.writeTo(out);
+                          memory.resize(out.length());
+                        }))
+        .thenApply(
+            executed -> {
+              capacity.writeArray(out.endArray());
+              return out.endObject().toBytes();
+            });
   }
 }

@@ -8,19 +8,15 @@ import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
-import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.model.ExecuteStatement;
 import io.stillpoint.engine.partiql.BoundStatement;
 import io.stillpoint.engine.partiql.StatementCache;
-import io.stillpoint.engine.read.ReadItem;
 import io.stillpoint.engine.request.Caller;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
 
 /** Maps ExecuteStatement requests and responses. */
 public record ExecuteStatementOperation(DataPlane engine, TableAccess access, StatementCache cache)
@@ -49,42 +45,28 @@ public record ExecuteStatementOperation(DataPlane engine, TableAccess access, St
     }
 
     @Override
-    public CompletionStage<Bytes> tryRunAsync(Deadline deadline, Executor blocking) {
-      TableHandle table = access.cached(account, statement.table());
-      PointRead read;
-      try {
-        read = table == null ? null : pointRead(table);
-      } catch (ServiceException e) {
-        // The cached definition may be outdated, and reloading it would block.
-        return null;
-      }
-      if (read == null || read.parsesItem()) {
-        return null;
-      }
-      CompletionStage<List<ReadItem>> stage =
-          engine.reader().tryGetAsync(account, read.lookup(), deadline);
-      return stage == null
-          ? null
-          : stage.thenApply(items -> response(capacity -> read.result(items.get(0), capacity)));
-    }
-
-    @Override
-    public Bytes run(Deadline deadline, MemoryBudget.Reservation memory) {
-      return access.plan(account, statement.table(), deadline, this::plan).run(deadline, memory);
+    public CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory) {
+      return access
+          .plan(account, statement.table(), deadline, this::plan)
+          .thenCompose(body -> body.run(deadline, memory));
     }
 
     private Body plan(TableHandle table) {
+      CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
       if (!statement.isSelect()) {
         PointWrite write = PointWrite.of(statement, table.definition());
         return (deadline, memory) ->
-            response(capacity -> write.execute(engine.writer(), account, capacity, deadline));
+            write
+                .execute(engine.writer(), account, capacity, deadline)
+                .thenApply(item -> response(item, capacity));
       }
       PointRead read = pointRead(table);
       if (read != null) {
-        return (deadline, memory) -> {
-          ReadItem item = engine.reader().get(account, read.lookup(), deadline).get(0);
-          return response(capacity -> read.result(item, capacity));
-        };
+        return (deadline, memory) ->
+            engine
+                .reader()
+                .get(account, read.lookup(), deadline)
+                .thenApply(items -> response(read.result(items.get(0), capacity), capacity));
       }
       PagedSelect select = new PagedSelect(statement, table.definition());
       return (deadline, memory) -> select.read(engine.ranges(), account, request, memory, deadline);
@@ -95,9 +77,7 @@ public record ExecuteStatementOperation(DataPlane engine, TableAccess access, St
     }
 
     /** Builds the response for a statement that yields one item's JSON, or null. */
-    private Bytes response(Function<CapacityReport, Bytes> result) {
-      CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
-      Bytes item = result.apply(capacity);
+    private static Bytes response(Bytes item, CapacityReport capacity) {
       JsonWriter out =
           new JsonWriter((item == null ? 0 : item.length()) + 64).object().name("Items").array();
       if (item != null) {

@@ -25,8 +25,10 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.write.Transaction;
 import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /** Maps ExecuteTransaction requests to a read transaction or a write transaction. */
@@ -49,12 +51,15 @@ public record ExecuteTransactionOperation(
             .mapToLong(ItemSize::of)
             .sum());
     StatementCall call =
-        new StatementCall.Blocking(
+        new StatementCall.Multiple(
             statements,
             (deadline, memory) ->
                 statements.get(0).isSelect()
                     ? read(caller.account(), request, statements, memory, deadline)
-                    : write(caller.account(), request, statements, deadline));
+                    : plan(caller.account(), statements, PointWrite::of, deadline)
+                        .thenCompose(
+                            writes ->
+                                write(caller.account(), request, statements, writes, deadline)));
     if (call.mixesReadsAndWrites()) {
       throw ServiceException.validation(
           "ExecuteTransaction API does not support both read and write operations in the same request.");
@@ -78,23 +83,28 @@ public record ExecuteTransactionOperation(
     return statement;
   }
 
-  private Bytes read(
+  private CompletionStage<Bytes> read(
       String account,
       ExecuteTransaction request,
       List<BoundStatement> statements,
       MemoryBudget.Reservation memory,
       Deadline deadline) {
-    List<PointRead> reads =
-        plan(
+    return plan(
             account,
             statements,
             (statement, table) -> PointRead.require(statement, table, "ExecuteTransaction"),
-            deadline);
-    List<ReadItem> items =
-        engine
-            .reader()
-            .getTransaction(
-                account, reads.stream().map(PointRead::lookup).toList(), memory, deadline);
+            deadline)
+        .thenCompose(
+            reads ->
+                engine
+                    .reader()
+                    .getTransaction(
+                        account, reads.stream().map(PointRead::lookup).toList(), memory, deadline)
+                    .thenApply(items -> response(request, reads, items)));
+  }
+
+  private static Bytes response(
+      ExecuteTransaction request, List<PointRead> reads, List<ReadItem> items) {
     CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
     JsonWriter out = new JsonWriter().object().name("Responses").array();
     for (int i = 0; i < items.size(); i++) {
@@ -105,7 +115,7 @@ public record ExecuteTransactionOperation(
       }
       out.endObject();
       capacity.addRead(
-          statements.get(i).table(),
+          reads.get(i).lookup().table(),
           null,
           CapacityUnits.Access.TRANSACTIONAL_READ,
           items.get(i).size());
@@ -114,15 +124,14 @@ public record ExecuteTransactionOperation(
     return out.endObject().toBytes();
   }
 
-  private Bytes write(
+  private CompletionStage<Bytes> write(
       String account,
       ExecuteTransaction request,
       List<BoundStatement> statements,
+      List<PointWrite> writes,
       Deadline deadline) {
     List<Transaction.Step> steps =
-        plan(account, statements, PointWrite::of, deadline).stream()
-            .map(write -> new Transaction.Step(write.table(), write.action()))
-            .toList();
+        writes.stream().map(write -> new Transaction.Step(write.table(), write.action())).toList();
     String token = request.clientRequestToken();
     Bytes digest =
         token == null
@@ -133,38 +142,49 @@ public record ExecuteTransactionOperation(
                 .sha256();
     CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
     Transaction transaction = new Transaction(steps, token, digest, capacity.isRequested());
-    capacity.addTransaction(
-        transaction, engine.transactions().write(account, transaction, deadline));
-    JsonWriter out = new JsonWriter().object().name("Responses").array().endArray();
-    capacity.writeArray(out);
-    return out.endObject().toBytes();
+    return engine
+        .transactions()
+        .write(account, transaction, deadline)
+        .thenApply(
+            result -> {
+              capacity.addTransaction(transaction, result);
+              JsonWriter out = new JsonWriter().object().name("Responses").array().endArray();
+              capacity.writeArray(out);
+              return out.endObject().toBytes();
+            });
   }
 
-  private <T> List<T> plan(
+  private <T> CompletionStage<List<T>> plan(
       String account,
       List<BoundStatement> statements,
       BiFunction<BoundStatement, TableDefinition, T> planner,
       Deadline deadline) {
     List<T> plans = new ArrayList<>();
-    for (BoundStatement statement : statements) {
-      try {
-        plans.add(
-            access.plan(
-                account,
-                statement.table(),
-                deadline,
-                table -> planner.apply(statement, table.definition())));
-      } catch (ServiceException e) {
-        throw switch (e.type()) {
-          case VALIDATION -> invalidAt(plans.size(), e);
-          case RESOURCE_NOT_FOUND ->
-              TransactionCanceledException.of(
-                  statements.size(), i -> i == plans.size() ? Reason.of(e) : Reason.NONE);
-          default -> e;
-        };
-      }
-    }
-    return plans;
+    CompletionStage<?> planned =
+        Stages.inOrder(
+            statements,
+            statement ->
+                access
+                    .plan(
+                        account,
+                        statement.table(),
+                        deadline,
+                        table -> planner.apply(statement, table.definition()))
+                    .thenAccept(plans::add));
+    return Stages.recover(
+        planned.thenApply(all -> plans),
+        failure -> {
+          if (!(failure instanceof ServiceException e)) {
+            throw failure;
+          }
+          throw switch (e.type()) {
+            case VALIDATION -> invalidAt(plans.size(), e);
+            case RESOURCE_NOT_FOUND ->
+                TransactionCanceledException.of(
+                    statements.size(), i -> i == plans.size() ? Reason.of(e) : Reason.NONE);
+            default -> e;
+          };
+        });
   }
 
   private static ServiceException invalidAt(int position, ServiceException error) {

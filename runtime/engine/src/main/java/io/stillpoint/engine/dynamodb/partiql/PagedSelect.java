@@ -20,7 +20,9 @@ import io.stillpoint.engine.read.RangeReader;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /** Runs a SELECT statement as a sequence of queries, or as a scan if it names no partition. */
 final class PagedSelect {
@@ -66,7 +68,7 @@ final class PagedSelect {
   }
 
   /** Reads the page that a request asks for, and returns the response. */
-  Bytes read(
+  CompletionStage<Bytes> read(
       RangeReader reader,
       String account,
       ExecuteStatement request,
@@ -76,11 +78,28 @@ final class PagedSelect {
     if (next.query() >= Math.max(1, queries.size())) {
       throw NextToken.invalid();
     }
-    CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
-    JsonWriter out = new JsonWriter().object().name("Items").array();
-    int limit = request.limit();
-    long bytes = 0;
-    do {
+    ResultPage result = new ResultPage(request, next);
+    return Stages.loop(() -> result.readNext(reader, account, memory, deadline))
+        .thenApply(done -> result.response());
+  }
+
+  /** Accumulates the results of consecutive queries. */
+  private final class ResultPage {
+    private final JsonWriter out = new JsonWriter().object().name("Items").array();
+    private final CapacityReport capacity;
+    private NextToken next;
+    private int limit;
+    private long bytes;
+
+    ResultPage(ExecuteStatement request, NextToken start) {
+      capacity = new CapacityReport(request.returnConsumedCapacity());
+      next = start;
+      limit = request.limit();
+    }
+
+    /** Runs the next query or the scan, and yields whether to run another query. */
+    CompletionStage<Boolean> readNext(
+        RangeReader reader, String account, MemoryBudget.Reservation memory, Deadline deadline) {
       PageSpec spec =
           new PageSpec(
               select.table(),
@@ -91,30 +110,37 @@ final class PagedSelect {
               projection,
               limit,
               next.startKey());
-      ItemPage page =
+      CompletionStage<ItemPage> read =
           queries.isEmpty()
               ? reader.scan(account, spec, null, memory, deadline)
               : reader.query(
                   account, spec, queries.get(next.query()), descending, memory, deadline);
-      page.items().forEach(item -> out.raw(item.json()));
-      capacity.addPage(spec, page);
-      limit -= page.scannedCount();
-      bytes += page.scannedBytes();
-      next = after(next.query(), page);
-      // Each query replaces the reservation, so continue only while it covers the items so far.
-    } while (next != null
-        && next.startKey() == null
-        && bytes < MAX_PAGE_BYTES
-        && out.length() < memory.bytes());
-    out.endArray();
-    if (next != null) {
-      out.member("NextToken", next.encode(statement));
-      if (next.startKey() != null) {
-        out.name("LastEvaluatedKey").value(next.startKey());
-      }
+      return read.thenApply(
+          page -> {
+            page.items().forEach(item -> out.raw(item.json()));
+            capacity.addPage(spec, page);
+            limit -= page.scannedCount();
+            bytes += page.scannedBytes();
+            next = after(next.query(), page);
+            // Each query replaces the reservation, which must still cover the items so far.
+            return next != null
+                && next.startKey() == null
+                && bytes < MAX_PAGE_BYTES
+                && out.length() < memory.bytes();
+          });
     }
-    capacity.writeObject(out);
-    return out.endObject().toBytes();
+
+    Bytes response() {
+      out.endArray();
+      if (next != null) {
+        out.member("NextToken", next.encode(statement));
+        if (next.startKey() != null) {
+          out.name("LastEvaluatedKey").value(next.startKey());
+        }
+      }
+      capacity.writeObject(out);
+      return out.endObject().toBytes();
+    }
   }
 
   /** Returns the position after a page, or null at the end of the results. */

@@ -54,10 +54,6 @@ record PointRead(KeyLookup lookup, Condition filter, Projection projection) {
     return read;
   }
 
-  boolean parsesItem() {
-    return filter != null || projection != null;
-  }
-
   /**
    * Filters and projects the item that was read. Returns its JSON, or null if there is no result.
    */

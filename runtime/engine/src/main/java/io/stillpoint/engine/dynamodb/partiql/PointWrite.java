@@ -19,13 +19,13 @@ import io.stillpoint.engine.write.ItemWriter;
 import io.stillpoint.engine.write.Precondition;
 import io.stillpoint.engine.write.PutAction;
 import io.stillpoint.engine.write.UpdateAction;
-import io.stillpoint.engine.write.WriteResult;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.TableDefinition;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 
 /** An INSERT, UPDATE, DELETE or EXISTS statement, translated to an action on one item. */
 record PointWrite(TableRef table, ItemAction action, ReturnValues returning) {
@@ -101,16 +101,20 @@ record PointWrite(TableRef table, ItemAction action, ReturnValues returning) {
    * Commits the write. Returns the JSON that the RETURNING clause selects, or null if there is
    * none.
    */
-  Bytes execute(ItemWriter writer, String account, CapacityReport capacity, Deadline deadline) {
-    WriteResult result =
-        writer.write(
+  CompletionStage<Bytes> execute(
+      ItemWriter writer, String account, CapacityReport capacity, Deadline deadline) {
+    return writer
+        .write(
             account,
             table,
             action,
             returning == ReturnValues.ALL_OLD || capacity.isRequested(),
-            deadline);
-    capacity.addWrite(table, CapacityUnits.Access.WRITE, result);
-    StoredItem returned = result.returned(returning);
-    return returned == null ? null : returned.json();
+            deadline)
+        .thenApply(
+            result -> {
+              capacity.addWrite(table, CapacityUnits.Access.WRITE, result);
+              StoredItem returned = result.returned(returning);
+              return returned == null ? null : returned.json();
+            });
   }
 }

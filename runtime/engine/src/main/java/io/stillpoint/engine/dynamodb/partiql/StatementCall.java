@@ -8,6 +8,7 @@ import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.partiql.BoundStatement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A call that runs statements. The dispatcher authorizes it by their tables and kinds, so the body
@@ -33,10 +34,10 @@ interface StatementCall extends Call {
     return !isReadOnly() && statements().stream().anyMatch(BoundStatement::isSelect);
   }
 
-  /** A call that always runs on a worker thread. */
-  record Blocking(List<BoundStatement> statements, Body body) implements StatementCall {
+  /** A call that runs several statements. */
+  record Multiple(List<BoundStatement> statements, Body body) implements StatementCall {
     @Override
-    public Bytes run(Deadline deadline, MemoryBudget.Reservation memory) {
+    public CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory) {
       return body.run(deadline, memory);
     }
   }

@@ -12,7 +12,6 @@ import io.stillpoint.engine.expression.KeyConditions;
 import io.stillpoint.engine.expression.Projection;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.Query;
-import io.stillpoint.engine.read.ItemPage;
 import io.stillpoint.engine.read.PageSpec;
 import io.stillpoint.engine.read.RangeReader;
 import io.stillpoint.engine.request.Caller;
@@ -44,12 +43,12 @@ public record QueryOperation(DataPlane engine) implements Operation {
             projection,
             request.limit(),
             request.exclusiveStartKey());
-    return Call.blocking(
+    return Call.of(
         List.of(request.table()),
-        (deadline, memory) -> {
-          ItemPage page =
-              engine.ranges().query(caller.account(), spec, keys, descending, memory, deadline);
-          return PageResponse.of(spec, page, request.returnConsumedCapacity());
-        });
+        (deadline, memory) ->
+            engine
+                .ranges()
+                .query(caller.account(), spec, keys, descending, memory, deadline)
+                .thenApply(page -> PageResponse.of(spec, page, request.returnConsumedCapacity())));
   }
 }

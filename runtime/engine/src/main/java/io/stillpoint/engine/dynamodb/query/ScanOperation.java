@@ -10,7 +10,6 @@ import io.stillpoint.engine.expression.ExpressionKind;
 import io.stillpoint.engine.expression.Projection;
 import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.model.Scan;
-import io.stillpoint.engine.read.ItemPage;
 import io.stillpoint.engine.read.PageSpec;
 import io.stillpoint.engine.read.RangeReader;
 import io.stillpoint.engine.request.Caller;
@@ -39,11 +38,12 @@ public record ScanOperation(DataPlane engine) implements Operation {
             projection,
             request.limit(),
             request.exclusiveStartKey());
-    return Call.blocking(
+    return Call.of(
         List.of(request.table()),
-        (deadline, memory) -> {
-          ItemPage page = engine.ranges().scan(caller.account(), spec, segment, memory, deadline);
-          return PageResponse.of(spec, page, request.returnConsumedCapacity());
-        });
+        (deadline, memory) ->
+            engine
+                .ranges()
+                .scan(caller.account(), spec, segment, memory, deadline)
+                .thenApply(page -> PageResponse.of(spec, page, request.returnConsumedCapacity())));
   }
 }

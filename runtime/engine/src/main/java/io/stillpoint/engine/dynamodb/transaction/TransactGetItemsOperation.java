@@ -22,12 +22,13 @@ public record TransactGetItemsOperation(DataPlane engine) implements Operation {
   public Call parse(Caller caller, Json.Obj body) {
     TransactGetItems request = TransactGetItems.from(body);
     List<KeyLookup> lookups = request.gets().stream().map(this::bind).toList();
-    return Call.blocking(
+    return Call.of(
         lookups.stream().map(KeyLookup::table).distinct().toList(),
         (deadline, memory) ->
-            response(
-                request,
-                engine.reader().getTransaction(caller.account(), lookups, memory, deadline)));
+            engine
+                .reader()
+                .getTransaction(caller.account(), lookups, memory, deadline)
+                .thenApply(items -> response(request, items)));
   }
 
   private KeyLookup bind(TransactGetItems.Get get) {

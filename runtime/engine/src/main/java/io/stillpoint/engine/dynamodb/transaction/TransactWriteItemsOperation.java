@@ -28,6 +28,7 @@ import io.stillpoint.engine.write.WriteResult;
 import io.stillpoint.format.item.ItemSize;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /** Maps TransactWriteItems requests and responses. */
 public record TransactWriteItemsOperation(DataPlane engine) implements Operation {
@@ -50,9 +51,13 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
     Bytes digest = token == null ? null : RequestDigest.of(request);
     boolean wantsOld = request.returnConsumedCapacity() != ReturnConsumedCapacity.NONE;
     Transaction transaction = new Transaction(steps, token, digest, wantsOld);
-    return Call.blocking(
+    return Call.of(
         transaction.tables(),
-        (deadline, memory) -> run(caller.account(), request, transaction, deadline));
+        (deadline, memory) ->
+            engine
+                .transactions()
+                .write(caller.account(), transaction, deadline)
+                .thenCompose(result -> response(request, transaction, result, deadline)));
   }
 
   private ItemAction bind(TransactWriteItems.Action action) {
@@ -75,9 +80,11 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
     return new CheckAction(((TransactWriteItems.ConditionCheck) action).key(), precondition);
   }
 
-  private Bytes run(
-      String account, TransactWriteItems request, Transaction transaction, Deadline deadline) {
-    Transaction.Result result = engine.transactions().write(account, transaction, deadline);
+  private CompletionStage<Bytes> response(
+      TransactWriteItems request,
+      Transaction transaction,
+      Transaction.Result result,
+      Deadline deadline) {
     CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
     capacity.addTransaction(transaction, result);
     CollectionMetrics metrics = new CollectionMetrics(engine.collections());
@@ -92,9 +99,14 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
     }
     JsonWriter out = new JsonWriter().object();
     capacity.writeArray(out);
-    if (!metrics.isEmpty()) {
-      metrics.writeByTable(out, deadline);
-    }
-    return out.endObject().toBytes();
+    return metrics
+        .measure(deadline)
+        .thenApply(
+            measured -> {
+              if (!metrics.isEmpty()) {
+                metrics.writeByTable(out);
+              }
+              return out.endObject().toBytes();
+            });
   }
 }

@@ -24,6 +24,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.support.concurrent.Stages;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -74,11 +75,8 @@ class GuardedStorageTest {
   }
 
   private StorageEngine guarded(ScanOrder order, Behavior behavior) {
-    StorageEngine storage =
-        proxy(
-            StorageEngine.class,
-            method -> method.equals("commitMayBlock") ? false : behavior.call());
-    return new GuardedStorage(storage, order, monitor);
+    StorageEngine storage = proxy(StorageEngine.class, method -> behavior.call());
+    return new GuardedStorage(storage, order, monitor, Runnable::run);
   }
 
   private StorageEngine guarded(Behavior behavior) {
@@ -98,15 +96,23 @@ class GuardedStorageTest {
   }
 
   private static List<Entry> read(StorageEngine storage, int key) {
-    return storage.read(
-        List.of(REVISION), List.of(new ReadKey(TABLE, 0, key(key))), true, defaultDeadline());
+    return Stages.await(
+        storage.read(
+            List.of(REVISION), List.of(new ReadKey(TABLE, 0, key(key))), true, defaultDeadline()));
   }
 
   private static Page scan(StorageEngine storage, int maxEntries) {
-    return storage.range(
-        new RangeRequest(
-            REVISION, 0, new KeyRange.OfSpace(null, null), maxEntries, 1000, Fetch.VALUES, true),
-        defaultDeadline());
+    return Stages.await(
+        storage.range(
+            new RangeRequest(
+                REVISION,
+                0,
+                new KeyRange.OfSpace(null, null),
+                maxEntries,
+                1000,
+                Fetch.VALUES,
+                true),
+            defaultDeadline()));
   }
 
   /** A method that is added to the contract must not fall back to its default here. */
@@ -182,9 +188,11 @@ class GuardedStorageTest {
 
   @Test
   void rejectsMismatchedReadResponse() {
-    assertEquals(1, read(guarded(() -> List.of(entry(1))), 1).size());
-    assertThrows(InternalException.class, () -> read(guarded(() -> List.of(entry(2))), 1));
-    assertThrows(InternalException.class, () -> read(guarded(List::of), 1));
+    assertEquals(1, read(guarded(() -> Stages.completed(List.of(entry(1)))), 1).size());
+    assertThrows(
+        InternalException.class, () -> read(guarded(() -> Stages.completed(List.of(entry(2)))), 1));
+    assertThrows(
+        InternalException.class, () -> read(guarded(() -> Stages.completed(List.of())), 1));
     assertEquals(
         List.of("returned a key that was not requested", "returned 0 entries for a read of 1 keys"),
         violations);
@@ -193,10 +201,12 @@ class GuardedStorageTest {
   @Test
   void validatesAsynchronousReads() {
     CompletableFuture<List<Entry>> never = new CompletableFuture<>();
-    requireInternal(CompletableFuture.completedStage(List.of(entry(2))));
-    requireInternal(CompletableFuture.completedStage(null));
-    requireInternal(CompletableFuture.failedStage(new IllegalStateException("broken")));
-    requireInternal(never);
+    assertReadFails(InternalException.class, CompletableFuture.completedStage(List.of(entry(2))));
+    assertReadFails(InternalException.class, CompletableFuture.completedStage(null));
+    assertReadFails(
+        InternalException.class,
+        CompletableFuture.failedStage(new IllegalStateException("broken")));
+    assertReadFails(TransientException.class, never);
     assertEquals(
         List.of(
             "returned a key that was not requested",
@@ -206,29 +216,33 @@ class GuardedStorageTest {
         violations);
   }
 
-  private void requireInternal(CompletionStage<List<Entry>> response) {
+  private void assertReadFails(Class<?> expected, CompletionStage<List<Entry>> response) {
     CompletableFuture<List<Entry>> read =
-        guarded(() -> Optional.of(response))
-            .beginRead(
+        guarded(() -> response)
+            .read(
                 List.of(REVISION),
                 List.of(new ReadKey(TABLE, 0, key(1))),
                 true,
                 Deadline.after(NO_GRACE))
-            .orElseThrow()
             .toCompletableFuture();
     monitor.cancelOverdueCalls(NO_GRACE);
     CompletionException failed = assertThrows(CompletionException.class, read::join);
-    assertTrue(failed.getCause() instanceof InternalException, failed::toString);
+    assertEquals(expected, failed.getCause().getClass());
   }
 
   @Test
   void validatesPageOrderAndSize() {
     Page unordered = new Page(List.of(entry(2), entry(1)), false);
-    assertThrows(InternalException.class, () -> scan(guarded(() -> unordered), 5));
-    assertEquals(2, scan(guarded(ScanOrder.TOKEN, () -> unordered), 5).entries().size());
+    assertThrows(
+        InternalException.class, () -> scan(guarded(() -> Stages.completed(unordered)), 5));
+    assertEquals(
+        2, scan(guarded(ScanOrder.TOKEN, () -> Stages.completed(unordered)), 5).entries().size());
     Page oversized = new Page(List.of(entry(1), entry(2)), false);
-    assertThrows(InternalException.class, () -> scan(guarded(() -> oversized), 1));
-    assertThrows(InternalException.class, () -> scan(guarded(() -> new Page(List.of(), true)), 5));
+    assertThrows(
+        InternalException.class, () -> scan(guarded(() -> Stages.completed(oversized)), 1));
+    assertThrows(
+        InternalException.class,
+        () -> scan(guarded(() -> Stages.completed(new Page(List.of(), true))), 5));
     assertEquals(
         List.of(
             "returned a range out of order",
@@ -267,8 +281,7 @@ class GuardedStorageTest {
     CompletableFuture<CommitOutcome> response =
         guarded(() -> never).commit(null, Deadline.after(NO_GRACE)).toCompletableFuture();
     monitor.cancelOverdueCalls(NO_GRACE);
-    CompletionException failed = assertThrows(CompletionException.class, response::join);
-    assertTrue(failed.getCause() instanceof OutcomeUnknownException, failed::toString);
+    assertTrue(response.join() instanceof CommitOutcome.Unknown);
     monitor.cancelOverdueCalls(NO_GRACE);
     assertEquals(1, violations.size(), "reported violations");
   }

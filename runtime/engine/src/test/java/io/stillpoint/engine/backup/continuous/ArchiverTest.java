@@ -43,6 +43,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
+import io.stillpoint.support.concurrent.Stages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +58,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -91,7 +93,8 @@ class ArchiverTest {
   private final NameRegistry registry = NameRegistry.on(backends, () -> "local");
   private final TableDirectory tables = new TableDirectory(backends, registry);
   private final ItemWriter writer =
-      new ItemWriter(new TableAccess(backends, tables), new WriteCommitter());
+      new ItemWriter(
+          new TableAccess(backends, tables, ForkJoinPool.commonPool()), new WriteCommitter());
   private final Map<Integer, Map<String, AttributeValue>> items = new HashMap<>();
   private Duration clockOffset = Duration.ZERO;
   private final InstantSource clock = () -> Instant.now().plus(clockOffset);
@@ -311,7 +314,12 @@ class ArchiverTest {
         value == null
             ? new DeleteAction(Map.of("k", AttributeValue.n(key)), Precondition.NONE)
             : new PutAction(StoredItem.of(items.get(key)), Precondition.NONE);
-    writer.write(
-        TABLE.account(), TableRef.of(TABLE.name()), action, false, TableData.defaultDeadline());
+    Stages.await(
+        writer.write(
+            TABLE.account(),
+            TableRef.of(TABLE.name()),
+            action,
+            false,
+            TableData.defaultDeadline()));
   }
 }

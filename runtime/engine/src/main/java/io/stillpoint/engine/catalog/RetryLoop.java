@@ -1,0 +1,76 @@
+package io.stillpoint.engine.catalog;
+
+import io.stillpoint.support.concurrent.Stages;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Repeats an asynchronous attempt until it no longer fails because of outdated table handles.
+ * Single-use.
+ *
+ * @param <H> one handle or several
+ * @param <T> the result type
+ */
+final class RetryLoop<H, T> {
+  private final Executor workers;
+  private final Function<H, CompletionStage<T>> attempt;
+  private final Predicate<RuntimeException> needsReload;
+  private final BiFunction<H, RuntimeException, H> reload;
+
+  /** Loads the handles for the next attempt. Blocks. */
+  private Supplier<H> loader;
+
+  private T result;
+
+  /**
+   * Creates a loop.
+   *
+   * @param reload runs on a worker after a failure; returns new handles, or throws to end the loop
+   */
+  RetryLoop(
+      Executor workers,
+      Function<H, CompletionStage<T>> attempt,
+      Predicate<RuntimeException> needsReload,
+      BiFunction<H, RuntimeException, H> reload) {
+    this.workers = workers;
+    this.attempt = attempt;
+    this.needsReload = needsReload;
+    this.reload = reload;
+  }
+
+  /**
+   * Starts on the calling thread with the cached handles or, if they are null, runs {@code open} on
+   * a worker first.
+   */
+  CompletionStage<T> run(H cached, Supplier<H> open) {
+    loader = cached == null ? open : null;
+    return Stages.loop(
+            () ->
+                loader == null
+                    ? attempt(cached)
+                    : Stages.offload(workers, loader).thenCompose(this::attempt))
+        .thenApply(done -> result);
+  }
+
+  /** Makes one attempt and yields whether another is needed. */
+  private CompletionStage<Boolean> attempt(H handles) {
+    return Stages.call(() -> attempt.apply(handles))
+        .handle(
+            (value, thrown) -> {
+              if (thrown == null) {
+                result = value;
+                return false;
+              }
+              RuntimeException failure = Stages.unchecked(thrown);
+              if (!needsReload.test(failure)) {
+                throw failure;
+              }
+              loader = () -> reload.apply(handles, failure);
+              return true;
+            });
+  }
+}
