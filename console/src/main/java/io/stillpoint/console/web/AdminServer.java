@@ -20,7 +20,10 @@ import java.util.concurrent.TimeUnit;
  * DynamoDB endpoint.
  */
 final class AdminServer implements AutoCloseable {
-  private static final int MAX_CONNECTIONS = 64;
+  /** An idle connection occupies a file descriptor, but no thread. */
+  private static final int MAX_CONNECTIONS = 1_024;
+
+  private static final int MAX_CONCURRENT_REQUESTS = 64;
   private static final int IDLE_THREAD_SECONDS = 30;
 
   /**
@@ -39,7 +42,7 @@ final class AdminServer implements AutoCloseable {
   private final ExecutorService workers =
       new ThreadPoolExecutor(
           0,
-          MAX_CONNECTIONS,
+          MAX_CONCURRENT_REQUESTS,
           IDLE_THREAD_SECONDS,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
@@ -78,7 +81,7 @@ final class AdminServer implements AutoCloseable {
     String reason = "";
     for (int port : ports) {
       try {
-        server.bind(new InetSocketAddress(settings.host(), port), 0);
+        server.bind(new InetSocketAddress(settings.host(), port), MAX_CONNECTIONS);
         return;
       } catch (IOException e) {
         reason = e.getMessage();

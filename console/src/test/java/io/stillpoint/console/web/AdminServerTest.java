@@ -1,5 +1,6 @@
 package io.stillpoint.console.web;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -7,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Socket;
+import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -47,5 +52,25 @@ class AdminServerTest {
   void rejectsCertificateWithoutKey() {
     assertThrows(
         IllegalArgumentException.class, () -> settings(Map.of("tlsCertificate", "cert.pem")));
+  }
+
+  @Test
+  void respondsDespiteIdleConnections() throws IOException {
+    List<Socket> idle = new ArrayList<>();
+    try (AdminServer server =
+        new AdminServer(
+            settings(Map.of("port", 0)), 0, exchange -> exchange.sendResponseHeaders(204, -1))) {
+      for (int i = 0; i < 200; i++) {
+        idle.add(new Socket(server.settings().host(), server.port()));
+      }
+      HttpURLConnection probe =
+          (HttpURLConnection) URI.create(server.address()).toURL().openConnection();
+      probe.setReadTimeout(20_000);
+      assertEquals(204, probe.getResponseCode());
+    } finally {
+      for (Socket socket : idle) {
+        socket.close();
+      }
+    }
   }
 }

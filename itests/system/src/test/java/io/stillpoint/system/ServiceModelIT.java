@@ -1,6 +1,7 @@
 package io.stillpoint.system;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -148,6 +149,47 @@ class ServiceModelIT {
         client.putItem(p -> p.tableName("instant").item(TestTable.key("a")));
         client.deleteTable(t -> t.tableName("instant"));
       }
+    }
+  }
+
+  @Test
+  @Tag("BKP-4")
+  void restoresEncryptionSettingUnlessOverridden() {
+    try (DynamoDbClient client = SharedServer.client(server.endpoint())) {
+      TableDescription source =
+          client
+              .createTable(
+                  t ->
+                      t.tableName("encrypted")
+                          .billingMode("PAY_PER_REQUEST")
+                          .attributeDefinitions(TestTable.attribute("pk", ScalarAttributeType.S))
+                          .keySchema(TestTable.hash("pk"))
+                          .sseSpecification(s -> s.sseType("KMS").kmsMasterKeyId("alias/mine")))
+              .tableDescription();
+      String arn =
+          client
+              .createBackup(b -> b.tableName("encrypted").backupName("first"))
+              .backupDetails()
+              .backupArn();
+      Waits.until(
+          "the backup is AVAILABLE",
+          () ->
+              client
+                  .describeBackup(b -> b.backupArn(arn))
+                  .backupDescription()
+                  .backupDetails()
+                  .backupStatusAsString()
+                  .equals("AVAILABLE"));
+      client.restoreTableFromBackup(r -> r.backupArn(arn).targetTableName("kept"));
+      client.restoreTableFromBackup(
+          r ->
+              r.backupArn(arn)
+                  .targetTableName("plain")
+                  .sseSpecificationOverride(s -> s.enabled(false)));
+      assertEquals(
+          source.sseDescription(),
+          client.describeTable(t -> t.tableName("kept")).table().sseDescription());
+      assertNull(client.describeTable(t -> t.tableName("plain")).table().sseDescription());
     }
   }
 

@@ -77,7 +77,7 @@ record Invocation(
         false,
         OptionalInt.empty(),
         Optional.empty(),
-        new MonitoringOptions(),
+        MonitoringOptions.NONE,
         command);
   }
 

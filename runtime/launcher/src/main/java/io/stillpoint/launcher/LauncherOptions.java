@@ -14,7 +14,6 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -74,7 +73,20 @@ final class LauncherOptions {
       description = "Endpoint address (default: 127.0.0.1; others need a key).")
   String host;
 
-  @Mixin MonitoringOptions monitoring;
+  @Option(
+      names = "--admin-port",
+      paramLabel = "N",
+      description = "Port of the web console and metrics (default: first free from 9800).")
+  Integer adminPort;
+
+  @Option(
+      names = "--admin-host",
+      paramLabel = "IP",
+      description = "Address of the web console and metrics (default: 127.0.0.1).")
+  String adminHost;
+
+  @Option(names = "--log-format", paramLabel = "NAME", description = "text (default) or json.")
+  String logFormat;
 
   @Option(
       names = {"-h", "--help"},
@@ -106,8 +118,12 @@ final class LauncherOptions {
         options.instantTables,
         options.port == null ? OptionalInt.empty() : OptionalInt.of(options.port),
         Optional.ofNullable(options.host),
-        options.monitoring,
+        options.monitoring(),
         "");
+  }
+
+  private MonitoringOptions monitoring() {
+    return new MonitoringOptions(adminPort, adminHost, logFormat);
   }
 
   private Verb validatedVerb() throws LaunchException {
@@ -144,7 +160,7 @@ final class LauncherOptions {
     if ("".equals(host)) {
       throw usage("--host needs a value.");
     }
-    monitoring.validate(verb == Verb.START);
+    monitoring().validate(verb == Verb.START);
     return verb;
   }
 

@@ -12,6 +12,7 @@ import io.stillpoint.system.SharedServer;
 import io.stillpoint.system.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
- * Loses a server's data folder and database, and recovers the cities table from the store alone.
+ * Loses a server's data folder and database, and recovers the cities table from the store alone,
+ * both from a backup and to a point in time.
  */
 @Tag("BKP-2")
 @Tag("BKP-5")
@@ -67,14 +69,20 @@ class DisasterDrillIT {
     files.put(FILE, settings);
     Map<String, String> expected;
     String arn;
+    Map<String, String> latest;
     try (FelixServer server = FelixServer.start(folder.resolve("lost"), "pg", files);
         DynamoDbClient sdk = SharedServer.client(server.endpoint())) {
       CitiesTable cities = new CitiesTable(sdk, "cities");
       cities.create();
       cities.load(Places.sample(), loaded -> {});
+      sdk.updateContinuousBackups(
+          r ->
+              r.tableName("cities")
+                  .pointInTimeRecoverySpecification(p -> p.pointInTimeRecoveryEnabled(true)));
       expected = new BackupClient(sdk).checksums("cities");
       assertEquals(List.of(), new BackupClient(sdk).awaitListing());
       arn = new BackupClient(sdk).backUp("cities");
+      latest = archiveDeletion(new BackupClient(sdk));
     } finally {
       TestServer.dropDatabase(database);
     }
@@ -94,10 +102,29 @@ class DisasterDrillIT {
         DynamoDbClient sdk = SharedServer.client(server.endpoint())) {
       BackupClient client = new BackupClient(sdk);
       assertEquals(List.of(arn), client.awaitListing());
+      sdk.restoreTableToPointInTime(
+          r -> r.sourceTableName("cities").targetTableName("latest").useLatestRestorableTime(true));
       client.restore(arn, "cities");
       assertEquals(expected, client.checksums("cities"));
+      client.awaitActive("latest");
+      assertEquals(latest, client.checksums("latest"));
       exportAndImport(client);
     }
+  }
+
+  /**
+   * Deletes an item after the base copy, so that only the archived log has the change. Returns the
+   * new checksums.
+   */
+  private static Map<String, String> archiveDeletion(BackupClient client) {
+    DynamoDbClient sdk = client.sdk();
+    Waits.untilRestorable(sdk, "cities", Instant.EPOCH);
+    var key = sdk.scan(r -> r.tableName("cities").limit(1)).lastEvaluatedKey();
+    sdk.deleteItem(r -> r.tableName("cities").key(key));
+    Instant deleted = Instant.now();
+    Map<String, String> checksums = client.checksums("cities");
+    Waits.untilRestorable(sdk, "cities", deleted);
+    return checksums;
   }
 
   private static void exportAndImport(BackupClient client) {

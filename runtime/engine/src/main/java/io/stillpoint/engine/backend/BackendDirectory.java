@@ -6,6 +6,8 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.support.concurrent.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -152,14 +154,17 @@ public final class BackendDirectory {
         : current.properties().controlPlaneDelay();
   }
 
-  /** Returns the longest write pause of a swap between two instances (RT-5). */
-  public Duration pauseBudget(String source, String target) {
-    return Stream.of(source, target)
-        .map(services::storage)
-        .filter(Objects::nonNull)
-        .map(current -> current.properties().pauseBudget())
-        .max(Comparator.naturalOrder())
-        .orElse(Duration.ofMillis(InstanceProperties.MIN_PAUSE_MILLIS));
+  /** Returns the longest duration of a write pause of the copy on an instance (RT-5). */
+  public Duration pauseBudget(String instance, TableSwap paused) {
+    Duration declared =
+        Stream.of(instance, paused.peer())
+            .map(services::storage)
+            .filter(Objects::nonNull)
+            .map(current -> current.properties().pauseBudget())
+            .max(Comparator.naturalOrder())
+            .orElse(Duration.ofMillis(InstanceProperties.MIN_PAUSE_MILLIS));
+    return new Backoff(declared, Duration.ofMillis(InstanceProperties.MAX_PAUSE_MILLIS))
+        .delay(paused.pauseDoublings());
   }
 
   /** Returns whether other servers may be using the instance's database. */

@@ -39,7 +39,7 @@ public record InstanceProperties(
   static final long MIN_PAUSE_MILLIS = 250;
 
   /** Leaves a paused write most of its five seconds. */
-  private static final long MAX_PAUSE_MILLIS = 2_000;
+  static final long MAX_PAUSE_MILLIS = 2_000;
 
   /** Default minimum duration of a table state transition (DROP-10). */
   public static final Duration DEFAULT_CONTROL_PLANE_DELAY = Duration.ofMillis(250);

@@ -15,12 +15,14 @@ import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.engine.store.BackupStore;
 import io.stillpoint.engine.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * The services that backup jobs use.
  *
+ * @param checkpointInterval how long a restore or import loads between checkpoints
  * @param onStep called after each step, so that tests can simulate a crash
  */
 public record BackupContext(
@@ -30,7 +32,10 @@ public record BackupContext(
     ControlPlane control,
     SnapshotSource snapshots,
     BackupStores stores,
+    Duration checkpointInterval,
     Consumer<BackupStep> onStep) {
+  public static final Duration DEFAULT_CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
+
   JobRecords jobs() {
     return new JobRecords(registry);
   }

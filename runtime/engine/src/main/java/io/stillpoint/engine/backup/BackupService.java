@@ -88,7 +88,15 @@ public final class BackupService implements AutoCloseable {
       @Reference BackupStores stores,
       @Reference SettingsSource settings) {
     this(
-        new BackupContext(backends, registry, tables, control, snapshots, stores, step -> {}),
+        new BackupContext(
+            backends,
+            registry,
+            tables,
+            control,
+            snapshots,
+            stores,
+            BackupContext.DEFAULT_CHECKPOINT_INTERVAL,
+            step -> {}),
         settings,
         LEASE);
   }

@@ -134,7 +134,7 @@ final class LoadHandler extends BackupJobHandler {
   private Step load() {
     loader.load(
         cursor,
-        Deadline.after(STEP_DURATION),
+        Deadline.after(context.checkpointInterval()),
         () -> context.onStep().accept(BackupStep.BATCH_LOADED));
     raiseWatermark();
     save(

@@ -25,9 +25,9 @@ import java.util.concurrent.locks.LockSupport;
  * Blocks writers during a swap's write pause.
  *
  * <p>One writer per table polls for the end of the pause, and the others wait for its result. If
- * the pause exceeds the instances' budget, because the server running the swap crashed or is slow,
- * the polling writer ends it. That advances the table's revision, so the pending cutover can no
- * longer commit. Thread-safe.
+ * the pause exceeds its budget, because the server running the swap crashed or is slow, the polling
+ * writer ends it. That advances the table's revision, so the pending cutover can no longer commit.
+ * Thread-safe.
  */
 final class WriteBarrier {
 
@@ -86,8 +86,7 @@ final class WriteBarrier {
 
   private TableHandle poll(TableHandle paused, Deadline deadline) {
     TableDefinition definition = paused.definition();
-    Deadline limit =
-        Deadline.after(backends.pauseBudget(paused.instance(), definition.swap().peer()));
+    Deadline limit = Deadline.after(backends.pauseBudget(paused.instance(), definition.swap()));
     for (int polls = 1; ; polls++) {
       TableHandle current = tables.cached(definition.account(), definition.name());
       if (current == null || current.equals(paused)) {

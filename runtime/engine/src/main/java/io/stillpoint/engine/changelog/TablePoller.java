@@ -4,6 +4,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceScheduler;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.error.ErrorType;
@@ -21,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,13 +41,13 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
   private static final Logger LOG = LoggerFactory.getLogger(TablePoller.class);
   private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(4);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-  private static final int THREADS_PER_INSTANCE = 2;
 
   private final String name;
   private final BackendDirectory backends;
   private final Predicate<TableDefinition> condition;
   private final Function<TableDefinition, T> factory;
   private final ScheduledExecutorService timer;
+  private final InstanceScheduler scheduler;
   private final Map<String, InstancePoller> instances = new ConcurrentHashMap<>();
 
   /** The work on one table. Runs of one task never overlap, but a table may have several tasks. */
@@ -74,6 +74,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
     this.backends = backends;
     this.condition = condition;
     this.factory = factory;
+    scheduler = new InstanceScheduler(name);
     timer = Threads.scheduler("stillpoint-" + name, 1);
     long interval = DISCOVERY_INTERVAL.toMillis();
     Future<?> unused =
@@ -81,9 +82,9 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
   }
 
   /** Starts a search for tables without waiting for it. */
-  public synchronized void wake() {
+  public void wake() {
     for (InstanceState instance : backends.instances()) {
-      if (instance.isServing() && !timer.isShutdown()) {
+      if (instance.isServing()) {
         instances.computeIfAbsent(instance.name(), InstancePoller::new).wake();
       }
     }
@@ -97,26 +98,23 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
   }
 
   @Override
-  public synchronized void close() {
+  public void close() {
     timer.shutdownNow();
-    instances.values().forEach(instance -> instance.executor.shutdownNow());
+    scheduler.close();
   }
 
   private final class InstancePoller {
     private final String instance;
-    private final ScheduledExecutorService executor;
     private final Map<TableId, Status<T>> tasks = new ConcurrentHashMap<>();
     private final AtomicBoolean discovering = new AtomicBoolean();
 
     InstancePoller(String instance) {
       this.instance = instance;
-      executor =
-          Threads.elasticScheduler("stillpoint-" + name + "-" + instance, THREADS_PER_INSTANCE);
     }
 
     void wake() {
       if (discovering.compareAndSet(false, true)) {
-        schedule(this::discover, Duration.ZERO);
+        scheduler.schedule(instance, this::discover, Duration.ZERO);
       }
     }
 
@@ -155,7 +153,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
       if (!tasks.containsKey(table.id())) {
         Status<T> status = new Status<>(table, factory.apply(table), "");
         tasks.put(table.id(), status);
-        schedule(() -> run(status), Duration.ZERO);
+        scheduler.schedule(instance, () -> run(status), Duration.ZERO);
       }
     }
 
@@ -171,21 +169,13 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
           return;
         }
         problem = Objects.requireNonNullElse(e.getMessage(), e.toString());
-        if (previous.problem().isEmpty() && !executor.isShutdown()) {
+        if (previous.problem().isEmpty() && !timer.isShutdown()) {
           LOG.info("The {} of table '{}' will retry: {}", name, table.name(), e.toString());
         }
       }
       Status<T> status = new Status<>(table, previous.task(), problem);
       if (tasks.replace(table.id(), previous, status)) {
-        schedule(() -> run(status), delay);
-      }
-    }
-
-    private void schedule(Runnable task, Duration delay) {
-      try {
-        Future<?> unused = executor.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
-      } catch (RejectedExecutionException e) {
-        LOG.debug("The {} has stopped", name);
+        scheduler.schedule(instance, () -> run(status), delay);
       }
     }
   }

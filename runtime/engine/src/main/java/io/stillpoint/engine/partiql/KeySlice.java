@@ -7,28 +7,30 @@ import io.stillpoint.engine.expression.RangeCondition;
 import io.stillpoint.engine.expression.RangeCondition.Operator;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.key.SortKeyLayout;
+import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.KeySchema;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
  * The keys that one alternative of a WHERE clause can match.
  *
- * @param partition the equality on the partition key, or null for any partition
- * @param sort the condition on the sort key, or null for the whole partition
+ * @param conditions at most one for each key attribute; only equalities for the partition key
  */
-record KeySlice(RangeCondition partition, RangeCondition sort) {
-  static final KeySlice ALL = new KeySlice(null, null);
+record KeySlice(Map<KeyAttribute, RangeCondition> conditions) {
+  static final KeySlice ALL = new KeySlice(Map.of());
 
   /** Returns a slice that contains at least the keys that are in both slices. */
   KeySlice intersect(KeySlice other) {
-    return new KeySlice(partition == null ? other.partition : partition, narrow(sort, other.sort));
+    Map<KeyAttribute, RangeCondition> both = new HashMap<>(conditions);
+    other.conditions.forEach(
+        (attribute, condition) -> both.merge(attribute, condition, KeySlice::narrow));
+    return new KeySlice(both);
   }
 
   private static RangeCondition narrow(RangeCondition a, RangeCondition b) {
-    if (a == null || b == null) {
-      return a == null ? b : a;
-    }
+
     if (isLowerBound(a) && isUpperBound(b)) {
       return new RangeCondition(
           Operator.BETWEEN, List.of(a.operands().get(0), b.operands().get(0)));
@@ -48,18 +50,50 @@ record KeySlice(RangeCondition partition, RangeCondition sort) {
     return condition.operator() == Operator.LESS || condition.operator() == Operator.LESS_OR_EQUAL;
   }
 
-  Bytes encodedPartition() {
-    return KeyCodec.encode(partition.operands().get(0));
+  /** Returns the encoded value that an attribute must equal, or null if there is none. */
+  Bytes valueOf(KeyAttribute attribute) {
+    RangeCondition condition = conditions.get(attribute);
+    return condition != null && condition.operator() == Operator.EQUAL
+        ? KeyCodec.encode(condition.operands().get(0))
+        : null;
   }
 
-  SortRange sorts() {
-    return sort == null ? SortRange.ALL : sort.toSortRange(SortKeyLayout.TABLE);
+  /**
+   * Keeps the conditions that one query can apply to these attributes: the leading equalities and
+   * the next condition.
+   */
+  KeySlice leading(List<KeyAttribute> attributes) {
+    Map<KeyAttribute, RangeCondition> kept = new HashMap<>();
+    for (KeyAttribute attribute : attributes) {
+      RangeCondition condition = conditions.get(attribute);
+      if (condition == null) {
+        break;
+      }
+      kept.put(attribute, condition);
+      if (condition.operator() != Operator.EQUAL) {
+        break;
+      }
+    }
+    return new KeySlice(kept);
   }
 
-  KeyConditions toConditions(KeySchema key) {
-    return new KeyConditions(
-        sort == null
-            ? Map.of(key.hash().name(), partition)
-            : Map.of(key.hash().name(), partition, key.range().name(), sort));
+  /** Returns the sort keys of a {@link #leading} slice, for comparison with other slices. */
+  SortRange sorts(KeySchema key) {
+    SortRange range = SortRange.ALL;
+    for (KeyAttribute attribute : key.sort()) {
+      if (conditions.containsKey(attribute)) {
+        // The range so far results from equalities, so it starts at their common prefix.
+        range =
+            SortKeyLayout.within(
+                range.from(), conditions.get(attribute).toSortRange(SortKeyLayout.INDEX));
+      }
+    }
+    return range;
+  }
+
+  KeyConditions toConditions() {
+    Map<String, RangeCondition> byName = new HashMap<>();
+    conditions.forEach((attribute, condition) -> byName.put(attribute.name(), condition));
+    return new KeyConditions(byName);
   }
 }

@@ -1,11 +1,11 @@
 package io.stillpoint.engine.partiql;
 
-import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.KeyConditions;
 import io.stillpoint.engine.expression.RangeCondition;
 import io.stillpoint.engine.expression.Syntax;
 import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -30,44 +30,38 @@ public record QueryPlanner(WhereClause where, List<Statement.Order> orderBy) {
    * @throws ServiceException VALIDATION if there are too many, or they cannot produce the order
    */
   public List<KeyConditions> queries() {
-    Comparator<Bytes> order =
-        isDescending(where.key().hash()) ? Comparator.reverseOrder() : Comparator.naturalOrder();
-    Map<Bytes, List<KeySlice>> partitions = new TreeMap<>(order);
-    if (namesPartitions(where.root())) {
-      for (KeySlice slice : slices(where.root())) {
-        partitions.computeIfAbsent(slice.encodedPartition(), key -> new ArrayList<>()).add(slice);
-      }
-    }
-    if (!orderBy.isEmpty()) {
-      checkOrder(partitions.size());
+    KeySchema key = where.key();
+    boolean namesPartitions =
+        key.partition().stream().allMatch(attribute -> constrains(where.root(), attribute));
+    Set<KeySlice> slices = namesPartitions ? slices(where.root()) : Set.of();
+    ResultOrder order = new ResultOrder(where, orderBy);
+    order.validate(slices);
+    Map<KeySlice, List<KeySlice>> partitions = new TreeMap<>(order::comparePartitions);
+    for (KeySlice slice : slices) {
+      partitions
+          .computeIfAbsent(slice, first -> new ArrayList<>())
+          .add(slice.leading(key.attributes()));
     }
     return partitions.values().stream()
-        .flatMap(slices -> disjoint(slices).stream())
-        .map(slice -> slice.toConditions(where.key()))
+        .flatMap(partition -> disjoint(partition).stream())
+        .map(KeySlice::toConditions)
         .toList();
   }
 
   /** Returns whether each query must read in descending sort key order. */
   public boolean readsBackward() {
-    return where.key().hasRange() && isDescending(where.key().range());
+    return new ResultOrder(where, orderBy).readsBackward();
   }
 
-  private boolean isDescending(KeyAttribute attribute) {
-    return orderBy.stream()
-        .filter(term -> term.attribute().equals(attribute.name()))
-        .limit(1)
-        .anyMatch(Statement.Order::descending);
-  }
-
-  /** Returns whether every alternative of a condition has an equality on the partition key. */
-  private boolean namesPartitions(Syntax condition) {
+  /** Returns whether every alternative of a condition has a key condition on an attribute. */
+  private boolean constrains(Syntax condition, KeyAttribute attribute) {
     if (condition instanceof Syntax.And and) {
-      return and.parts().stream().anyMatch(this::namesPartitions);
+      return and.parts().stream().anyMatch(part -> constrains(part, attribute));
     }
     if (condition instanceof Syntax.Or or) {
-      return or.parts().stream().allMatch(this::namesPartitions);
+      return or.parts().stream().allMatch(part -> constrains(part, attribute));
     }
-    return !where.conditionsOn(where.key().hash(), condition).isEmpty();
+    return !where.conditionsOn(attribute, condition).isEmpty();
   }
 
   private Set<KeySlice> slices(Syntax condition) {
@@ -85,10 +79,7 @@ public record QueryPlanner(WhereClause where, List<Statement.Order> orderBy) {
     for (KeyAttribute attribute : where.key().attributes()) {
       for (RangeCondition range : where.conditionsOn(attribute, condition)) {
         range.operands().forEach(value -> WhereClause.checkType(attribute, value));
-        slices.add(
-            attribute.equals(where.key().hash())
-                ? new KeySlice(range, null)
-                : new KeySlice(null, range));
+        slices.add(new KeySlice(Map.of(attribute, range)));
       }
     }
     return slices.isEmpty() ? Set.of(KeySlice.ALL) : checkCount(slices);
@@ -109,38 +100,16 @@ public record QueryPlanner(WhereClause where, List<Statement.Order> orderBy) {
 
   /** Sorts the slices of one partition, or replaces them by the whole partition if two overlap. */
   private List<KeySlice> disjoint(List<KeySlice> slices) {
-    slices.sort(Comparator.comparing(slice -> slice.sorts().from()));
+    KeySchema key = where.key();
+    slices.sort(Comparator.comparing(slice -> slice.sorts(key).from()));
     for (int i = 1; i < slices.size(); i++) {
-      if (slices.get(i - 1).sorts().contains(slices.get(i).sorts().from())) {
-        return List.of(new KeySlice(slices.get(0).partition(), null));
+      if (slices.get(i - 1).sorts(key).contains(slices.get(i).sorts(key).from())) {
+        return List.of(slices.get(0).leading(key.partition()));
       }
     }
     if (readsBackward()) {
       Collections.reverse(slices);
     }
     return slices;
-  }
-
-  private void checkOrder(int partitions) {
-    if (where.root() == null) {
-      throw ServiceException.validation(
-          "Must have WHERE clause in the statement when using ORDER BY clause.");
-    }
-    for (Statement.Order term : orderBy) {
-      if (!where.key().contains(term.attribute())) {
-        throw ServiceException.validation(
-            "Attribute "
-                + term.attribute()
-                + " in ORDER BY clause must be part of the primary key");
-      }
-    }
-    if (partitions == 0) {
-      throw ServiceException.validation(
-          "Must have at least one non-optional hash key condition in WHERE clause when using ORDER BY clause.");
-    }
-    if (partitions > 1 && !orderBy.get(0).attribute().equals(where.key().hash().name())) {
-      throw ServiceException.validation(
-          "Must have hash key in ORDER BY clause when more than one hash key condition specified in WHERE clause.");
-    }
   }
 }

@@ -46,19 +46,30 @@ public record WhereClause(Syntax root, Map<String, AttributeValue> values, KeySc
     return item;
   }
 
-  /** Returns whether the clause consists of at most one key condition for each key attribute. */
+  /** Returns whether the clause consists only of key conditions that a query can apply together. */
   public boolean isKeyConditionOnly() {
     List<Syntax> parts = conjuncts(root);
     int constrained = 0;
     for (KeyAttribute attribute : key.attributes()) {
-      for (Syntax part : parts) {
-        if (!conditionsOn(attribute, part).isEmpty()) {
-          constrained++;
-          break;
-        }
+      Operator operator = firstOperatorOn(attribute, parts);
+      if (operator != null) {
+        constrained++;
+      }
+      if (operator != Operator.EQUAL) {
+        break;
       }
     }
     return constrained == parts.size();
+  }
+
+  private Operator firstOperatorOn(KeyAttribute attribute, List<Syntax> parts) {
+    for (Syntax part : parts) {
+      List<RangeCondition> conditions = conditionsOn(attribute, part);
+      if (!conditions.isEmpty()) {
+        return conditions.get(0).operator();
+      }
+    }
+    return null;
   }
 
   /**
@@ -97,7 +108,7 @@ public record WhereClause(Syntax root, Map<String, AttributeValue> values, KeySc
   private List<RangeCondition> condition(
       KeyAttribute attribute, Operator operator, Syntax subject, List<Syntax> operands) {
     if (!subject.equals(Syntax.Path.of(attribute.name()))
-        || (operator != Operator.EQUAL && attribute.equals(key.hash()))) {
+        || (operator != Operator.EQUAL && key.partition().contains(attribute))) {
       return List.of();
     }
     List<AttributeValue> bound = new ArrayList<>(operands.size());

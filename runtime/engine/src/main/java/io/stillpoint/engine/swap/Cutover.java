@@ -18,13 +18,16 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>If keys remain when the pause must end, writes resume briefly and the next attempt has fewer
  * left. The write windows shrink, which throttles clients that write faster than keys can be
- * replicated. Not thread-safe.
+ * replicated. If the cutover keeps failing, the pause budget grows, so that a swap also completes
+ * on slow databases. Not thread-safe.
  */
 final class Cutover {
   /** The time between the first two pauses. Halves with each further pause. */
   private static final Duration WRITE_WINDOW = Duration.ofMillis(100);
 
   private static final int MAX_WINDOW_HALVINGS = 3;
+
+  private static final int FAILURES_PER_BUDGET_DOUBLING = 3;
 
   /** The share of the pause budget in which new batches may start. */
   private static final int DRAIN_PERCENT = 40;
@@ -78,6 +81,7 @@ final class Cutover {
       register(table);
       return true;
     }
+    table.progress.failedCutovers++;
     if (result == Result.TIMED_OUT) {
       throttlingPauses = 0;
       table.waitReason =
@@ -90,11 +94,12 @@ final class Cutover {
 
   private Result attempt(SwappedTable table) {
     SwapContext context = table.context;
-    long budget =
-        context.backends().pauseBudget(table.source.instance(), table.targetInstance).toNanos();
+    TableSwap paused =
+        table.source.swap().paused(table.progress.failedCutovers / FAILURES_PER_BUDGET_DOUBLING);
+    long budget = context.backends().pauseBudget(table.source.instance(), paused).toNanos();
     long start = System.nanoTime();
     table.progress.pauses++;
-    table.source = context.alter(table.source, table.source.swap().with(Role.PAUSED));
+    table.source = context.alter(table.source, paused);
     Result result = Result.TIMED_OUT;
     try {
       table.onStep(SwapStep.PAUSED);

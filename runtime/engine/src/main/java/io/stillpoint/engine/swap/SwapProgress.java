@@ -20,6 +20,9 @@ public final class SwapProgress {
   /** Where the copy or the verification resumes. */
   Cursor cursor = Cursor.START;
 
+  /** The number of time slices that have paused writes without completing the cutover. */
+  int failedCutovers;
+
   /** The number of entries processed in the current phase. */
   public long done;
 
@@ -57,6 +60,7 @@ public final class SwapProgress {
     item.put("items", AttributeValue.n(items));
     item.put("bytes", AttributeValue.n(bytes));
     item.put("replicated", AttributeValue.n(replicated));
+    item.put("failedCutovers", AttributeValue.n(failedCutovers));
     item.put("pauses", AttributeValue.n(pauses));
     item.put("pauseMillis", AttributeValue.n(pauseMillis));
     return CanonicalJson.encode(item);
@@ -80,6 +84,8 @@ public final class SwapProgress {
     progress.items = number(item, "items");
     progress.bytes = number(item, "bytes");
     progress.replicated = number(item, "replicated");
+    progress.failedCutovers =
+        item.containsKey("failedCutovers") ? (int) number(item, "failedCutovers") : 0;
     progress.pauses = number(item, "pauses");
     progress.pauseMillis = number(item, "pauseMillis");
     return progress;

@@ -219,6 +219,7 @@ final class SwappedTable {
     progress.done = 0;
     progress.total = 0;
     progress.millis = 0;
+    progress.failedCutovers = 0;
   }
 
   /**

@@ -4,6 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
+import io.stillpoint.engine.backend.InstanceScheduler;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ErrorType;
@@ -30,7 +31,7 @@ final class ExpiryJobHandler implements JobHandler {
   private final TableDirectory tables;
   private final ExpiryTarget target;
   private final ExpirySweep sweep;
-  private final SweepScheduler scheduler;
+  private final InstanceScheduler scheduler;
   private final Runnable onEnd;
   private boolean started;
   private volatile boolean stopped;
@@ -41,7 +42,7 @@ final class ExpiryJobHandler implements JobHandler {
       TableDirectory tables,
       ExpiryTarget target,
       ExpirySweep sweep,
-      SweepScheduler scheduler,
+      InstanceScheduler scheduler,
       Runnable onEnd) {
     this.backends = backends;
     this.tables = tables;

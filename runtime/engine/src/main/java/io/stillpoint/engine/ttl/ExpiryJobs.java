@@ -3,6 +3,7 @@ package io.stillpoint.engine.ttl;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceScheduler;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -33,7 +34,7 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
   private final InstantSource clock;
   private final TableAccess access;
   private final ItemWriter writer;
-  private final SweepScheduler scheduler = new SweepScheduler();
+  private final InstanceScheduler scheduler = new InstanceScheduler("ttl");
   private final JobRunner<ExpiryJobHandler> runner;
 
   /** Jobs that ended recently. An orphaned table would otherwise get a new job in every pass. */

@@ -94,10 +94,7 @@ class BackupKillTest {
                 WorkerProcess.signal(ProcessHandle.current().pid(), "KILL");
                 new CountDownLatch(1).await();
               }
-              // A slow target puts the first checkpoint in the middle of the restore.
-              if (step == BackupStep.BATCH_LOADED && last == BackupStep.CHECKPOINTED) {
-                Thread.sleep(450);
-              }
+
             } catch (Exception e) {
               throw new AssertionError("not killed", e);
             }

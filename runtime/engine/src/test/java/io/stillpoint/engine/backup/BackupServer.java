@@ -84,6 +84,8 @@ final class BackupServer implements AutoCloseable {
             engine.control,
             snapshots,
             stores,
+            // A checkpoint follows every batch.
+            Duration.ZERO,
             step -> {
               steps.add(step);
               onStep.accept(step);

@@ -4,27 +4,40 @@ import static io.stillpoint.engine.backup.BackupServer.TABLE;
 import static io.stillpoint.engine.backup.BackupServer.assertContains;
 import static io.stillpoint.engine.lifecycle.TestEngine.ACCOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.airlift.compress.zstd.ZstdOutputStream;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.Backups;
 import io.stillpoint.engine.admin.ExportRequest;
+import io.stillpoint.engine.backup.files.ImportReader;
+import io.stillpoint.engine.backup.files.ItemSource;
 import io.stillpoint.engine.dispatch.Client;
+import io.stillpoint.engine.model.ImportFormat;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
+import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.store.BackupStore;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests imports and exports on a bucket that is a directory. */
 @Tag("BKP-6")
@@ -133,16 +146,41 @@ class ImportExportTest extends BackupFixture {
     }
   }
 
-  @Test
-  void readsEveryGzipMemberOrFails() throws IOException {
-    Path file = write("two.gz", "\uFEFF" + LINE + " \r\n");
+  @ParameterizedTest
+  @ValueSource(strings = {"two.gz", "two.zst"})
+  void readsEveryMemberOrFails(String name) throws IOException {
+    Path file = write(name, "\uFEFF" + LINE + " \r\n");
     Bytes member = Bytes.wrap(Files.readAllBytes(file));
     byte[] both = member.concat(member).array();
     Files.write(file, both);
     assertContains("'ImportedItemCount':2", runImport("Copy", "two", JSON));
-    assertFails(Files.write(file, Arrays.copyOf(both, member.length() + 6)), JSON, "two.gz, line");
+    for (int length = member.length() + 1; length < both.length; length++) {
+      Files.write(file, Arrays.copyOf(both, length));
+      assertThrows(BackupException.class, () -> countItems(name), length + " bytes");
+    }
     both[member.length()] ^= 1;
-    assertFails(Files.write(file, both), JSON, "two.gz, line");
+    assertFails(Files.write(file, both), JSON, name + ", line");
+  }
+
+  private long countItems(String name) {
+    BackupStore store = server.context.stores().bucket(ACCOUNT, "files");
+    ImportFormat format = new ImportFormat(false, null, ',', List.of());
+    TableDefinition table = TableDocument.decode(server.stored("Copy").document());
+    try (ItemSource.Items items =
+        new ImportReader(store, store.list(name), false, format, table).open(0)) {
+      return Stream.generate(items::next).takeWhile(Objects::nonNull).count();
+    }
+  }
+
+  /** The file has a skippable frame and several blocks, one of them run-length encoded. */
+  @Test
+  void importsOutputOfPzstd() throws IOException {
+    Files.write(
+        write("p.zst", ""),
+        Base64.getDecoder()
+            .decode(
+                "UCpNGAQAAABNAAAAKLUv/QRYXAEAJAJ7Ikl0ZW0iOnsiayI6eyJOIjoiMSJ9LCJ2Ijp7IlMiOiJ4AQDa/s/BEwIAEHh1AAAweCJ9fX0KAQD9Ex0IAWoZ2Yg="));
+    assertContains("'ImportedItemCount':1", runImport("Copy", "p", JSON));
   }
 
   @Test

@@ -737,11 +737,20 @@ class SwapTest {
     assertFalse(copied.get(), "swap:back transfers only the changed keys");
   }
 
-  /** Every pause outlasts the default budget while a write waits. */
   @Test
   void usesPauseBudgetOfBackend() throws Exception {
-    server.createWithItems("Music");
     server.setProperty("right", BackendProperties.PAUSE_BUDGET, 2_000L);
+    assertTrue(swapWithSlowPauses().pauses() <= 3);
+  }
+
+  @Test
+  void extendsPauseBudgetAfterFailedAttempts() throws Exception {
+    assertTrue(swapWithSlowPauses().pauses() > 3);
+  }
+
+  /** Every pause outlasts the default budget while a write waits. */
+  private SwapSummary swapWithSlowPauses() throws Exception {
+    server.createWithItems("Music");
     AtomicReference<Future<?>> write = new AtomicReference<>();
     onStep =
         (table, step) -> {
@@ -749,13 +758,15 @@ class SwapTest {
             write.set(CompletableFuture.runAsync(() -> server.put("Music", 5, "waited")));
             SwapServer.await(
                 "the default budget is exceeded",
-                Deadline.after(Duration.ofMillis(400))::hasPassed);
+                Deadline.after(Duration.ofMillis(300))::hasPassed);
           }
         };
     swap("Music");
-    assertTrue(server.awaitState("Music", "CUT_OVER").pauseMillis() >= 400);
+    SwapSummary summary = server.awaitState("Music", "CUT_OVER");
+    assertTrue(summary.pauseMillis() >= 300);
     write.get().get(20, TimeUnit.SECONDS);
     assertTrue(server.get("Music", 5).contains("waited"));
+    return summary;
   }
 
   @Test

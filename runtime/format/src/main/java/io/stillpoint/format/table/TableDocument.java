@@ -82,6 +82,9 @@ public final class TableDocument {
     item.put("role", AttributeValue.s(swap.role().name()));
     item.put("generation", AttributeValue.n(swap.generation()));
     item.put("peer", AttributeValue.s(swap.peer()));
+    if (swap.pauseDoublings() > 0) {
+      item.put("pauseDoublings", AttributeValue.n(swap.pauseDoublings()));
+    }
     return new AttributeValue.M(item);
   }
 
@@ -90,7 +93,8 @@ public final class TableDocument {
         item.text("id"),
         TableSwap.Role.valueOf(item.text("role")),
         item.number("generation"),
-        item.text("peer"));
+        item.text("peer"),
+        item.has("pauseDoublings") ? (int) item.number("pauseDoublings") : 0);
   }
 
   /**

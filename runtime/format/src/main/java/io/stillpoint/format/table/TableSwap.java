@@ -10,8 +10,9 @@ import java.util.Objects;
  * @param generation in role MOVED, the cutover that retired this copy. In role COPY, the only
  *     cutover that may promote it, or 0 if it has never been complete
  * @param peer the name of the other instance
+ * @param pauseDoublings in role PAUSED, how often the pause budget is doubled; otherwise 0
  */
-public record TableSwap(String id, Role role, long generation, String peer) {
+public record TableSwap(String id, Role role, long generation, String peer, int pauseDoublings) {
   /** The role of one copy. The constant names are stored. */
   public enum Role {
     /** Serves reads and writes. Each write also records dirty keys. */
@@ -28,6 +29,15 @@ public record TableSwap(String id, Role role, long generation, String peer) {
     Objects.requireNonNull(id, "id");
     Objects.requireNonNull(role, "role");
     Objects.requireNonNull(peer, "peer");
+  }
+
+  public TableSwap(String id, Role role, long generation, String peer) {
+    this(id, role, generation, peer, 0);
+  }
+
+  /** Returns the state during a write pause whose budget is doubled the given number of times. */
+  public TableSwap paused(int doublings) {
+    return new TableSwap(id, Role.PAUSED, generation, peer, doublings);
   }
 
   /** Returns whether this copy serves reads. */

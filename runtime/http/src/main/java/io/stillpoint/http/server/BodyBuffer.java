@@ -12,6 +12,12 @@ final class BodyBuffer {
   /** A Content-Length up to this size is allocated in one step, which avoids copies. */
   private static final int PREALLOCATION_LIMIT = 64 * 1024;
 
+  /**
+   * A larger body may not use the last quarter of the budget while it is incomplete. Its signature
+   * cannot be verified yet, and stalled uploads must leave room for other requests.
+   */
+  private static final int SMALL_BODY_BYTES = 4 * 1024;
+
   private static final byte[] NONE = {};
 
   private byte[] array = NONE;
@@ -49,7 +55,8 @@ final class BodyBuffer {
                     ? contentLength
                     : Math.min(capacity, contentLength));
       }
-      if (!budget.tryReserveBytes(capacity - array.length, limit)) {
+      long usable = last || capacity <= SMALL_BODY_BYTES ? limit : limit - limit / 4;
+      if (!budget.tryReserveBytes(capacity - array.length, usable)) {
         return false;
       }
       array = length == 0 ? new byte[capacity] : Arrays.copyOf(array, capacity);

@@ -97,7 +97,8 @@ final class InboundRequest {
       discarded += bytes.readableBytes();
     } else if (!body.append(bytes, last, contentLength, server.budget(), limits.maxQueuedBytes())) {
       directResponse =
-          overloaded(limits.maxQueuedBytes() + " bytes of requests and responses are queued");
+          overloaded(
+              "queued requests and responses are close to " + limits.maxQueuedBytes() + " bytes");
       server.budget().addBytes(-body.reservedBytes());
       discarded = body.length() + (long) bytes.readableBytes();
       body = new BodyBuffer();

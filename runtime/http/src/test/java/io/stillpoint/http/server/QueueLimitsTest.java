@@ -68,6 +68,17 @@ class QueueLimitsTest extends ServerTest {
   }
 
   @Test
+  void servesSmallRequestsWhileUploadsStall() throws Exception {
+    start("maxQueuedBytes", 100_000);
+    String request = post("Wait", "x".repeat(10_000));
+    for (int i = 0; i < 10; i++) {
+      connect().send(request.substring(0, request.length() - 9_999));
+    }
+    await("the uploads to start", () -> server().queuedRequests() == 10);
+    assertEquals(200, connect().call(post("Echo", "x".repeat(4_000))).status());
+  }
+
+  @Test
   void rejectsConnectionsOverLimit() throws Exception {
     start("maxConnections", 2);
     RawClient one = connect();

@@ -77,7 +77,7 @@ abstract class FileItems implements ItemSource.Items {
     return switch (compression) {
       case NONE -> in;
       case GZIP -> new StrictGzipInputStream(in);
-      case ZSTD -> new ZstdInputStream(in);
+      case ZSTD -> new ZstdInputStream(new ZstdFrameInputStream(in));
     };
   }
 

@@ -195,7 +195,7 @@ public final class BackupOperations {
   public BackupJob planRestore(
       TableDefinition source, RestoreTarget target, RestoreSummary summary) {
     Json.Obj schema =
-        TableSchema.of(
+        TableSchema.withEncryption(
             tables.describe(source.withIndexes(source.maintainedIndexes(), source.nextSpace())));
     TableDefinition table = tables.define(source.account(), target.toCreateTable(schema), null);
     for (IndexDefinition index : table.indexes()) {

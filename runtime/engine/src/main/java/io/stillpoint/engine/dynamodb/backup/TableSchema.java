@@ -46,6 +46,18 @@ public final class TableSchema {
     return new Json.Obj(table);
   }
 
+  /** Converts a TableDescription, and also keeps its encryption setting. */
+  static Json.Obj withEncryption(Json.Obj description) {
+    Map<String, Json> table = new LinkedHashMap<>(of(description).members());
+    if (description.get("SSEDescription") instanceof Json.Obj encryption) {
+      Map<String, Json> specification = pick(encryption, "SSEType");
+      specification.put("Enabled", Json.Bool.TRUE);
+      specification.put("KMSMasterKeyId", encryption.get("KMSMasterKeyArn"));
+      table.put("SSESpecification", new Json.Obj(specification));
+    }
+    return new Json.Obj(table);
+  }
+
   private static Map<String, Json> keysAndCapacity(Json.Obj tableOrIndex) {
     Map<String, Json> members =
         pick(tableOrIndex, "IndexName", "KeySchema", "Projection", "OnDemandThroughput");

@@ -274,7 +274,10 @@ final class TransferOperations {
             .member("BilledSizeBytes", activity.bytes());
       }
     } else {
-      out.members(Map.of("TableCreationParameters", TableSchema.of(tables.describe(job.table()))))
+      out.members(
+              Map.of(
+                  "TableCreationParameters",
+                  TableSchema.withEncryption(tables.describe(job.table()))))
           .member("ProcessedItemCount", activity.items())
           .member("ProcessedSizeBytes", activity.bytes())
           .member("ImportedItemCount", failed ? 0 : activity.items())

@@ -54,12 +54,7 @@ final class PagedSelect {
             .index(select.index())
             .orElseThrow(
                 () -> ServiceException.validation("The table does not have the specified index"));
-    if (index.key().isMultiAttribute()) {
-      throw ServiceException.validation(
-          "PartiQL cannot read index "
-              + index.name()
-              + " because it has a multi-attribute key. Use Query or Scan");
-    }
+
     if (statement.request().consistentRead() && index.kind() == IndexDefinition.Kind.GLOBAL) {
       throw ServiceException.validation(
           "Strongly consistent read is not supported on Global Secondary Indexes");

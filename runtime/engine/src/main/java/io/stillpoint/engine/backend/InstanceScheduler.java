@@ -1,4 +1,4 @@
-package io.stillpoint.engine.ttl;
+package io.stillpoint.engine.backend;
 
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
@@ -9,23 +9,29 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives each instance its own threads, so that a slow database cannot delay expiry on another.
- * Thread-safe.
+ * Gives each instance its own threads, so that a slow database cannot delay background work on
+ * another. Thread-safe.
  */
-final class SweepScheduler implements AutoCloseable {
+public final class InstanceScheduler implements AutoCloseable {
   private static final int THREADS_PER_INSTANCE = 2;
 
   private final Map<String, ScheduledExecutorService> executors = new HashMap<>();
+  private final String threadPrefix;
   private boolean closed;
 
+  /** Creates a scheduler. Its threads have the given name, and start on demand. */
+  public InstanceScheduler(String name) {
+    threadPrefix = "stillpoint-" + name + "-";
+  }
+
   /** Schedules a task, which must handle its own failures. Does nothing after {@link #close}. */
-  synchronized void schedule(String instance, Runnable task, Duration delay) {
+  public synchronized void schedule(String instance, Runnable task, Duration delay) {
     if (!closed) {
       Future<?> unused =
           executors
               .computeIfAbsent(
                   instance,
-                  name -> Threads.elasticScheduler("stillpoint-ttl-" + name, THREADS_PER_INSTANCE))
+                  name -> Threads.elasticScheduler(threadPrefix + name, THREADS_PER_INSTANCE))
               .schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
