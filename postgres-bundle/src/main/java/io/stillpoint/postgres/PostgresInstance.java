@@ -60,7 +60,12 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
     poller = new DropPoller(settings.instance(), steps.dropRetryInterval());
     storage =
         new PostgresStorage(
-            this::requireSession, permits, settings.controlPlaneDelay(), poller, this::abort);
+            this::requireSession,
+            settings.connections(),
+            permits,
+            settings.controlPlaneDelay(),
+            poller,
+            this::abort);
     snapshots =
         new PostgresSnapshots(
             settings.instance(), this::requireSession, permits, poller::wake, steps);

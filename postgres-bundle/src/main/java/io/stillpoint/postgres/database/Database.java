@@ -213,16 +213,20 @@ public final class Database implements AutoCloseable {
    * @throws SQLException if the transaction definitely did not commit
    */
   private <T> WriteOutcome<T> complete(Session session, Work<T> work) throws SQLException {
-    T result = work.run(session);
-    if (session.isRollbackOnly()) {
-      session.rollback();
-      return new WriteOutcome.Completed<>(result);
+    if (!membership.hasStandbys()) {
+      // A pipelined COMMIT can be canceled; see submitOne.
+      session.allowPipelinedCommit();
     }
     try {
-      session.commit();
+      T result = work.run(session);
+      if (session.isRollbackOnly()) {
+        session.rollback();
+      } else {
+        session.commit();
+      }
       return new WriteOutcome.Completed<>(result);
     } catch (SQLException e) {
-      if (!SqlErrors.leavesCommitUnknown(e)) {
+      if (!session.isCommitSent() || !SqlErrors.leavesCommitUnknown(e)) {
         throw e;
       }
       evictIfLost(e);

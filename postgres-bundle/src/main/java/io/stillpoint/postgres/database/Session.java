@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
+import org.postgresql.jdbc.PgConnection;
 
 /** Gives one call access to its borrowed connection. Not thread-safe. */
 public final class Session {
@@ -20,6 +21,8 @@ public final class Session {
   private final Connection connection;
   private final Call call;
   private boolean rollbackOnly;
+  private boolean mayPipelineCommit;
+  private boolean commitSent;
 
   Session(Connection connection, Call call) {
     this.connection = connection;
@@ -29,6 +32,50 @@ public final class Session {
   /** Prepares a statement whose plan is cached on the connection. The caller must close it. */
   public PreparedStatement prepare(String sql) throws SQLException {
     return connection.prepareStatement(sql);
+  }
+
+  /** Prepares one statement and binds its parameters. The caller must close it. */
+  public PreparedStatement prepare(Sql sql) throws SQLException {
+    return sql.prepare(connection);
+  }
+
+  /**
+   * Prepares statements, separated by semicolons, that share a round trip within an open
+   * transaction. The caller must close the result.
+   */
+  public PreparedStatement preparePipeline(Sql sql) throws SQLException {
+    // To force binary results, pgjdbc describes statements in advance, and then confuses the
+    // columns of several queries. Without that, results are binary from the second execution.
+    PgConnection driver = connection.unwrap(PgConnection.class);
+    int threshold = driver.getPrepareThreshold();
+    boolean forceBinary = driver.getForceBinary();
+    driver.setPrepareThreshold(1);
+    driver.setForceBinary(false);
+    try {
+      return sql.prepare(connection);
+    } finally {
+      driver.setPrepareThreshold(threshold);
+      driver.setForceBinary(forceBinary);
+    }
+  }
+
+  /**
+   * Runs the last statements of a transaction. Sends COMMIT in the same round trip where that is
+   * safe, so the work must return immediately afterward.
+   *
+   * @param sql statements that each end with a semicolon
+   */
+  public void executeLast(Sql sql) throws SQLException {
+    try (PreparedStatement statements =
+        preparePipeline(mayPipelineCommit ? sql.append("COMMIT") : sql)) {
+      commitSent = mayPipelineCommit;
+      statements.execute();
+      if (commitSent && isCanceled() && statements.getWarnings() != null) {
+        // A synchronous standby was configured moments ago, and the wait for it was canceled.
+        throw new SQLException(
+            statements.getWarnings().getMessage(), SqlErrors.TRANSACTION_RESOLUTION_UNKNOWN);
+      }
+    }
   }
 
   /** Runs a one-off statement without parameters. */
@@ -82,9 +129,21 @@ public final class Session {
     return rollbackOnly;
   }
 
+  void allowPipelinedCommit() {
+    mayPipelineCommit = true;
+  }
+
+  boolean isCommitSent() {
+    return commitSent;
+  }
+
   void commit() throws SQLException {
     call.beginCommit();
+    commitSent = true;
+    // The driver sends nothing if the transaction has already ended.
     connection.commit();
+    // Spare the lease its rollback and the timer for it.
+    connection.setAutoCommit(true);
   }
 
   void rollback() throws SQLException {

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
  */
 public final class SqlErrors {
   static final String INVALID_AUTHORIZATION = "28000";
+  static final String TRANSACTION_RESOLUTION_UNKNOWN = "08007";
   private static final String UNDEFINED_TABLE = "42P01";
   private static final String UNIQUE_VIOLATION = "23505";
   private static final String LOCK_NOT_AVAILABLE = "55P03";

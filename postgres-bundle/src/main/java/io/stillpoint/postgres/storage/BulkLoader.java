@@ -7,6 +7,7 @@ import io.stillpoint.postgres.catalog.Fence;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Session;
+import io.stillpoint.postgres.database.Sql;
 import io.stillpoint.postgres.database.SqlErrors;
 import io.stillpoint.postgres.database.UndefinedRelationException;
 import java.sql.PreparedStatement;
@@ -73,8 +74,8 @@ final class BulkLoader {
     if (useCopy && tryCopy(session, relation, rows)) {
       return true;
     }
-    try (PreparedStatement put = session.prepare(RowStatements.put(relation.name()))) {
-      RowStatements.bindPut(session, put, 1, rows);
+    try (PreparedStatement put =
+        session.prepare(RowStatements.put(new Sql(), relation.name(), rows))) {
       put.executeUpdate();
     }
     return false;
@@ -87,7 +88,8 @@ final class BulkLoader {
   private static List<RowStatements.Row> toSortedRows(Relation relation, List<Entry> entries) {
     List<RowStatements.Row> sorted = new ArrayList<>(entries.size());
     for (Entry entry : entries) {
-      sorted.add(new RowStatements.Row(relation.key(entry.key()), entry.writeId(), entry.value()));
+      sorted.add(
+          new RowStatements.Row(relation.key(entry.key()), entry.writeId(), entry.value(), null));
     }
     // The sort is stable, and linear if the input is already sorted.
     sorted.sort(Comparator.comparing(RowStatements.Row::key));

@@ -3,6 +3,7 @@ package io.stillpoint.postgres.storage;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
@@ -10,66 +11,63 @@ import io.stillpoint.postgres.catalog.Fence;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.catalog.StoredKey;
 import io.stillpoint.postgres.database.Session;
+import io.stillpoint.postgres.database.Sql;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 
 /**
- * Builds and runs one statement that reads fences and entries of several tables from a single
- * snapshot.
+ * Reads fences and entries of several tables in one statement, and therefore from one snapshot.
+ * Holds the result after it has run.
  */
 final class EntryQuery {
-  /** One requested entry. */
-  private record Lookup(int index, EntryKey key, StoredKey stored, boolean withValue) {}
-
-  /**
-   * The result of the query.
-   *
-   * @param fences the fence of every requested table
-   * @param spaces whether each table has all the requested spaces
-   * @param entries the entries found, by index; a value that was not requested is empty
-   * @param transactionId the transaction ID, or null if it was not requested or no fence was found
-   */
-  record Result(
-      Map<TableId, Fence> fences,
-      Map<TableId, Boolean> spaces,
-      Map<Integer, Entry> entries,
-      String transactionId) {
-    /** Throws unless every table is at the expected revision and has the requested spaces. */
-    void require(List<TableRevision> tables) {
-      tables.forEach(table -> fences.get(table.table()).require(table, spaces.get(table.table())));
-    }
-  }
+  private record Lookup(int index, StoredKey key, WriteId known) {}
 
   private final List<TableRevision> tables;
   private final boolean withTransactionId;
   private final Map<TableId, Set<Integer>> spaces = new HashMap<>();
-  private final SortedMap<Relation, List<Lookup>> lookups = new TreeMap<>();
-  private final Map<Integer, EntryKey> keys = new HashMap<>();
-
-  EntryQuery(List<TableRevision> tables) {
-    this(tables, false);
-  }
+  private final SortedMap<String, List<Lookup>> lookups = new TreeMap<>();
+  private final List<EntryKey> keys = new ArrayList<>();
+  private final List<Entry> entries = new ArrayList<>();
+  private final Map<TableId, Fence> fences = new HashMap<>();
+  private final Set<TableId> withAllSpaces = new HashSet<>();
+  private String transactionId;
 
   /**
    * Creates a query.
    *
-   * @param withTransactionId whether to return the transaction ID, which makes PostgreSQL assign
-   *     one
+   * @param withTransactionId whether to read the transaction ID, which makes PostgreSQL assign one
    */
   EntryQuery(List<TableRevision> tables, boolean withTransactionId) {
     this.tables = tables;
     this.withTransactionId = withTransactionId;
-    tables.forEach(table -> spaces.put(table.table(), new LinkedHashSet<>()));
+    tables.forEach(table -> spaces.put(table.table(), new HashSet<>()));
+  }
+
+  /** Creates a query for whole entries. */
+  static EntryQuery of(List<TableRevision> tables, List<ReadKey> keys) {
+    EntryQuery query = new EntryQuery(tables, false);
+    ReadKey previous = null;
+    Relation relation = null;
+    for (ReadKey key : keys) {
+      if (previous == null
+          || previous.space() != key.space()
+          || !previous.table().equals(key.table())) {
+        query.checkSpace(key.table(), key.space());
+        relation = Relation.of(key.table(), key.space());
+      }
+      query.add(relation, key.key(), null);
+      previous = key;
+    }
+    return query;
   }
 
   /** Adds a check that the table has the space. */
@@ -80,108 +78,101 @@ final class EntryQuery {
   /**
    * Adds an entry to read.
    *
-   * @param index the entry's index in the result
-   * @param withValue false to read only the write ID
+   * @param known a write ID for which the value is not needed and is returned empty; may be null
    */
-  void add(int index, TableId table, int space, EntryKey key, boolean withValue) {
-    checkSpace(table, space);
-    Relation relation = Relation.of(table, space);
-    keys.put(index, key);
+  void add(Relation relation, EntryKey key, WriteId known) {
     lookups
-        .computeIfAbsent(relation, r -> new ArrayList<>())
-        .add(new Lookup(index, key, relation.key(key), withValue));
+        .computeIfAbsent(relation.name(), name -> new ArrayList<>())
+        .add(new Lookup(keys.size(), relation.key(key), known));
+    keys.add(key);
+    entries.add(null);
   }
 
-  private String sql() {
-    StringBuilder sql =
-        new StringBuilder(
-            "SELECT NULL::integer, f.table_id, "
-                + Fence.COLUMNS
-                + ", f.spaces @> a.spaces, "
-                + (withTransactionId
-                    ? "convert_to(pg_current_xact_id()::text, 'UTF8')"
-                    : "NULL::bytea")
-                + ", NULL::bytea"
-                + " FROM unnest(?::uuid[]) AS n(id) JOIN fence f ON f.table_id = n.id"
-                + " CROSS JOIN LATERAL (SELECT coalesce(array_agg(s.space), '{}') AS spaces"
-                + " FROM unnest(?::uuid[], ?::integer[]) AS s(id, space) WHERE s.id = n.id) a");
-    for (Relation relation : lookups.keySet()) {
-      sql.append(
-              " UNION ALL SELECT k.i, NULL, NULL, NULL, NULL, e.w, CASE WHEN k.whole THEN e.v END"
-                  + " FROM unnest(?::integer[], ?::bytea[], ?::bytea[], ?::boolean[])"
-                  + " AS k(i, p, d, whole) JOIN ")
-          .append(relation.name())
-          .append(" e ON e.p = k.p AND e.d = k.d");
-    }
-    return sql.toString();
-  }
-
-  private void bind(Session session, PreparedStatement select) throws SQLException {
-    int index = 1;
-    List<UUID> tableIds = new ArrayList<>();
-    List<Integer> numbers = new ArrayList<>();
-    spaces.forEach(
-        (table, used) ->
-            used.forEach(
-                space -> {
-                  tableIds.add(table.value());
-                  numbers.add(space);
-                }));
-    select.setArray(
-        index++,
-        session.array("uuid", tables.stream().map(table -> table.table().value()).toArray()));
-    select.setArray(index++, session.array("uuid", tableIds.toArray()));
-    select.setArray(index++, session.array("int4", numbers.toArray()));
-    for (List<Lookup> group : lookups.values()) {
-      select.setArray(index++, session.array("int4", group.stream().map(Lookup::index).toArray()));
-      select.setArray(
-          index++,
-          session.array(
-              "bytea", group.stream().map(w -> w.stored().prefix()).toArray(byte[][]::new)));
-      select.setArray(
-          index++,
-          session.array(
-              "bytea", group.stream().map(w -> w.stored().digest()).toArray(byte[][]::new)));
-      select.setArray(
-          index++, session.array("bool", group.stream().map(Lookup::withValue).toArray()));
+  /** Runs the query in its own round trip. */
+  EntryQuery run(Session session) throws SQLException {
+    try (PreparedStatement select = session.prepare(appendTo(new Sql()));
+        ResultSet rows = select.executeQuery()) {
+      read(rows);
+      return this;
     }
   }
 
-  private Result read(ResultSet rows) throws SQLException {
-    Map<TableId, Fence> fences = new HashMap<>();
-    Map<TableId, Boolean> hasSpaces = new HashMap<>();
-    for (TableRevision table : tables) {
-      fences.put(table.table(), Fence.none(table.table()));
-      hasSpaces.put(table.table(), false);
+  /**
+   * Appends the statement. Its first column is an entry's index, or the complement of a table's
+   * index.
+   */
+  Sql appendTo(Sql sql) {
+    for (int i = 0; i < tables.size(); i++) {
+      TableId table = tables.get(i).table();
+      sql.append(i == 0 ? "" : " UNION ALL ")
+          .append("SELECT " + ~i + ", " + Fence.COLUMNS + ", f.spaces @> ?::integer[], ")
+          .append(withTransactionId ? "textsend(pg_current_xact_id()::text)" : "NULL::bytea")
+          .append(", NULL::bytea FROM fence f WHERE f.table_id = ?")
+          .bind(spaces.get(table).stream().mapToInt(Integer::intValue).toArray())
+          .bind(table.value());
     }
-    Map<Integer, Entry> entries = new HashMap<>();
-    String transactionId = null;
+    // OFFSET 0 forces one index lookup per key, whatever the relation's statistics.
+    lookups.forEach(
+        (relation, group) ->
+            sql.append(
+                    " UNION ALL SELECT k.i, NULL::bigint, NULL::text, NULL::boolean, e.w,"
+                        + " CASE WHEN e.w <> k.x THEN e.v END FROM (SELECT unnest(?::integer[]) AS i,"
+                        + " unnest(?::bytea[]) AS p, unnest(?::bytea[]) AS d,"
+                        + " unnest(?::bytea[]) AS x) k, LATERAL (SELECT w, v FROM ")
+                .append(relation)
+                .append(" WHERE p = k.p AND d = k.d OFFSET 0) e")
+                .bind(group.stream().mapToInt(Lookup::index).toArray())
+                .bindColumn(group, lookup -> lookup.key().prefix())
+                .bindColumn(group, lookup -> lookup.key().digest())
+                .bindColumn(group, lookup -> RowStatements.encode(lookup.known())));
+    return sql;
+  }
+
+  /** Reads the result of the statement from {@link #appendTo}. */
+  void read(ResultSet rows) throws SQLException {
     while (rows.next()) {
       int index = rows.getInt(1);
-      if (rows.wasNull()) {
-        TableId table = new TableId(rows.getObject(2, UUID.class));
-        fences.put(table, Fence.of(table, rows, 3));
-        hasSpaces.put(table, rows.getBoolean(5));
-        transactionId = withTransactionId ? Bytes.wrap(rows.getBytes(6)).utf8() : null;
+      if (index < 0) {
+        TableId table = tables.get(~index).table();
+        fences.put(table, Fence.of(table, rows, 2));
+        if (rows.getBoolean(4)) {
+          withAllSpaces.add(table);
+        }
+        transactionId = withTransactionId ? Bytes.wrap(rows.getBytes(5)).utf8() : null;
       } else {
-        byte[] value = rows.getBytes(7);
-        entries.put(
+        byte[] value = rows.getBytes(6);
+        entries.set(
             index,
             new Entry(
                 keys.get(index),
-                WriteId.of(rows.getBytes(6)),
+                WriteId.of(rows.getBytes(5)),
                 value == null ? Bytes.EMPTY : Bytes.wrap(value)));
       }
     }
-    return new Result(fences, hasSpaces, entries, transactionId);
   }
 
-  Result run(Session session) throws SQLException {
-    try (PreparedStatement select = session.prepare(sql())) {
-      bind(session, select);
-      try (ResultSet rows = select.executeQuery()) {
-        return read(rows);
-      }
-    }
+  List<TableRevision> tables() {
+    return tables;
+  }
+
+  Fence fence(TableId table) {
+    return fences.getOrDefault(table, Fence.none(table));
+  }
+
+  /** Throws unless every table is at the expected revision and has the requested spaces. */
+  EntryQuery requireFences() {
+    tables.forEach(
+        table -> fence(table.table()).require(table, withAllSpaces.contains(table.table())));
+    return this;
+  }
+
+  /** Returns the entries in the order in which they were added, with null for absent ones. */
+  List<Entry> entries() {
+    return entries;
+  }
+
+  /** Returns the transaction ID, or null if it was not requested or no fence was found. */
+  String transactionId() {
+    return transactionId;
   }
 }

@@ -1,21 +1,21 @@
 package io.stillpoint.postgres.storage;
 
-import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.database.Database;
+import io.stillpoint.support.concurrent.BlockingCalls;
 import io.stillpoint.support.concurrent.RequestBatcher;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Groups concurrent single-entry reads of a space into one statement. The reads remain strongly
- * consistent, because the statement starts after all of them were requested.
+ * Groups concurrent reads by key from the same tables into one statement. The reads remain strongly
+ * consistent, because the statement starts after all of them were requested. Thread-safe.
  */
 final class GroupedReads {
   /**
@@ -23,9 +23,17 @@ final class GroupedReads {
    */
   private static final int MAX_IN_FLIGHT = 1;
 
+  /** A read of more keys gains little from a group, and would delay it. */
+  private static final int MAX_KEYS = 25;
+
+  /** Limits the keys in a group, in case its entries are larger than expected. */
+  private static final long MIN_ENTRY_BYTES = 8192;
+
+  private record Query(List<TableRevision> tables, List<ReadKey> keys) {}
+
   private final Supplier<Database> database;
-  private final Executor executor;
-  private final RequestBatcher<Read> batcher;
+  private final BlockingCalls calls;
+  private final RequestBatcher<PendingRead<Query, List<Entry>>> batcher;
 
   /** The average value size in the latest group, used to estimate the size of new reads. */
   private volatile long averageEntryBytes;
@@ -34,92 +42,59 @@ final class GroupedReads {
    * Creates the reader.
    *
    * @param database supplies the open database, or throws {@code TransientException}
-   * @param executor runs each task without queuing it
+   * @param executor runs each group without queuing it
+   * @param calls runs the reads that are not grouped
    */
-  GroupedReads(Supplier<Database> database, Executor executor) {
+  GroupedReads(Supplier<Database> database, Executor executor, BlockingCalls calls) {
     this.database = database;
-    this.executor = executor;
+    this.calls = calls;
     batcher = new RequestBatcher<>(MAX_IN_FLIGHT, executor, this::execute);
   }
 
-  private record GroupKey(TableRevision table, int space) {}
-
-  private static final class Read implements RequestBatcher.Request {
-    private final TableRevision table;
-    private final ReadKey key;
-    private final Deadline deadline;
-    private final long bytes;
-    private final CompletableFuture<Entry> entry = new CompletableFuture<>();
-
-    Read(TableRevision table, ReadKey key, Deadline deadline, long bytes) {
-      this.table = table;
-      this.key = key;
-      this.deadline = deadline;
-      this.bytes = bytes;
+  /** Starts a read without blocking. The result has null for each absent entry. */
+  CompletionStage<List<Entry>> read(
+      List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
+    Query query = new Query(tables, keys);
+    if (keys.isEmpty() || keys.size() > MAX_KEYS) {
+      return calls.submit(deadline, () -> run(query, deadline));
     }
-
-    @Override
-    public Object groupKey() {
-      return new GroupKey(table, key.space());
-    }
-
-    @Override
-    public Object conflictKey() {
-      return this;
-    }
-
-    @Override
-    public Deadline deadline() {
-      return deadline;
-    }
-
-    @Override
-    public long bytes() {
-      return bytes;
-    }
-
-    @Override
-    public void expire() {
-      fail(new TransientException("the deadline expired before the read started"));
-    }
-
-    @Override
-    public void fail(Throwable cause) {
-      entry.completeExceptionally(cause);
-    }
-  }
-
-  /** Starts a read without blocking. The future yields null if the entry does not exist. */
-  CompletableFuture<Entry> readAsync(TableRevision table, ReadKey key, Deadline deadline) {
-    Read read = new Read(table, key, deadline, averageEntryBytes);
+    long bytes = keys.size() * Math.max(MIN_ENTRY_BYTES, averageEntryBytes);
+    PendingRead<Query, List<Entry>> read = new PendingRead<>(tables, query, bytes, deadline);
     batcher.submit(read);
-    return read.entry;
+    return read.result();
   }
 
-  private void execute(List<Read> reads) {
+  private List<Entry> run(Query query, Deadline deadline) {
+    return new EntryReader(database.get()).read(query.tables(), query.keys(), deadline);
+  }
+
+  private void execute(List<PendingRead<Query, List<Entry>>> reads) {
+    List<ReadKey> keys = new ArrayList<>();
+    reads.forEach(read -> keys.addAll(read.query().keys()));
     List<Entry> entries;
     try {
       entries =
-          new EntryReader(database.get())
-              .read(
-                  List.of(reads.get(0).table),
-                  reads.stream().map(read -> read.key).toList(),
-                  RequestBatcher.earliestDeadline(reads));
+          run(
+              new Query(reads.get(0).query().tables(), keys),
+              RequestBatcher.earliestDeadline(reads));
     } catch (RuntimeException | Error e) {
       if (reads.size() == 1) {
-        reads.get(0).fail(e);
-      } else {
-        // Retry individually: one read's short deadline or invalid key must not fail the others.
-        reads.forEach(read -> executor.execute(() -> execute(Collections.singletonList(read))));
+        throw e;
       }
+      // One read's short deadline or invalid key must not fail the others.
+      reads.forEach(read -> read.runAlone(calls, () -> run(read.query(), read.deadline())));
       return;
     }
     long bytes = 0;
-    for (int i = 0; i < reads.size(); i++) {
-      Entry entry = entries.get(i);
+    for (Entry entry : entries) {
       bytes += entry == null ? 0 : entry.value().length();
-      reads.get(i).entry.complete(entry);
     }
-    averageEntryBytes = bytes / reads.size();
+    averageEntryBytes = bytes / keys.size();
+    int from = 0;
+    for (var read : reads) {
+      int to = from + read.query().keys().size();
+      read.result().complete(new ArrayList<>(entries.subList(from, to)));
+      from = to;
+    }
   }
 }

@@ -43,6 +43,19 @@ final class KeyBounds {
     return new KeyBounds(key, relation.endKey(), false, null);
   }
 
+  /** Returns whether both bounds exist and fit in the column {@code p}. */
+  boolean isWithinPrefix() {
+    return to != null && from.tail().length == 0 && to.tail().length == 0;
+  }
+
+  byte[] fromPrefix() {
+    return from.prefix();
+  }
+
+  byte[] toPrefix() {
+    return to.prefix();
+  }
+
   String where() {
     StringBuilder where = new StringBuilder(" WHERE p >= ?");
     if (from.tail().length > 0) {

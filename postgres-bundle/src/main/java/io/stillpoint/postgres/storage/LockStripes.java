@@ -5,10 +5,14 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.catalog.StoredKey;
 import io.stillpoint.postgres.database.Session;
+import io.stillpoint.postgres.database.Sql;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -18,18 +22,47 @@ import java.util.stream.Collectors;
  *
  * <p>Each key hashes to one of its table's stripes. A change that depends on the current entry (an
  * expectation, a request for the old entry, a delete) locks its stripe exclusively. An
- * unconditional put takes a shared lock. So does a {@link SingleWrite}, whose statement evaluates
- * its own condition. A hash collision only causes extra waiting.
+ * unconditional put takes a shared lock. A hash collision only causes extra waiting.
  */
 final class LockStripes {
+  /** How a transaction takes its locks. */
+  enum Mode {
+    /**
+     * Skips the locks that other sessions hold. A transaction on one table does wait for the
+     * table-wide lock, which all its batches need. One on several tables does not, because each
+     * combination of tables would occupy connections.
+     */
+    SKIP_BUSY,
+    /** Waits for every lock. */
+    WAIT,
+    /**
+     * Waits for the table-wide locks, exclusively, and takes no stripes. An exclusive relation lock
+     * would wait for any vacuum, with all writers queued behind it.
+     */
+    WHOLE_TABLE;
+
+    /** Returns the mode in which to wait for the given number of stripes. */
+    static Mode waitingFor(int stripes) {
+      return stripes > MAX_STRIPES ? WHOLE_TABLE : WAIT;
+    }
+  }
+
+  private static final String ACQUIRE =
+      "SELECT s.id FROM (SELECT unnest(?::bigint[]) AS id, unnest(?::boolean[]) AS exclusive,"
+          + " unnest(?::boolean[]) AS waits) s WHERE CASE"
+          + " WHEN s.waits AND s.exclusive THEN pg_advisory_xact_lock(s.id) IS NULL"
+          + " WHEN s.waits THEN pg_advisory_xact_lock_shared(s.id) IS NULL"
+          + " WHEN s.exclusive THEN NOT pg_try_advisory_xact_lock(s.id)"
+          + " ELSE NOT pg_try_advisory_xact_lock_shared(s.id) END;";
+
   /** The number of stripes per table. Stripe 0 is the table-wide lock, which every writer takes. */
   private static final int COUNT = 1 << 12;
 
   /**
-   * A batch with more keys locks its tables exclusively instead, because PostgreSQL's lock table
+   * A batch with more stripes locks its tables exclusively instead, because PostgreSQL's lock table
    * holds only a few thousand locks for all sessions.
    */
-  static final int MAX_KEYS = 256;
+  static final int MAX_STRIPES = 256;
 
   /**
    * Maps each lock ID to whether it is exclusive. Sorted, so that all batches lock in the same
@@ -54,48 +87,59 @@ final class LockStripes {
     return tableHash & -COUNT;
   }
 
-  void add(TableId table, Relation relation, StoredKey key, boolean exclusive) {
-    locks.merge(keyLock(table, relation, key), exclusive, Boolean::logicalOr);
+  void add(long stripe, boolean exclusive) {
+    locks.merge(stripe, exclusive, Boolean::logicalOr);
   }
 
   /**
-   * Locks the items relations, which blocks definition changes, and then the stripes.
+   * Locks the items relations, which blocks definition changes, then takes the advisory locks and
+   * runs a query, all in one round trip. The query takes its snapshot after the locks, so its
+   * result stays valid until the transaction ends.
    *
-   * @param keys the number of keys; above {@value #MAX_KEYS} the table-wide advisory locks are
-   *     taken exclusively. An exclusive relation lock would wait for any vacuum, with all writers
-   *     queued behind it.
+   * @return the IDs of the locks that were not granted
    */
-  void lock(Session session, List<TableRevision> tables, int keys) throws SQLException {
-    boolean exclusive = keys > MAX_KEYS;
-    if (exclusive) {
+  Set<Long> lockAndRead(Session session, Mode mode, EntryQuery query) throws SQLException {
+    Sql sql = new Sql().append(lockRelations(query.tables()));
+    appendAdvisoryLocks(sql, mode, query.tables());
+    try (PreparedStatement statements = session.preparePipeline(query.appendTo(sql))) {
+      statements.execute();
+      Set<Long> busy = new HashSet<>();
+      statements.getMoreResults();
+      try (ResultSet rows = statements.getResultSet()) {
+        while (rows.next()) {
+          busy.add(rows.getLong(1));
+        }
+      }
+      statements.getMoreResults();
+      try (ResultSet rows = statements.getResultSet()) {
+        query.read(rows);
+      }
+      return busy;
+    }
+  }
+
+  private static String lockRelations(List<TableRevision> tables) {
+    return tables.stream()
+        .map(table -> Relation.items(table.table()))
+        .sorted()
+        .collect(Collectors.joining(", ", "LOCK TABLE ", " IN ROW EXCLUSIVE MODE;"));
+  }
+
+  private void appendAdvisoryLocks(Sql sql, Mode mode, List<TableRevision> tables) {
+    if (mode == Mode.WHOLE_TABLE) {
       locks.clear();
     }
-    tables.forEach(table -> locks.put(tableLock(table.table()), exclusive));
-    String lock =
-        tables.stream()
-            .map(table -> Relation.items(table.table()))
-            .sorted()
-            .collect(Collectors.joining(", ", "LOCK TABLE ", ""));
-    session.execute(lock + " IN ROW EXCLUSIVE MODE; " + sql());
-  }
-
-  /**
-   * Returns a statement that takes the advisory locks. It contains their IDs as literals, so do not
-   * prepare it.
-   */
-  private String sql() {
-    StringJoiner keys = new StringJoiner(",", "'{", "}'");
-    StringJoiner exclusive = new StringJoiner(",", "'{", "}'");
-    locks.forEach(
-        (key, isExclusive) -> {
-          keys.add(Long.toString(key));
-          exclusive.add(Boolean.toString(isExclusive));
-        });
-    return "SELECT count(CASE WHEN s.alone THEN pg_advisory_xact_lock(s.key) IS NULL"
-        + " ELSE pg_advisory_xact_lock_shared(s.key) IS NULL END) FROM unnest("
-        + keys
-        + "::bigint[], "
-        + exclusive
-        + "::boolean[]) AS s(key, alone)";
+    tables.forEach(table -> locks.put(tableLock(table.table()), mode == Mode.WHOLE_TABLE));
+    long[] ids = new long[locks.size()];
+    boolean[] exclusive = new boolean[ids.length];
+    boolean[] waits = new boolean[ids.length];
+    int i = 0;
+    for (Map.Entry<Long, Boolean> lock : locks.entrySet()) {
+      ids[i] = lock.getKey();
+      exclusive[i] = lock.getValue();
+      waits[i] = mode != Mode.SKIP_BUSY || (i == 0 && tables.size() == 1);
+      i++;
+    }
+    sql.append(ACQUIRE).bind(ids).bind(exclusive).bind(waits);
   }
 }

@@ -14,7 +14,6 @@ import io.stillpoint.postgres.database.PinnedConnection;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.postgres.database.UndefinedRelationException;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -64,21 +63,13 @@ final class PostgresKeyLock implements KeyLock {
       Session session, List<TableRevision> tables, List<ReadKey> keys) throws SQLException {
     session.begin();
     LockStripes stripes = new LockStripes();
-    EntryQuery query = new EntryQuery(tables);
-    for (int i = 0; i < keys.size(); i++) {
-      ReadKey key = keys.get(i);
+    for (ReadKey key : keys) {
       Relation relation = Relation.of(key.table(), key.space());
-      stripes.add(key.table(), relation, relation.key(key.key()), true);
-      query.add(i, key.table(), key.space(), key.key(), true);
+      stripes.add(LockStripes.keyLock(key.table(), relation, relation.key(key.key())), true);
     }
-    stripes.lock(session, tables, keys.size());
-    EntryQuery.Result found = query.run(session);
-    found.require(tables);
-    List<Entry> entries = new ArrayList<>(keys.size());
-    for (int i = 0; i < keys.size(); i++) {
-      entries.add(found.entries().get(i));
-    }
-    return entries;
+    EntryQuery query = EntryQuery.of(tables, keys);
+    stripes.lockAndRead(session, LockStripes.Mode.waitingFor(keys.size()), query);
+    return query.requireFences().entries();
   }
 
   @Override
@@ -93,7 +84,7 @@ final class PostgresKeyLock implements KeyLock {
       throw new IllegalStateException("the key lock has already been released");
     }
     connection = null;
-    return new BatchWriter(database).commit(batch, owned, deadline);
+    return new GroupWriter(database).write(new PendingBatch(batch, deadline), owned);
   }
 
   @Override

@@ -26,14 +26,13 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.catalog.Databases;
 import io.stillpoint.postgres.catalog.Orphans;
 import io.stillpoint.postgres.database.Database;
+import io.stillpoint.support.concurrent.BlockingCalls;
 import io.stillpoint.support.concurrent.Permits;
-import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.drop.DropPoller;
 import io.stillpoint.support.drop.WakeReason;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -71,18 +70,22 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   private volatile String joinedCluster;
   private final ThreadPoolExecutor executor;
   private final Committer committer;
+  private final BlockingCalls calls;
   private final GroupedReads reads;
+  private final GroupedRanges ranges;
 
   /**
    * Creates the storage engine.
    *
    * @param current supplies the open databases, or throws {@code TransientException} if the
    *     instance is not connected
+   * @param connections the size of the data database's pool
    * @param poller woken when there may be relations to drop
    * @param onAbort aborts the instance's calls
    */
   public PostgresStorage(
       Supplier<Databases> current,
+      int connections,
       Permits permits,
       Duration controlPlaneDelay,
       DropPoller poller,
@@ -101,8 +104,10 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
             new SynchronousQueue<>(),
             Threads.factory("stillpoint-postgres-call"),
             (task, closed) -> task.run());
-    committer = new Committer(this::data, executor);
-    reads = new GroupedReads(this::data, executor);
+    calls = new BlockingCalls("stillpoint-postgres-read", connections);
+    committer = new Committer(this::data, connections, executor);
+    reads = new GroupedReads(this::data, executor, calls);
+    ranges = new GroupedRanges(this::data, executor, calls);
   }
 
   private Database data() {
@@ -185,17 +190,12 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   @Override
   public CompletionStage<List<Entry>> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    return tables.size() == 1 && keys.size() == 1
-        ? reads
-            .readAsync(tables.get(0), keys.get(0), deadline)
-            .thenApply(Collections::singletonList)
-        : Stages.offload(executor, () -> new EntryReader(data()).read(tables, keys, deadline));
+    return reads.read(tables, keys, deadline);
   }
 
   @Override
   public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
-    return Stages.offload(
-        executor, () -> new RangeReader(new EntryReader(data())).page(request, deadline));
+    return ranges.read(request, deadline);
   }
 
   @Override
@@ -282,5 +282,6 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   @Override
   public void close() {
     executor.shutdown();
+    calls.close();
   }
 }

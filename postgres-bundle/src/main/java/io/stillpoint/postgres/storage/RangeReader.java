@@ -147,7 +147,7 @@ final class RangeReader {
       if (p == null) {
         return new Scan(new Page(List.of(), false), 0);
       }
-      if (entries.size() == request.maxEntries() || bytes >= request.maxBytes()) {
+      if (isFull(request, entries.size(), bytes)) {
         return new Scan(new Page(entries, true), bytes);
       }
       seen++;
@@ -157,12 +157,24 @@ final class RangeReader {
           new Entry(
               key, WriteId.of(result.getBytes(6)), value == null ? Bytes.EMPTY : Bytes.wrap(value));
       entries.add(entry);
-      bytes += (long) key.partition().length() + key.sort().length() + entry.value().length();
+      bytes += size(entry);
     }
     if (first) {
       throw fence.stale(request.table());
     }
     return new Scan(seen < rowLimit ? new Page(entries, false) : null, bytes);
+  }
+
+  /** Returns whether a page has reached the request's count or byte limit. */
+  static boolean isFull(RangeRequest request, int entries, long bytes) {
+    return entries == request.maxEntries() || bytes >= request.maxBytes();
+  }
+
+  /** Returns the bytes that an entry counts toward the limit of a page. */
+  static long size(Entry entry) {
+    return (long) entry.key().partition().length()
+        + entry.key().sort().length()
+        + entry.value().length();
   }
 
   /** Counts a space's entries and sums the sizes recorded in their headers. */

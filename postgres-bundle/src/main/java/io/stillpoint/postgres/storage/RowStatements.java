@@ -3,75 +3,85 @@ package io.stillpoint.postgres.storage;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.postgres.catalog.StoredKey;
-import io.stillpoint.postgres.database.Session;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
+import io.stillpoint.postgres.database.Sql;
 import java.util.List;
 
 /**
- * Builds statements that write or delete any number of rows in one relation, using array
- * parameters.
+ * Builds statements that write any number of rows in one relation, using array parameters. The
+ * parameter rows have the alias {@code k} and the relation has the alias {@code e}.
  */
 final class RowStatements {
-  /** An entry in its stored form. */
-  record Row(StoredKey key, WriteId writeId, Bytes value) {}
+  /**
+   * Writes an empty WAL record. A transaction that writes no WAL does not wait for synchronous
+   * standbys.
+   */
+  static final String EMIT_WAL_RECORD =
+      "SELECT pg_logical_emit_message(true, 'stillpoint', ''::text)";
+
+  static final String INSERT_COLUMNS = " (p, t, d, w, v) SELECT k.p, k.t, k.d, k.w, k.v FROM ";
+  static final String OR_REPLACE =
+      " ON CONFLICT (p, d) DO UPDATE SET w = excluded.w, v = excluded.v";
+
+  /**
+   * Joins the parameter rows to the stored rows that have the expected write ID, if any. With a
+   * plain equality on {@code p}, the planner could cache a scan of the whole index while the
+   * relation is small.
+   */
+  static final String MATCHES = "e.p = ANY (ARRAY[k.p]) AND e.d = k.d AND (k.x = '' OR e.w = k.x)";
+
+  /**
+   * An entry in its stored form.
+   *
+   * @param value null to delete the row
+   * @param expected the write ID that an update or delete requires, or null for any
+   */
+  record Row(StoredKey key, WriteId writeId, Bytes value, WriteId expected) {}
 
   private RowStatements() {}
 
-  /** Returns an upsert that writes rows in the given order. Bind it with {@link #bindPut}. */
-  static String put(String relation) {
-    return put(relation, "", "", "");
+  /** Appends an upsert that writes rows in the given order. */
+  static Sql put(Sql sql, String relation, List<Row> rows) {
+    sql.append("INSERT INTO ").append(relation).append(INSERT_COLUMNS);
+    return select(sql, rows, "ptdwv").append(") k" + OR_REPLACE);
+  }
+
+  /** Appends a statement that deletes rows. */
+  static Sql delete(Sql sql, String relation, List<Row> rows) {
+    sql.append("DELETE FROM ").append(relation).append(" e USING ");
+    return select(sql, rows, "pdx").append(") k WHERE " + MATCHES);
   }
 
   /**
-   * Returns an upsert of the rows that pass a filter.
+   * Appends a subquery that yields the rows, without its closing parenthesis. In a select list,
+   * unlike in FROM, {@code unnest} does not copy its result.
    *
-   * @param array an additional array parameter with a leading comma, such as {@code , ?::bigint[]}
-   * @param name the column name for that array's elements, with a leading comma
-   * @param filter a WHERE clause, in which the row has the alias {@code k}
+   * @param columns one letter per column: those of a {@link Relation}, or {@code x} for the
+   *     expected write ID
    */
-  static String put(String relation, String array, String name, String filter) {
-    return "INSERT INTO "
-        + relation
-        + " (p, t, d, w, v) SELECT k.p, k.t, k.d, k.w, k.v"
-        + " FROM unnest(?::bytea[], ?::bytea[], ?::bytea[], ?::bytea[], ?::bytea[]"
-        + array
-        + ") AS k(p, t, d, w, v"
-        + name
-        + ")"
-        + filter
-        + " ON CONFLICT (p, d) DO UPDATE SET w = excluded.w, v = excluded.v";
+  static Sql select(Sql sql, List<Row> rows, String columns) {
+    for (int i = 0; i < columns.length(); i++) {
+      char name = columns.charAt(i);
+      sql.append(i == 0 ? "(SELECT " : ", ")
+          .append("unnest(?::bytea[]) AS " + name)
+          .bindColumn(rows, row -> column(row, name));
+    }
+    return sql;
   }
 
-  static int bindPut(Session session, PreparedStatement put, int first, List<Row> rows)
-      throws SQLException {
-    int index = first;
-    index = bindBytes(session, put, index, rows.stream().map(row -> row.key().prefix()).toList());
-    index = bindBytes(session, put, index, rows.stream().map(row -> row.key().tail()).toList());
-    index = bindBytes(session, put, index, rows.stream().map(row -> row.key().digest()).toList());
-    index =
-        bindBytes(
-            session, put, index, rows.stream().map(row -> row.writeId().bytes().array()).toList());
-    return bindBytes(session, put, index, rows.stream().map(row -> row.value().array()).toList());
+  private static byte[] column(Row row, char name) {
+    return switch (name) {
+      case 'p' -> row.key().prefix();
+      case 't' -> row.key().tail();
+      case 'd' -> row.key().digest();
+      case 'w' -> encode(row.writeId());
+      case 'v' -> row.value().array();
+      case 'x' -> encode(row.expected());
+      default -> throw new IllegalArgumentException("no column " + name);
+    };
   }
 
-  /** Returns a statement that deletes rows by key. Bind it with {@link #bindDelete}. */
-  static String delete(String relation) {
-    return "DELETE FROM "
-        + relation
-        + " e USING unnest(?::bytea[], ?::bytea[]) AS k(p, d) WHERE e.p = k.p AND e.d = k.d";
-  }
-
-  static int bindDelete(Session session, PreparedStatement delete, int first, List<StoredKey> keys)
-      throws SQLException {
-    int index = bindBytes(session, delete, first, keys.stream().map(StoredKey::prefix).toList());
-    return bindBytes(session, delete, index, keys.stream().map(StoredKey::digest).toList());
-  }
-
-  private static int bindBytes(
-      Session session, PreparedStatement statement, int index, List<byte[]> elements)
-      throws SQLException {
-    statement.setArray(index, session.array("bytea", elements.toArray(byte[][]::new)));
-    return index + 1;
+  /** Encodes a write ID, or null as no bytes. */
+  static byte[] encode(WriteId writeId) {
+    return (writeId == null ? Bytes.EMPTY : writeId.bytes()).array();
   }
 }

@@ -3,6 +3,7 @@ package io.stillpoint.postgres.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
@@ -62,10 +63,17 @@ class LostCommitTest {
   /** Runs the deletes with a fault. Returns null if they finish before that round trip. */
   private CommitOutcome deleteWith(Fault fault, int roundTrip) {
     fixture.load(table, 0, 2, 10);
-    String items = TableFixture.relation(table, Spaces.ITEMS).substring("stillpoint.".length());
-    proxy.arm(Bytes.utf8("LOCK TABLE " + items).array(), 1, roundTrip, fault);
+    proxy.arm(StatementFaultsTest.bytes(table.id()), 1, roundTrip, fault);
     CommitOutcome outcome = delete();
     return proxy.disarm() ? outcome : null;
+  }
+
+  @Test
+  void commitsInTwoRoundTrips() {
+    // The driver behaves differently once it has prepared the statements.
+    for (int i = 0; i < 4; i++) {
+      assertNull(deleteWith(Fault.CUT_BEFORE, 3), "there is no third round trip");
+    }
   }
 
   @Test

@@ -1,15 +1,21 @@
 package io.stillpoint.postgres.storage;
 
+import static io.stillpoint.postgres.storage.TestTable.key;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.ReadKey;
@@ -25,57 +31,72 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests that concurrent puts share one commit and still get individual outcomes. */
+/** Tests that concurrent batches share one commit and still get individual outcomes. */
 @Tag("DDB-11")
 @Tag("DDB-12")
 class CommitterTest {
+  private static final Bytes VALUE = Bytes.utf8("value");
+
+  /** More batches than the pool has connections. */
+  private static final int MANY = 20;
+
   private final TestTable fixture = new TestTable();
+  private final TableId table = fixture.table.id();
+  private final List<CompletableFuture<CommitOutcome>> succeeding = new ArrayList<>();
 
   @AfterEach
   void close() {
     fixture.close();
   }
 
-  private CompletableFuture<CommitOutcome> startPut(String key) {
-    return startPut(key, TestTable.defaultDeadline());
+  private Change put(String key, Expectation expectation) {
+    return Change.put(table, Spaces.ITEMS, key(key), expectation, VALUE);
   }
 
-  private CompletableFuture<CommitOutcome> startPut(String key, Deadline deadline) {
-    return fixture
-        .storage()
-        .commit(
-            new Batch(
-                WriteId.fresh(),
-                List.of(fixture.table.at()),
-                List.of(fixture.put(TestTable.key(key)))),
-            deadline)
-        .toCompletableFuture();
+  private Change put(int space, String key) {
+    return Change.put(table, space, key(key), Expectation.any(), VALUE);
+  }
+
+  private Entry read(String key) {
+    return fixture.read(fixture.table, key(key));
+  }
+
+  private CompletableFuture<CommitOutcome> start(Change... changes) {
+    return start(TestTable.defaultDeadline(), changes);
+  }
+
+  private CompletableFuture<CommitOutcome> start(Deadline deadline, Change... changes) {
+    Batch batch = new Batch(WriteId.fresh(), List.of(fixture.table.at()), List.of(changes));
+    return fixture.storage().commit(batch, deadline).toCompletableFuture();
+  }
+
+  private CompletableFuture<CommitOutcome> startIndexedInsert(String key) {
+    return start(put(key, Expectation.absent()), put(Spaces.FIRST_INDEX, key));
   }
 
   private static CommitOutcome await(CompletableFuture<CommitOutcome> commit) throws Exception {
     return commit.get(20, TimeUnit.SECONDS);
   }
 
-  /**
-   * Blocks the maximum number of in-flight statements on row locks, so that later puts queue up.
-   */
-  private List<CompletableFuture<CommitOutcome>> saturate(Connection other) throws SQLException {
-    List<CompletableFuture<CommitOutcome>> puts = new ArrayList<>();
-    for (int i = 0; i < Committer.MAX_IN_FLIGHT; i++) {
-      TestTable.insertUncommitted(other, fixture.table, TestTable.key("first " + i));
-    }
-    for (int i = 0; i < Committer.MAX_IN_FLIGHT; i++) {
-      puts.add(startPut("first " + i));
-      fixture.awaitWaiting(
-          "transactionid", i + 1, puts.get(i), "the put waits for the other session's row lock");
-    }
-    return puts;
+  private static void assertApplied(CompletableFuture<CommitOutcome> commit, String message) {
+    assertInstanceOf(
+        CommitOutcome.Applied.class,
+        assertDoesNotThrow(() -> commit.get(10, TimeUnit.SECONDS), message),
+        message);
+  }
+
+  private void assertAllApplied(String message) {
+    succeeding.forEach(commit -> assertApplied(commit, message));
   }
 
   private static long queryLong(Connection connection, String sql) throws SQLException {
@@ -86,150 +107,214 @@ class CommitterTest {
     }
   }
 
-  @Test
-  void groupsConcurrentPutsIntoOneTransaction() throws Exception {
-    try (Connection other = fixture.begin()) {
-      List<CompletableFuture<CommitOutcome>> puts = saturate(other);
-      for (String key : List.of("a", "c", "b", "a", "d")) {
-        puts.add(startPut(key));
-      }
-      other.rollback();
-      for (CompletableFuture<CommitOutcome> put : puts) {
-        assertInstanceOf(CommitOutcome.Applied.class, await(put));
-      }
-      String items = " FROM " + Relation.items(fixture.table.id());
-      assertEquals(Committer.MAX_IN_FLIGHT + 4, queryLong(other, "SELECT count(*)" + items));
-      assertEquals(
-          1,
-          queryLong(
-              other, "SELECT count(DISTINCT xmin::text)" + items + " WHERE p >= 'b' AND p < 'e'"),
-          "queued puts commit in one transaction");
-    }
-  }
-
-  @Test
-  void lockedKeyDoesNotDelayOtherPuts() throws Exception {
-    ReadKey lockedKey = new ReadKey(fixture.table.id(), Spaces.ITEMS, TestTable.key("judged"));
-    CompletableFuture<CommitOutcome> blocked;
-    try (Connection other = fixture.begin();
-        KeyLock held =
-            fixture
-                .storage()
-                .lock(List.of(fixture.table.at()), List.of(lockedKey), TestTable.defaultDeadline())
-                .orElseThrow()) {
-      assertEquals(1, held.entries().size());
-      List<CompletableFuture<CommitOutcome>> first = saturate(other);
-      blocked = startPut("judged");
-      CompletableFuture<CommitOutcome> unblocked = startPut("free");
-      other.rollback();
-      assertInstanceOf(CommitOutcome.Applied.class, await(first.get(0)));
-      assertInstanceOf(CommitOutcome.Applied.class, await(unblocked));
-      fixture.awaitWaiting(
-          "advisory", 1, blocked, "[DDB-11/evaluated] a put waits for a locked key");
-      assertFalse(blocked.isDone());
-    }
-    assertInstanceOf(CommitOutcome.Applied.class, await(blocked));
-  }
-
-  private StoredTable createSecondTable() {
-    return fixture
-        .storage()
-        .create(
-            new NewTable(TableId.random(), "0", "Second", Spaces.FIXED, Bytes.utf8("v1")),
-            TestTable.defaultDeadline());
-  }
-
   /** Takes the table-wide lock in another session, as a large batch would. */
   private void lockWholeTable(Connection large) throws SQLException {
+    queryLong(
+        large, "SELECT count(pg_advisory_xact_lock(" + LockStripes.tableLock(table) + ")::text)");
+  }
+
+  /** Blocks the maximum number of groups on the table-wide lock, so that later batches queue up. */
+  private void saturate(Connection large) throws SQLException {
+    lockWholeTable(large);
+    for (int i = 0; i < Committer.MAX_IN_FLIGHT; i++) {
+      var blocked = start(put(Spaces.TOKENS, "filler"));
+      fixture.awaitWaiting("advisory", i + 1, blocked, "a group waits for a large batch");
+    }
+  }
+
+  /** Starts batches so that they form one group. */
+  private <T> T inOneGroup(Supplier<T> starter) throws SQLException {
+    try (Connection large = fixture.begin()) {
+      saturate(large);
+      return starter.get();
+    }
+  }
+
+  private void assertOneTransactionWroteAllItems() throws SQLException {
+    try (Connection other = fixture.begin()) {
+      assertEquals(
+          1, queryLong(other, "SELECT count(DISTINCT xmin::text) FROM " + Relation.items(table)));
+    }
+  }
+
+  @Test
+  void commitsSingleWritesOfAllKindsTogether() throws Exception {
+    fixture.commit(put(Spaces.ITEMS, "a"), put(Spaces.ITEMS, "b"));
+    Expectation unchanged = Expectation.unchanged(read("a"));
+    var mismatch =
+        inOneGroup(
+            () -> {
+              succeeding.add(start(put("a", unchanged)));
+              succeeding.add(start(Change.delete(table, Spaces.ITEMS, key("b"), unchanged)));
+              succeeding.add(start(put("c", Expectation.absent())));
+              succeeding.add(start(put("d", Expectation.any())));
+              return start(put("e", unchanged));
+            });
+    assertAllApplied("a mismatch does not affect its group");
+    assertInstanceOf(CommitOutcome.Mismatch.class, await(mismatch));
+    assertNull(read("b"));
+    assertNull(read("e"));
+    assertOneTransactionWroteAllItems();
+  }
+
+  @Test
+  void evaluatesBatchesOfOneGroupInOrder() throws Exception {
+    var second =
+        inOneGroup(
+            () -> {
+              succeeding.add(startIndexedInsert("a"));
+              var conflicting = start(put(Spaces.ITEMS, "b"), put("a", Expectation.absent()));
+              succeeding.add(startIndexedInsert("c"));
+              return conflicting;
+            });
+    assertAllApplied("a mismatch does not affect its group");
     assertEquals(
-        1,
-        queryLong(
-            large,
-            "SELECT count(pg_advisory_xact_lock("
-                + LockStripes.tableLock(fixture.table.id())
-                + ")::text)"));
+        new CommitOutcome.Mismatch(Map.of(1, new CommitOutcome.Current(read("a")))),
+        await(second),
+        "[DDB-11/group-order] a batch sees the earlier batches of its group");
+    assertNull(read("b"));
+    assertOneTransactionWroteAllItems();
   }
 
-  private void assertReads(StoredTable second) throws Exception {
-    CompletableFuture<Entry> read =
-        CompletableFuture.supplyAsync(() -> fixture.read(second, TestTable.key("k")));
-    assertDoesNotThrow(
-        () -> read.get(5, TimeUnit.SECONDS),
-        "[DDB-11/tables] a read does not wait for another table's large batch");
-  }
-
-  /** If each put waited on its own connection, they would exhaust the pool of ten. */
   @Test
-  void putsBehindLargeBatchDoNotExhaustPool() throws Exception {
-    StoredTable second = createSecondTable();
-    List<CompletableFuture<CommitOutcome>> puts = new ArrayList<>();
+  void errorAndRowLockAffectOnlyTheirOwnBatches() throws Exception {
+    var invalid =
+        inOneGroup(
+            () -> {
+              succeeding.add(startIndexedInsert("a"));
+              return start(put(Spaces.FIRST_INDEX + 1, "no such index"));
+            });
+    assertAllApplied("[DDB-11/group-error] an error does not affect its group");
+    assertInstanceOf(
+        InternalException.class,
+        assertThrows(ExecutionException.class, () -> await(invalid)).getCause());
+
+    try (Connection other = fixture.blockKey(key("b"))) {
+      var blocked =
+          inOneGroup(
+              () -> {
+                succeeding.add(startIndexedInsert("c"));
+                return startIndexedInsert("b");
+              });
+      assertAllApplied("[DDB-11/group-row] a locked row does not block its group");
+      assertFalse(blocked.isDone());
+      other.rollback();
+      assertApplied(blocked, "the batch is applied after its wait");
+    }
+  }
+
+  @Test
+  void lockedKeyBlocksNeitherOtherKeysNorThePool() throws Exception {
+    List<ReadKey> keys = List.of(new ReadKey(table, Spaces.ITEMS, key("a")));
+    try (KeyLock held =
+        fixture
+            .storage()
+            .lock(List.of(fixture.table.at()), keys, TestTable.defaultDeadline())
+            .orElseThrow()) {
+      assertNull(held.entries().get(0));
+      for (int i = 0; i < MANY; i++) {
+        succeeding.add(start(put(Spaces.ITEMS, "a"), put(Spaces.FIRST_INDEX, "a")));
+      }
+      fixture.awaitWaiting("advisory", 2, succeeding.get(0), "batches wait for a locked key");
+      for (int i = 0; i < MANY; i++) {
+        assertApplied(
+            start(put(Spaces.ITEMS, "b")), "[DDB-11/group-key] other keys remain writable");
+      }
+      assertNull(read("a"));
+    }
+    assertAllApplied("the batches are applied after their wait");
+  }
+
+  /** The batch with the shortest deadline cancels the attempt of its whole group. */
+  @Test
+  void batchesBehindLargeBatchKeepTheirDeadlinesAndSpareThePool() throws Exception {
+    try (Connection large = fixture.begin()) {
+      saturate(large);
+      for (int i = 0; i < MANY; i++) {
+        succeeding.add(startIndexedInsert("k" + i));
+      }
+      var expiring = start(Deadline.after(Duration.ofSeconds(1)), put(Spaces.ITEMS, "late"));
+      // Make room for the queued group.
+      signalWaiters(large, "pg_cancel_backend");
+      assertInstanceOf(CommitOutcome.Transient.class, await(expiring));
+      assertNull(read("k0"), "reads still get a connection");
+    }
+    assertAllApplied("[DDB-12/group-deadline] a batch with time remaining is retried");
+    assertNull(read("late"));
+  }
+
+  @Test
+  void batchOnTwoTablesWaitsForLargeBatch() throws Exception {
+    StoredTable second =
+        fixture
+            .storage()
+            .create(
+                new NewTable(TableId.random(), "0", "Second", Spaces.FIXED, VALUE),
+                TestTable.defaultDeadline());
+    Batch batch =
+        new Batch(
+            WriteId.fresh(),
+            List.of(second.at(), fixture.table.at()),
+            List.of(
+                put(Spaces.ITEMS, "a"),
+                Change.put(second.id(), Spaces.ITEMS, key("a"), Expectation.absent(), VALUE)));
     try (Connection large = fixture.begin()) {
       lockWholeTable(large);
-      for (int i = 0; i < 20; i++) {
-        puts.add(startPut("k" + i));
-      }
-      fixture.awaitWaiting(
-          "advisory", Committer.MAX_IN_FLIGHT, puts.get(0), "puts wait for a large batch");
-      assertReads(second);
+      succeeding.add(
+          fixture.storage().commit(batch, TestTable.defaultDeadline()).toCompletableFuture());
+      fixture.awaitWaiting("advisory", 1, succeeding.get(0), "[DDB-11/evaluated] the batch waits");
     }
-    for (CompletableFuture<CommitOutcome> put : puts) {
-      assertInstanceOf(CommitOutcome.Applied.class, await(put));
-    }
+    assertAllApplied("the batch is applied after its wait");
   }
 
-  /** The put with the shortest deadline cancels the statement of the whole group. */
-  @Test
-  void retriesCanceledGroupWithoutExhaustingPool() throws Exception {
-    StoredTable second = createSecondTable();
-    List<CompletableFuture<CommitOutcome>> expiring = new ArrayList<>();
-    List<CompletableFuture<CommitOutcome>> puts = new ArrayList<>();
-    try (Connection large = fixture.begin()) {
-      lockWholeTable(large);
-      // These puts reach the in-flight limit, so the later ones queue up.
-      Deadline first = Deadline.after(Duration.ofSeconds(1));
-      for (int i = 0; i < Committer.MAX_IN_FLIGHT; i++) {
-        expiring.add(startPut("first " + i, first));
-      }
-      for (int i = 0; i < 20; i++) {
-        puts.add(startPut("k" + i));
-      }
-      expiring.add(startPut("k", Deadline.after(Duration.ofSeconds(2))));
-      for (CompletableFuture<CommitOutcome> put : expiring) {
-        assertInstanceOf(CommitOutcome.Transient.class, await(put));
-      }
-      fixture.awaitWaiting("advisory", 1, puts.get(0), "the remaining puts keep waiting");
-      assertReads(second);
-    }
-    for (CompletableFuture<CommitOutcome> put : puts) {
-      assertInstanceOf(
-          CommitOutcome.Applied.class, await(put), "a put with time remaining is retried");
-    }
+  private static void signalWaiters(Connection holder, String function) throws SQLException {
+    queryLong(
+        holder,
+        "SELECT count("
+            + function
+            + "(pid)) FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))");
   }
 
   /** An auto-commit statement may have committed before its session was terminated. */
   @Test
-  void reportsUnknownForEachPutAfterConnectionLoss() throws Exception {
-    try (Connection other = fixture.begin();
-        Connection killer = fixture.begin()) {
-      List<CompletableFuture<CommitOutcome>> first = saturate(other);
-      CompletableFuture<CommitOutcome> a = startPut("a");
-      CompletableFuture<CommitOutcome> b = startPut("b");
-      TestTable.insertUncommitted(killer, fixture.table, TestTable.key("b"));
-      other.rollback();
-      assertInstanceOf(CommitOutcome.Applied.class, await(first.get(0)));
-      fixture.awaitWaiting("transactionid", 1, b, "the group waits for a row");
-      assertEquals(
-          1,
-          queryLong(
-              killer,
-              "SELECT count(pg_terminate_backend(pid)) FROM pg_locks"
-                  + " WHERE locktype = 'transactionid' AND NOT granted"));
-      for (CompletableFuture<CommitOutcome> put : List.of(a, b)) {
-        assertInstanceOf(
-            CommitOutcome.Unknown.class,
-            await(put),
-            "[DDB-12/unknown] the outcome of the commit is unknown");
-      }
+  void reportsUnknownAfterConnectionLossInStatement() throws Exception {
+    try (Connection large = fixture.begin()) {
+      lockWholeTable(large);
+      var put = start(put(Spaces.ITEMS, "a"));
+      fixture.awaitWaiting("advisory", 1, put, "the put waits for a large batch");
+      signalWaiters(large, "pg_terminate_backend");
+      assertInstanceOf(
+          CommitOutcome.Unknown.class,
+          await(put),
+          "[DDB-12/unknown] the outcome of the commit is unknown");
     }
+  }
+
+  @Test
+  void sequencerPassDoesNotWaitForWriters() throws Exception {
+    List<Change> records =
+        IntStream.range(0, 500).mapToObj(i -> put(Spaces.PENDING, "r" + i)).toList();
+    Batch written = new Batch(WriteId.fresh(), List.of(fixture.table.at()), records);
+    await(fixture.storage().commit(written, TestTable.defaultDeadline()).toCompletableFuture());
+    Change[] pass =
+        records.stream()
+            .map(
+                record ->
+                    Change.delete(
+                            table,
+                            Spaces.PENDING,
+                            record.key(),
+                            Expectation.writtenBy(written.writeId()))
+                        .ownedBy(key("head")))
+            .toArray(Change[]::new);
+    try (Connection writer = fixture.begin()) {
+      queryLong(
+          writer,
+          "SELECT count(pg_advisory_xact_lock_shared(" + LockStripes.tableLock(table) + ")::text)");
+      assertApplied(start(pass), "[DDB-11/outbox] a pass does not lock the whole table");
+    }
+    assertEquals(
+        pass.length,
+        assertInstanceOf(CommitOutcome.Mismatch.class, await(start(pass))).failed().size());
   }
 }

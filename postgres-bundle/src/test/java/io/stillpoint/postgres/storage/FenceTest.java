@@ -68,8 +68,7 @@ class FenceTest {
     try {
       CompletableFuture<CommitOutcome> put =
           CompletableFuture.supplyAsync(() -> fixture.commit(fixture.put(key)));
-      fixture.awaitWaiting(
-          "transactionid", 1, put, "the put waits for the other session's row lock");
+      fixture.awaitWaitingAlone(put);
       CompletableFuture<StoredTable> altered = alter();
       fixture.awaitWaiting("relation", 1, altered, ALTER_WAITS);
       assertFalse(altered.isDone(), ALTER_WAITS);
@@ -99,7 +98,7 @@ class FenceTest {
                           key,
                           Expectation.any(),
                           Bytes.utf8("entry"))));
-      fixture.awaitWaiting("relation", 1, put, "the put waits for the relation");
+      fixture.awaitWaitingAlone(put);
       CompletableFuture<StoredTable> altered = alter();
       fixture.awaitWaiting("relation", 2, altered, ALTER_WAITS);
       assertFalse(altered.isDone(), ALTER_WAITS);

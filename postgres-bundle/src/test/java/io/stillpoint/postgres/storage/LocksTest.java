@@ -50,8 +50,7 @@ class LocksTest {
   private CompletableFuture<CommitOutcome> startBlockedBatch(Change evaluated) throws Exception {
     CompletableFuture<CommitOutcome> batch =
         CompletableFuture.supplyAsync(() -> fixture.commit(evaluated, fixture.put(written)));
-    fixture.awaitWaiting(
-        "transactionid", 1, batch, "the batch waits for the other session's row lock");
+    fixture.awaitWaitingAlone(batch);
     return batch;
   }
 
@@ -130,7 +129,7 @@ class LocksTest {
   @Test
   void largeBatchDoesNotWaitForVacuum() throws Exception {
     List<Change> changes = new ArrayList<>();
-    for (int i = 0; i <= LockStripes.MAX_KEYS; i++) {
+    for (int i = 0; i <= 2 * LockStripes.MAX_STRIPES; i++) {
       changes.add(fixture.put(TestTable.key("k" + i)));
     }
     try (Connection vacuum = fixture.begin();
@@ -150,7 +149,7 @@ class LocksTest {
     List<Change> changes = new ArrayList<>();
     changes.add(check(Expectation.absent()));
     changes.add(fixture.put(written));
-    for (int i = 0; i < LockStripes.MAX_KEYS; i++) {
+    for (int i = 0; i < 2 * LockStripes.MAX_STRIPES; i++) {
       changes.add(fixture.put(TestTable.key("k" + i)));
     }
     try (Connection other = fixture.begin()) {
@@ -175,21 +174,11 @@ class LocksTest {
           CompletableFuture.supplyAsync(
               () -> fixture.commit(fixture.put(checked), fixture.put(TestTable.key("another"))));
       fixture.awaitWaiting("advisory", 2, small, KEY_STAYS_LOCKED);
-      Change conditional =
-          Change.put(
-              fixture.table.id(),
-              Spaces.ITEMS,
-              TestTable.key("looking"),
-              Expectation.absent(),
-              io.stillpoint.api.bytes.Bytes.EMPTY);
-      CompletableFuture<CommitOutcome> single =
-          CompletableFuture.supplyAsync(() -> fixture.commit(conditional));
-      fixture.awaitWaiting("advisory", 3, single, KEY_STAYS_LOCKED);
+
       other.commit();
       assertInstanceOf(CommitOutcome.Applied.class, batch.get(20, TimeUnit.SECONDS));
       assertInstanceOf(CommitOutcome.Applied.class, put.get(20, TimeUnit.SECONDS));
       assertInstanceOf(CommitOutcome.Applied.class, small.get(20, TimeUnit.SECONDS));
-      assertInstanceOf(CommitOutcome.Applied.class, single.get(20, TimeUnit.SECONDS));
     }
   }
 }

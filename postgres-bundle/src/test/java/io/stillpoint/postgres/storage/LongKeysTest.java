@@ -84,7 +84,7 @@ class LongKeysTest {
                           remaining,
                           pageSize,
                           1 << 20,
-                          Fetch.KEYS,
+                          Fetch.VALUES,
                           true),
                       TestTable.defaultDeadline()));
       page.entries().stream().map(Entry::key).forEach(scanned::add);

@@ -23,6 +23,7 @@ import io.stillpoint.postgres.catalog.StoredKey;
 import io.stillpoint.support.concurrent.Stages;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -121,6 +122,33 @@ final class TestTable implements AutoCloseable {
   void awaitWaiting(String lockType, int sessions, Future<?> call, String message)
       throws SQLException {
     LockWaits.await(database, lockType, sessions, call, message);
+  }
+
+  /**
+   * Waits until the only blocked batch has timed out in its group and waits in a transaction of its
+   * own.
+   */
+  void awaitWaitingAlone(Future<?> call) throws SQLException {
+    Deadline deadline = defaultDeadline();
+    Set<String> transactions = new HashSet<>();
+    try (Connection connection = TestServer.connect(database);
+        PreparedStatement select =
+            connection.prepareStatement(
+                "SELECT l.virtualtransaction, now() - l.waitstart > '1 s' FROM pg_locks l"
+                    + " JOIN pg_stat_activity a USING (pid)"
+                    + " WHERE NOT l.granted AND a.datname = current_database()")) {
+      while (!deadline.hasPassed() && !call.isDone()) {
+        try (ResultSet row = select.executeQuery()) {
+          // A long wait means that the polls missed the first transaction.
+          if (row.next()
+              && ((transactions.add(row.getString(1)) && transactions.size() > 1)
+                  || row.getBoolean(2))) {
+            return;
+          }
+        }
+      }
+    }
+    throw new AssertionError("the batch did not wait for the other session's lock");
   }
 
   @Override

@@ -8,6 +8,9 @@ final class PostgresBatchMutants {
   private static final String COMMITS = CONTRACT + "Commits#";
   private static final String RANGE = CONTRACT + "Ranges#honorsBoundsWithinPartition";
   private static final String LOCKS = "io.stillpoint.postgres.storage.LocksTest#";
+  private static final String GROUPS = "io.stillpoint.postgres.storage.CommitterTest#";
+  private static final String READS =
+      "io.stillpoint.postgres.storage.GroupedReadsTest#givesEachReadItsOwnResult";
   private static final String FENCE = "io.stillpoint.postgres.storage.FenceTest#";
   private static final String LONG =
       "io.stillpoint.postgres.storage.LongKeysTest#ordersLongItemKeys";
@@ -21,72 +24,57 @@ final class PostgresBatchMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofPostgres(
-                "single write skips its stripe lock",
+                "group statement skips its stripe locks",
                 LOCKS + "putWaitsForAbsenceCheck",
                 KEY_STAYS_LOCKED)
-            .edit(
-                "storage/SingleWrite.java",
-                "pg_advisory_xact_lock_shared(?) FROM",
-                "?::bigint FROM"),
+            .edit("storage/GroupStatement.java", "pg_try_advisory_xact_lock_shared(k.s)", "true"),
         Mutant.ofPostgres(
-                "single write skips the table-wide lock",
+                "group statement skips the table-wide lock",
                 LOCKS + "putWaitsForLargeBatch",
                 KEY_STAYS_LOCKED)
-            .edit(
-                "storage/SingleWrite.java",
-                "(SELECT pg_advisory_xact_lock_shared(?), ",
-                "(SELECT ?::bigint, "),
-        Mutant.ofPostgres(
-                "grouped puts skip the table-wide lock",
-                LOCKS + "putWaitsForLargeBatch",
-                KEY_STAYS_LOCKED)
-            .edit(
-                "storage/PutStatement.java",
-                "WHERE pg_advisory_xact_lock_shared(?) IS NOT NULL",
-                "WHERE ?::bigint IS NOT NULL"),
-        Mutant.ofPostgres(
-                "grouped puts skip their stripe locks",
-                LOCKS + "putWaitsForAbsenceCheck",
-                KEY_STAYS_LOCKED)
-            .edit("storage/PutStatement.java", "pg_try_advisory_xact_lock_shared(k.s) AND ", ""),
+            .edit("storage/GroupStatement.java", "pg_advisory_xact_lock_shared(?)", "?::bigint"),
         Mutant.ofPostgres(
                 "delete takes a shared stripe lock",
                 LOCKS + "putWaitsForDeleteOfAbsentKey",
                 KEY_STAYS_LOCKED)
             .edit(
-                "storage/BatchTransaction.java",
-                "return readsEntry(change) || change.kind() != Change.Kind.PUT;",
-                "return readsEntry(change);"),
+                "storage/RowChange.java",
+                "readsEntry() || change.kind() != Change.Kind.PUT",
+                "readsEntry()"),
         Mutant.ofPostgres(
                 "old-entry read takes a shared stripe lock",
                 LOCKS + "putWaitsForOldEntryReadOfAbsentKey",
                 KEY_STAYS_LOCKED)
             .edit(
-                "storage/BatchTransaction.java",
-                "stripes.add(change.table(), relation, relation.key(change.key()), needsExclusiveLock(change));",
-                "stripes.add(change.table(), relation, relation.key(change.key()), needsExclusiveLock(change) && !change.wantOld());"),
+                "storage/GroupTransaction.java",
+                "row.needsExclusiveLock()",
+                "row.needsExclusiveLock() && !change.wantOld()"),
         Mutant.ofPostgres(
-                "batch skips its stripe locks",
+                "batch ignores a busy stripe",
                 LOCKS + "batchWaitsForAbsenceCheck",
                 KEY_STAYS_LOCKED)
-            .edit(
-                "storage/LockStripes.java",
-                "lock + \" IN ROW EXCLUSIVE MODE; \" + sql()",
-                "lock + \" IN ROW EXCLUSIVE MODE\""),
+            .edit("storage/GroupTransaction.java", "if (locked) {", "if (true) {"),
         Mutant.ofPostgres(
                 "large batch takes a shared table-wide lock",
                 LOCKS + "putWaitsForLargeBatch",
                 KEY_STAYS_LOCKED)
             .edit(
                 "storage/LockStripes.java",
-                "locks.put(tableLock(table.table()), exclusive)",
-                "locks.put(tableLock(table.table()), false)"),
+                "tableLock(table.table()), mode == Mode.WHOLE_TABLE",
+                "tableLock(table.table()), false"),
         Mutant.ofPostgres(
-                "batch does not lock the items relation",
+                "batch on two tables ignores a large batch",
+                GROUPS + "batchOnTwoTablesWaitsForLargeBatch",
+                KEY_STAYS_LOCKED)
+            .edit(
+                "storage/GroupTransaction.java",
+                "busy.contains(LockStripes.tableLock(table.table()))",
+                "false"),
+        Mutant.ofPostgres(
+                "batch's relation lock does not block alter",
                 FENCE + "alterWaitsForIndexOnlyBatch",
                 WAITS)
-            .edit(
-                "storage/LockStripes.java", "lock + \" IN ROW EXCLUSIVE MODE; \" + sql()", "sql()"),
+            .edit("storage/LockStripes.java", "IN ROW EXCLUSIVE MODE", "IN ACCESS SHARE MODE"),
         Mutant.ofPostgres(
                 "alter does not lock the items relation",
                 FENCE + "alterWaitsForWriterThatSawOldRevision",
@@ -104,41 +92,59 @@ final class PostgresBatchMutants {
                 "IN SHARE ROW EXCLUSIVE MODE",
                 "IN SHARE UPDATE EXCLUSIVE MODE"),
         Mutant.ofPostgres(
-                "single write accepts a stale revision",
+                "group statement accepts a stale revision",
                 FENCE + "rejectsWriterThatWaitedForAlter",
                 "DDB-5/fence")
-            .edit("storage/SingleWrite.java", "AND f.revision = ?", "AND f.revision >= ?"),
+            .edit("storage/GroupStatement.java", "AND f.revision = ?", "AND f.revision >= ?"),
         Mutant.ofPostgres(
-                "grouped puts accept a stale revision",
-                FENCE + "rejectsWriterThatWaitedForAlter",
-                "DDB-5/fence")
-            .edit("storage/PutStatement.java", "AND f.revision = ?", "AND f.revision >= ?"),
-        Mutant.ofPostgres(
-                "grouped puts report a lost connection as not applied",
-                "io.stillpoint.postgres.storage.CommitterTest#"
-                    + "reportsUnknownForEachPutAfterConnectionLoss",
+                "group statement reports a lost connection as not applied",
+                GROUPS + "reportsUnknownAfterConnectionLossInStatement",
                 "DDB-12/unknown")
             .edit(
-                "storage/Committer.java",
-                "writer -> writer.resolve(put.batch, unknown, CommitOutcome.Applied.WITHOUT_OLD)",
-                "writer -> new CommitOutcome.Transient(unknown.reason())"),
+                "storage/OutcomeResolver.java",
+                "group, new CommitOutcome.Unknown(reason)",
+                "group, new CommitOutcome.Transient(reason)"),
         Mutant.ofPostgres(
-                "canceled grouped puts are retried individually",
-                "io.stillpoint.postgres.storage.CommitterTest#"
-                    + "retriesCanceledGroupWithoutExhaustingPool",
-                "DDB-11/tables")
+                "group fails at its earliest deadline",
+                GROUPS + "batchesBehindLargeBatchKeepTheirDeadlinesAndSpareThePool",
+                "DDB-12/group-deadline")
+            .edit("storage/Committer.java", "!pending.deadline().hasPassed()", "false"),
+        Mutant.ofPostgres(
+                "group evaluates its batches independently",
+                GROUPS + "evaluatesBatchesOfOneGroupInOrder",
+                "DDB-11/group-order")
+            .edit(
+                "storage/GroupTransaction.java",
+                "writes.current(row, stored.next())",
+                "stored.next()"),
+        Mutant.ofPostgres(
+                "group shares an error",
+                GROUPS + "errorAndRowLockAffectOnlyTheirOwnBatches",
+                "DDB-11/group-error")
             .edit(
                 "storage/Committer.java",
-                "toRetry.add(put);",
-                "completeAsync(put.outcome, writer -> writer.commit(put.batch, put.deadline));"),
+                "isolate(group, mode, e);",
+                "group.forEach(pending -> pending.fail(e));"),
+        Mutant.ofPostgres(
+                "group waits for a row without limit",
+                GROUPS + "errorAndRowLockAffectOnlyTheirOwnBatches",
+                "DDB-11/group-row")
+            .edit("storage/GroupTransaction.java", "mode == LockStripes.Mode.SKIP_BUSY", "false"),
+        Mutant.ofPostgres(
+                "every skipped batch takes a connection",
+                GROUPS + "lockedKeyBlocksNeitherOtherKeysNorThePool",
+                "DDB-11/group-key")
+            .edit("storage/Committer.java", "lockWaiters.tryAcquire()", "true"),
+        Mutant.ofPostgres(
+                "sequencer batch locks each outbox entry",
+                GROUPS + "sequencerPassDoesNotWaitForWriters",
+                "DDB-11/outbox")
+            .edit("storage/RowChange.java", "relation.key(change.owner())", "key"),
         Mutant.ofPostgres(
                 "batch accepts a stale revision",
                 CONTRACT + "Catalogs#rejectsBatchWithStaleRevision",
                 "DDB-5/fence")
-            .edit(
-                "storage/BatchTransaction.java",
-                "if (!fence.admits(table)) {",
-                "if (fence.state() == null) {"),
+            .edit("storage/GroupTransaction.java", "stale = checkFences(query);", "stale = null;"),
         Mutant.ofPostgres(
                 "read accepts a stale revision",
                 CONTRACT + "Reads#rejectsReadWithStaleRevision",
@@ -156,40 +162,42 @@ final class PostgresBatchMutants {
                 "\"UPDATE fence SET state = ?, spaces = '{}' WHERE table_id = ?\"",
                 "\"DELETE FROM fence WHERE state <> ? AND table_id = ?\""),
         Mutant.ofPostgres(
+                "group writes a batch whose expectation failed",
+                GROUPS + "evaluatesBatchesOfOneGroupInOrder",
+                "DDB-11/group-order")
+            .edit(
+                "storage/GroupTransaction.java",
+                "outcome instanceof CommitOutcome.Applied",
+                "true"),
+        Mutant.ofPostgres(
                 "batch ignores failed expectations",
                 COMMITS + "rejectsWholeBatchOnFailedExpectation",
                 "DDB-4/expectation")
             .edit(
-                "storage/BatchTransaction.java",
-                "if (!failed.isEmpty()) {",
-                "if (failed == null) {"),
+                "storage/GroupTransaction.java",
+                "pending.batch().evaluate(current::get)",
+                "CommitOutcome.Applied.WITHOUT_OLD"),
         Mutant.ofPostgres(
-                "batch reports only the first failed expectation",
-                COMMITS + "rejectsWholeBatchOnFailedExpectation",
-                "DDB-4/every-expectation")
-            .edit(
-                "storage/BatchTransaction.java",
-                "        failed.add(i);",
-                "        if (failed.isEmpty()) {\n          failed.add(i);\n        }"),
-        Mutant.ofPostgres(
-                "single write inverts its write ID check",
+                "group statement inverts its write ID check",
                 COMMITS + "detectsDeleteAndRecreate",
                 "DDB-4/recreated")
             .edit(
-                "storage/SingleWrite.java",
-                "\" WHERE e.p = ? AND e.d = ? AND e.w = ?\"",
-                "\" WHERE e.p = ? AND e.d = ? AND e.w <> ?\""),
+                "storage/GroupStatement.java",
+                "RowStatements.MATCHES + \" RETURNING e.w\"",
+                "\"e.p = k.p AND e.w <> k.x RETURNING e.w\""),
         Mutant.ofPostgres(
-                "single write stores a new write ID",
-                COMMITS + "storesWriteIdOfBatch",
-                "DDB-4/write-id")
+                "batch stores a new write ID", COMMITS + "storesWriteIdOfBatch", "DDB-4/write-id")
             .edit(
-                "storage/SingleWrite.java",
-                "batch.writeId().bytes().array()",
-                "io.stillpoint.api.storage.WriteId.fresh().bytes().array()"),
-        Mutant.ofPostgres("upper bound is inclusive", RANGE, "DDB-3/range")
+                "storage/PendingBatch.java",
+                "batch.writeId()",
+                "io.stillpoint.api.storage.WriteId.fresh()"),
+        Mutant.ofPostgres("short range's upper bound is inclusive", RANGE, "DDB-3/range")
+            .edit("storage/ShortRange.java", "p < k.high", "p <= k.high"),
+        Mutant.ofPostgres("short range's lower bound is exclusive", RANGE, "DDB-3/range")
+            .edit("storage/ShortRange.java", "p >= k.low", "p > k.low"),
+        Mutant.ofPostgres("upper bound is inclusive", READS, "DDB-3/grouped")
             .edit("storage/KeyBounds.java", ": \" AND p < ?\"", ": \" AND p <= ?\""),
-        Mutant.ofPostgres("lower bound is exclusive", RANGE, "DDB-3/range")
+        Mutant.ofPostgres("lower bound is exclusive", READS, "DDB-3/grouped")
             .edit("storage/KeyBounds.java", "\" WHERE p >= ?\"", "\" WHERE p > ?\""),
         Mutant.ofPostgres(
                 "page ignores its byte limit",
@@ -238,8 +246,8 @@ final class PostgresBatchMutants {
                 "DDB-4/locked")
             .edit(
                 "storage/PostgresKeyLock.java",
-                "relation.key(key.key()), true);",
-                "relation.key(key.key()), false);"),
+                "relation.key(key.key())), true);",
+                "relation.key(key.key())), false);"),
         Mutant.ofPostgres(
                 "load discards a chunk that COPY rejects",
                 CONTRACT + "Ranges#bulkLoadReplacesExistingEntries",
@@ -253,7 +261,7 @@ final class PostgresBatchMutants {
                 LOST + "reportsNotAppliedWhenCommitNeverArrives",
                 "DDB-12/aborted")
             .edit(
-                "storage/BatchWriter.java",
+                "storage/OutcomeResolver.java",
                 "return \"aborted\".equals(status);",
                 "return status.isEmpty();"),
         Mutant.ofPostgres(
@@ -261,7 +269,7 @@ final class PostgresBatchMutants {
                 LOST + "neverReportsNotAppliedWhenResponseIsLost",
                 "DDB-12/committed")
             .edit(
-                "storage/BatchWriter.java",
+                "storage/OutcomeResolver.java",
                 "return \"aborted\".equals(status);",
                 "return !status.isEmpty();"));
   }

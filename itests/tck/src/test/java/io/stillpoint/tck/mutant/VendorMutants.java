@@ -75,7 +75,7 @@ final class VendorMutants {
     return Mutant.ofPostgres(
             change + " causes no conflict", "PostgresContractTest$Concurrent#" + test, id)
         .edit(
-            "storage/BatchTransaction.java",
+            "storage/GroupTransaction.java",
             "stripes.add(",
             "if (!(" + condition + ")) stripes.add(");
   }

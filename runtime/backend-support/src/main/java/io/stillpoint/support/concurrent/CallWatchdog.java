@@ -41,6 +41,9 @@ public final class CallWatchdog implements AutoCloseable {
   public CallWatchdog(String threadName) {
     this.threadName = threadName;
     scheduler = Threads.scheduler(threadName, 1);
+    // Scheduling the earliest task wakes the scheduler's thread. This task is earlier than most
+    // deadlines, which saves each call a context switch.
+    var unused = scheduler.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.SECONDS);
     cancelExecutor =
         new ThreadPoolExecutor(
             CANCEL_THREADS,

@@ -51,7 +51,9 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
   }
 
   private static final int MAX_GROUP_SIZE = 64;
-  private static final long MAX_GROUP_BYTES = 1 << 20;
+
+  /** A group takes no further requests once their {@link Request#bytes} reach this total. */
+  public static final long MAX_GROUP_BYTES = 1 << 20;
 
   /** The interval between checks for queued requests that have expired. */
   private static final long EXPIRY_INTERVAL_MILLIS = 100;

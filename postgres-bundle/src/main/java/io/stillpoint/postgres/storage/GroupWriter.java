@@ -1,0 +1,143 @@
+package io.stillpoint.postgres.storage;
+
+import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.postgres.catalog.Fence;
+import io.stillpoint.postgres.database.Database;
+import io.stillpoint.postgres.database.PinnedConnection;
+import io.stillpoint.postgres.database.SqlErrors;
+import io.stillpoint.postgres.database.UndefinedRelationException;
+import io.stillpoint.postgres.database.WriteOutcome;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Makes one attempt to commit a group of batches on the calling thread, with a {@link
+ * GroupStatement} if possible and a {@link GroupTransaction} otherwise.
+ */
+final class GroupWriter {
+  /**
+   * How long a group waits for a row. Writers that share a stripe normally hold a row only while
+   * they commit.
+   */
+  static final int LOCK_TIMEOUT_MILLIS = 100;
+
+  /** Signals that a group was rolled back because it waited too long for a row or a relation. */
+  static final class LockTimeoutException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    LockTimeoutException(SQLException cause) {
+      super(cause);
+    }
+  }
+
+  private final Database database;
+
+  GroupWriter(Database database) {
+    this.database = database;
+  }
+
+  /**
+   * Commits batches that have the same tables.
+   *
+   * @return the outcomes; a batch without one was not applied and can be attempted again
+   * @throws LockTimeoutException if nothing was applied because of a lock wait
+   * @throws StorageException if nothing was applied because of an error
+   */
+  Map<PendingBatch, CommitOutcome> write(
+      List<PendingBatch> group, LockStripes.Mode mode, Deadline deadline) {
+    try {
+      if (mode == LockStripes.Mode.SKIP_BUSY && group.stream().allMatch(GroupStatement::accepts)) {
+        var written =
+            database.submitOne(failOnLockTimeout(new GroupStatement(group)::run), deadline);
+        return outcomes(
+            group, written, reason -> new OutcomeResolver(database, group, reason).ofStatement());
+      }
+      GroupTransaction transaction = new GroupTransaction(group, mode);
+      var written = database.submit(failOnLockTimeout(transaction::run), deadline);
+      return outcomes(
+          group,
+          written,
+          reason -> new OutcomeResolver(database, group, reason).of(transaction, deadline));
+    } catch (UndefinedRelationException e) {
+      return forAll(group, explainMissingRelation(group.get(0).batch(), e, deadline));
+    }
+  }
+
+  /** Commits a batch in a transaction that already holds key locks, and releases its connection. */
+  CommitOutcome write(PendingBatch pending, PinnedConnection connection) {
+    List<PendingBatch> group = List.of(pending);
+    GroupTransaction transaction = new GroupTransaction(group, pending.waitingMode());
+    WriteOutcome<Map<PendingBatch, CommitOutcome>> written;
+    try (connection) {
+      written = database.submit(connection, transaction::run);
+    } catch (UndefinedRelationException e) {
+      return explainMissingRelation(pending.batch(), e, pending.deadline());
+    }
+    return outcomes(
+            group,
+            written,
+            reason ->
+                new OutcomeResolver(database, group, reason).of(transaction, pending.deadline()))
+        .get(pending);
+  }
+
+  /** Keeps {@link Database} from retrying the same group after a lock timeout. */
+  private static <T> Database.Work<T> failOnLockTimeout(Database.Work<T> work) {
+    return session -> {
+      try {
+        return work.run(session);
+      } catch (SQLException e) {
+        // PostgreSQL can report a lock timeout as a cancellation if the lock is granted at that
+        // moment.
+        if (SqlErrors.isLockTimeout(e)
+            || (SqlErrors.isLockWaitFailure(e) && !session.isCanceled())) {
+          throw new LockTimeoutException(e);
+        }
+        throw e;
+      }
+    };
+  }
+
+  private static Map<PendingBatch, CommitOutcome> outcomes(
+      List<PendingBatch> group,
+      WriteOutcome<Map<PendingBatch, CommitOutcome>> written,
+      Function<String, Map<PendingBatch, CommitOutcome>> resolveUnknown) {
+    if (written instanceof WriteOutcome.Completed<Map<PendingBatch, CommitOutcome>> completed) {
+      return completed.result();
+    }
+    if (written instanceof WriteOutcome.NotApplied<?> notApplied) {
+      return forAll(group, new CommitOutcome.Transient(notApplied.reason()));
+    }
+    return resolveUnknown.apply(((WriteOutcome.Unknown<?>) written).reason());
+  }
+
+  /** Returns a mutable map that gives every batch the same outcome. */
+  static Map<PendingBatch, CommitOutcome> forAll(
+      List<PendingBatch> batches, CommitOutcome outcome) {
+    Map<PendingBatch, CommitOutcome> outcomes = new HashMap<>();
+    batches.forEach(pending -> outcomes.put(pending, outcome));
+    return outcomes;
+  }
+
+  /**
+   * Reads the fences to find which table was deleted or lost an index, and reports the batch as
+   * stale.
+   */
+  private CommitOutcome explainMissingRelation(
+      Batch batch, UndefinedRelationException e, Deadline deadline) {
+    for (TableRevision table : batch.tables()) {
+      Fence fence = database.read(session -> Fence.find(session, table.table()), deadline);
+      if (!fence.admits(table)) {
+        return fence.staleOutcome();
+      }
+    }
+    throw new InternalException("a table has no such space: " + e.getMessage(), e);
+  }
+}

@@ -1,0 +1,102 @@
+package io.stillpoint.postgres.storage;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.postgres.database.Database;
+import io.stillpoint.postgres.database.UndefinedRelationException;
+import io.stillpoint.support.concurrent.BlockingCalls;
+import io.stillpoint.support.concurrent.RequestBatcher;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Supplier;
+
+/**
+ * Groups concurrent {@linkplain ShortRange short ranges} of a space into one statement, and passes
+ * all other ranges to {@link RangeReader}. Thread-safe.
+ */
+final class GroupedRanges {
+  private static final int MAX_IN_FLIGHT = 2;
+  private static final long ESTIMATED_PAGE_BYTES = 64 << 10;
+  private static final int HISTORY_SLOTS = 256;
+
+  private record GroupKey(TableRevision table, int space, boolean backwards) {}
+
+  /** Identifies requests that probably return pages of a similar size. */
+  private record Shape(GroupKey group, int maxEntries) {
+    static Shape of(RangeRequest request) {
+      return new Shape(
+          new GroupKey(request.table(), request.space(), request.range().backwards()),
+          request.maxEntries());
+    }
+
+    int slot() {
+      return Math.floorMod(hashCode(), HISTORY_SLOTS);
+    }
+  }
+
+  private final Supplier<Database> database;
+  private final BlockingCalls calls;
+  private final RequestBatcher<PendingRead<ShortRange, Page>> batcher;
+
+  /** Shapes whose latest page was not short. A wrong prediction costs only time. */
+  private final AtomicReferenceArray<Shape> longShapes = new AtomicReferenceArray<>(HISTORY_SLOTS);
+
+  /** Creates the reader, with the parameters of {@link GroupedReads}. */
+  GroupedRanges(Supplier<Database> database, Executor executor, BlockingCalls calls) {
+    this.database = database;
+    this.calls = calls;
+    batcher = new RequestBatcher<>(MAX_IN_FLIGHT, executor, this::execute);
+  }
+
+  /** Starts reading a page without blocking. */
+  CompletionStage<Page> read(RangeRequest request, Deadline deadline) {
+    ShortRange range = new ShortRange(request);
+    Shape shape = Shape.of(request);
+    if (!range.isSupported() || shape.equals(longShapes.get(shape.slot()))) {
+      return calls.submit(deadline, () -> readAlone(range, deadline));
+    }
+    PendingRead<ShortRange, Page> read =
+        new PendingRead<>(shape.group(), range, ESTIMATED_PAGE_BYTES, deadline);
+    batcher.submit(read);
+    return read.result();
+  }
+
+  private Page readAlone(ShortRange range, Deadline deadline) {
+    Page page = new RangeReader(new EntryReader(database.get())).page(range.request(), deadline);
+    if (range.isSupported()) {
+      Shape shape = Shape.of(range.request());
+      longShapes.set(shape.slot(), ShortRange.fits(page) ? null : shape);
+    }
+    return page;
+  }
+
+  private void execute(List<PendingRead<ShortRange, Page>> reads) {
+    List<ShortRange> ranges = reads.stream().map(PendingRead::query).toList();
+    List<Page> pages;
+    try {
+      pages =
+          database
+              .get()
+              .read(
+                  session -> ShortRange.read(session, ranges),
+                  RequestBatcher.earliestDeadline(reads));
+    } catch (StorageException | UndefinedRelationException e) {
+      // Each read gets its own result or error below.
+      pages = Collections.nCopies(reads.size(), null);
+    }
+    for (int i = 0; i < reads.size(); i++) {
+      PendingRead<ShortRange, Page> read = reads.get(i);
+      if (pages.get(i) == null) {
+        read.runAlone(calls, () -> readAlone(read.query(), read.deadline()));
+      } else {
+        read.result().complete(pages.get(i));
+      }
+    }
+  }
+}
