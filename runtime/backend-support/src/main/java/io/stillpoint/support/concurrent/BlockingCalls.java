@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.Deadline;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -23,6 +24,8 @@ import java.util.function.Supplier;
 public final class BlockingCalls implements AutoCloseable {
   private static final long IDLE_SECONDS = 10;
   private static final String STOPPED = "The backend instance was stopped before the call started.";
+  private static final String EXPIRED =
+      "The backend instance could not start the call by its deadline.";
 
   private final BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
   private final ExpiryTimer timer = new ExpiryTimer(this::expireQueued);
@@ -72,7 +75,7 @@ public final class BlockingCalls implements AutoCloseable {
     for (Runnable queued : queue) {
       Task<?> task = (Task<?>) queued;
       if (task.deadline().hasPassed() && queue.remove(task)) {
-        task.reject("The backend instance was too busy to start the call by its deadline.");
+        task.reject(EXPIRED);
       }
     }
     return !queue.isEmpty();
@@ -82,6 +85,8 @@ public final class BlockingCalls implements AutoCloseable {
   @Override
   public void close() {
     pool.shutdown();
+    // Felix may retain a terminated thread and thus this pool, which must not retain the bundle.
+    pool.setThreadFactory(Executors.defaultThreadFactory());
     for (Runnable queued : queue) {
       if (pool.remove(queued)) {
         ((Task<?>) queued).reject(STOPPED);
@@ -93,6 +98,10 @@ public final class BlockingCalls implements AutoCloseable {
       implements Runnable {
     @Override
     public void run() {
+      if (deadline.hasPassed()) {
+        reject(EXPIRED);
+        return;
+      }
       try {
         result.complete(call.get());
       } catch (RuntimeException | Error e) {
