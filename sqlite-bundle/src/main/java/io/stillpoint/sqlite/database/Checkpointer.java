@@ -95,12 +95,12 @@ final class Checkpointer implements AutoCloseable {
   }
 
   private static Progress checkpoint(Connection connection, String pragma) throws SQLException {
+    long pageSize = connection.pageSize();
     try (ResultSet rows = connection.prepare(pragma).executeQuery()) {
       boolean done = rows.next() && rows.getInt(1) == 0;
       // A nonzero status means that another checkpoint is running; its progress is unknown.
       return done
-          ? new Progress(
-              rows.getLong(2) * Connection.PAGE_SIZE, rows.getLong(3) * Connection.PAGE_SIZE)
+          ? new Progress(rows.getLong(2) * pageSize, rows.getLong(3) * pageSize)
           : new Progress(0, 0);
     }
   }

@@ -28,7 +28,9 @@ public final class Connection implements AutoCloseable {
    */
   private static final int MAX_STATEMENTS = 256;
 
-  static final int PAGE_SIZE = 8192;
+  /** The page size of new databases. Existing ones keep theirs. */
+  private static final int PAGE_SIZE = 4096;
+
   private static final int WRITER_CACHE_KIB = 16 << 10;
   private static final int READER_CACHE_KIB = 4 << 10;
 
@@ -50,6 +52,9 @@ public final class Connection implements AutoCloseable {
         }
       };
 
+  /** Zero until it is first needed. */
+  private long pageSize;
+
   private Connection(SQLiteConnection connection) {
     this.connection = connection;
   }
@@ -64,6 +69,8 @@ public final class Connection implements AutoCloseable {
     config.setPageSize(PAGE_SIZE);
     config.setBusyTimeout(5_000);
     config.setCacheSize(-WRITER_CACHE_KIB);
+    // Otherwise a savepoint's journal spills to a temporary file. Crash recovery never reads it.
+    config.setTempStore(SQLiteConfig.TempStore.MEMORY);
     return open(database, config);
   }
 
@@ -127,7 +134,10 @@ public final class Connection implements AutoCloseable {
     // Otherwise the driver queries the last row ID after every insert.
     config.setGetGeneratedKeys(false);
     Properties properties = config.toProperties();
-    return new Connection(new JDBC4Connection("jdbc:sqlite:" + name, name, properties));
+    JDBC4Connection connection = new JDBC4Connection("jdbc:sqlite:" + name, name, properties);
+    // Stops the driver from trying a BEGIN after every statement. SQLite itself still auto-commits.
+    connection.getConnectionConfig().setAutoCommit(false);
+    return new Connection(connection);
   }
 
   /** Returns a cached prepared statement. The caller must not close it. */
@@ -183,6 +193,14 @@ public final class Connection implements AutoCloseable {
         ResultSet rows = statement.executeQuery()) {
       return rows.next() ? rows.getLong(1) : 0;
     }
+  }
+
+  /** Returns the database's page size in bytes. */
+  long pageSize() throws SQLException {
+    if (pageSize == 0) {
+      pageSize = queryLong("PRAGMA page_size");
+    }
+    return pageSize;
   }
 
   /** Rolls back. Returns false if no transaction was open or the rollback failed. */

@@ -81,17 +81,7 @@ public final class Database {
   private final LongReaders longReaders;
   private Checkpointer checkpointer;
   private volatile String lossMessage;
-  private volatile TransactionListener transactionListener =
-      new TransactionListener() {
-        @Override
-        public void operationUndone(Connection connection) {}
-
-        @Override
-        public void transactionCommitted() {}
-
-        @Override
-        public void transactionRolledBack() {}
-      };
+  private volatile List<TransactionListener> listeners = List.of();
 
   private Database(
       String instance,
@@ -185,9 +175,9 @@ public final class Database {
     connection.executeOnce("DELETE FROM meta WHERE name = 'room'");
   }
 
-  /** Starts the writer and the periodic checks. */
-  public void start(TransactionListener listener) {
-    transactionListener = listener;
+  /** Starts the writer and the periodic checks. Listeners are notified in the given order. */
+  public void start(TransactionListener... transactionListeners) {
+    listeners = List.of(transactionListeners);
     writer.start();
     ScheduledFuture<?> unused =
         housekeeping.scheduleWithFixedDelay(
@@ -322,6 +312,11 @@ public final class Database {
     }
     Exception cause = ((WriteOutcome.Failed<T>) outcome).cause();
     throw new InternalException(withInstanceName(cause.getMessage()), cause);
+  }
+
+  /** Returns whether {@link #abort} or {@link #shutDown} was called. */
+  public boolean isStopped() {
+    return readers.isStopped();
   }
 
   public boolean inMemory() {
@@ -481,17 +476,19 @@ public final class Database {
 
     @Override
     public void onOperationUndone(Connection connection) throws SQLException {
-      transactionListener.operationUndone(connection);
+      for (TransactionListener listener : listeners) {
+        listener.operationUndone(connection);
+      }
     }
 
     @Override
     public void onCommit() {
-      transactionListener.transactionCommitted();
+      listeners.forEach(TransactionListener::transactionCommitted);
     }
 
     @Override
     public void onRollback() {
-      transactionListener.transactionRolledBack();
+      listeners.forEach(TransactionListener::transactionRolledBack);
     }
 
     @Override

@@ -107,6 +107,10 @@ final class ReaderPool {
     all.forEach(reader -> reader.interrupt(stopReason != null));
   }
 
+  boolean isStopped() {
+    return stopReason != null;
+  }
+
   /** Interrupts all queries and rejects later ones. */
   void stop(String reason) {
     stopReason = reason;

@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.database.Connection;
@@ -23,10 +24,12 @@ import java.util.Map;
  */
 final class CommitBatch implements Database.Operation<CommitOutcome> {
   private final Catalog catalog;
+  private final ItemCache cache;
   private final Batch batch;
 
-  CommitBatch(Catalog catalog, Batch batch) {
+  CommitBatch(Catalog catalog, ItemCache cache, Batch batch) {
     this.catalog = catalog;
+    this.cache = cache;
     this.batch = batch;
   }
 
@@ -112,6 +115,13 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
 
   private void write(Connection connection, Change change) throws SQLException {
     Relation relation = relation(change);
+    if (change.space() == Spaces.ITEMS && change.kind() != Change.Kind.CHECK) {
+      cache.recordWrite(
+          EntryRing.Key.of(catalog.current(change.table()).number(), change.key()),
+          change.kind() == Change.Kind.PUT
+              ? new Entry(change.key(), batch.writeId(), change.value())
+              : null);
+    }
     switch (change.kind()) {
       case PUT -> Rows.put(connection, relation, change.key(), batch.writeId(), change.value());
       case DELETE -> {

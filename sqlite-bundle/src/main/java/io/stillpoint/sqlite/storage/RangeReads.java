@@ -37,7 +37,7 @@ final class RangeReads {
     Relation relation = row.relation(request.space());
     Bounds bounds = Bounds.of(relation, request.range());
     PreparedStatement select = connection.prepare(bounds.sql(relation, request.fetch()));
-    bounds.bind(select, request.maxEntries() + 1L);
+    bounds.bind(select);
     List<Entry> entries = new ArrayList<>();
     long bytes = 0;
     try (ResultSet rows = select.executeQuery()) {
@@ -114,16 +114,17 @@ final class RangeReads {
             case HEADERS -> "k, w, h";
             case VALUES -> "k, w, h, v";
           };
+      // No LIMIT: SQLite would recompile the statement at each binding, and it produces rows on
+      // demand.
       return "SELECT "
           + columns
           + " FROM "
           + relation.name()
           + where()
-          + (backwards ? " ORDER BY k DESC LIMIT ?" : " ORDER BY k LIMIT ?");
+          + (backwards ? " ORDER BY k DESC" : " ORDER BY k");
     }
 
-    /** Binds the bounds and returns the index of the next parameter. */
-    int bindKeys(PreparedStatement select) throws SQLException {
+    void bind(PreparedStatement select) throws SQLException {
       int index = 1;
       select.setBytes(index++, from);
       if (to != null) {
@@ -132,14 +133,9 @@ final class RangeReads {
       if (segment != null) {
         select.setBytes(index++, hash(segment.firstHash()));
         if (segment.endHash() < 1L << 32) {
-          select.setBytes(index++, hash(segment.endHash()));
+          select.setBytes(index, hash(segment.endHash()));
         }
       }
-      return index;
-    }
-
-    void bind(PreparedStatement select, long limit) throws SQLException {
-      select.setLong(bindKeys(select), limit);
     }
 
     private static byte[] hash(long unsigned) {

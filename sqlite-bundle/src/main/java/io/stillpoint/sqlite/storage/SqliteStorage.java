@@ -15,6 +15,7 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
@@ -28,7 +29,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -58,11 +58,16 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
   /** With a control plane delay below this, a delete may complete synchronously (DROP-10). */
   private static final Duration SYNCHRONOUS_DELETE_THRESHOLD = Duration.ofSeconds(1);
 
+  /** The size of the item cache: 16 MB, or less in a small heap. */
+  private static final long CACHE_BYTES =
+      Math.min(16L << 20, Runtime.getRuntime().maxMemory() / 64);
+
   private final String instance;
   private final Database database;
   private final Catalog catalog;
   private final Permits slots;
-  private final PointReads reads;
+  private final ItemCache cache = new ItemCache(CACHE_BYTES);
+  private final CachedReads reads;
   private final RangeReads ranges;
   private final TableOperations tables;
   private final Reclaimer reclaimer;
@@ -79,8 +84,9 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
     this.catalog = catalog;
     this.slots = slots;
     this.controlPlaneDelay = controlPlaneDelay;
-    reads = new PointReads(catalog);
-    ranges = new RangeReads(reads);
+    PointReads points = new PointReads(catalog);
+    reads = new CachedReads(database, catalog, cache, points);
+    ranges = new RangeReads(points);
     tables = new TableOperations(catalog);
     reclaimer = new Reclaimer(instance, database, catalog, controlPlaneDelay);
   }
@@ -91,7 +97,8 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
     Catalog catalog = database.read(Catalog::load, Deadline.after(Duration.ofSeconds(30)));
     SqliteStorage storage =
         new SqliteStorage(instance, database, catalog, slots, controlPlaneDelay);
-    database.start(catalog);
+    // The catalog goes first: a cached item must not be newer than its table's published revision.
+    database.start(catalog, storage.cache);
     storage.reclaimer.start();
     return storage;
   }
@@ -172,12 +179,7 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
   @Override
   public CompletionStage<List<Entry>> read(
       List<TableRevision> planned, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    return database.submitRead(
-        c ->
-            keys.size() == 1 && planned.size() == 1
-                ? Collections.singletonList(reads.readOne(c, planned.get(0), keys.get(0)))
-                : reads.readMany(c, planned, keys),
-        deadline);
+    return reads.read(planned, keys, deadline);
   }
 
   @Override
@@ -187,7 +189,7 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
 
   @Override
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
-    CommitBatch operation = new CommitBatch(catalog, batch);
+    CommitBatch operation = new CommitBatch(catalog, cache, batch);
     try {
       batch.requireWithin(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES);
     } catch (LimitExceededException e) {
@@ -242,6 +244,9 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
     }
     Relation relation = row.relation(space);
     for (Entry entry : entries) {
+      if (space == Spaces.ITEMS) {
+        cache.recordWrite(EntryRing.Key.of(row.number(), entry.key()), entry);
+      }
       Rows.put(connection, relation, entry.key(), entry.writeId(), entry.value());
     }
     return TableOperations.Result.of(true);

@@ -58,7 +58,7 @@ final class CommitBench {
     try (JDBC4Connection connection =
             new JDBC4Connection("jdbc:sqlite:" + file, file, new Properties());
         Statement statement = connection.createStatement()) {
-      statement.execute("PRAGMA page_size=8192");
+      statement.execute("PRAGMA page_size=4096");
       statement.execute("PRAGMA journal_mode=WAL");
       statement.execute("PRAGMA synchronous=FULL");
       statement.execute("CREATE TABLE t (k BLOB NOT NULL UNIQUE, v BLOB NOT NULL)");

@@ -10,7 +10,7 @@ import org.sqlite.jdbc4.JDBC4Connection;
 
 /** Opens SQLite files through plain JDBC with the backend's page size and cache size. */
 public final class SqliteFiles {
-  private static final int PAGE_BYTES = 8192;
+  private static final int PAGE_BYTES = 4096;
   private static final int CACHE_KIB = 4 << 10;
 
   private SqliteFiles() {}

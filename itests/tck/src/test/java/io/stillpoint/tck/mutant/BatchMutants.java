@@ -199,6 +199,21 @@ final class BatchMutants {
                 "connection.rollback();\n    T read = body.run();\n"
                     + "    connection.execute(\"BEGIN\");"),
         Mutant.of(
+                "cache serves a key during its commit",
+                "io.stillpoint.sqlite.storage.ItemCacheTest#hidesKeyUntilItsWriteCommits",
+                "DDB-11/cache-during-commit")
+            .edit("storage/ItemCache.java", "isWrittenSince(key, endedTransactions)", "false"),
+        Mutant.of(
+                "cache keeps a read that overlapped a write",
+                "io.stillpoint.sqlite.storage.ItemCacheTest#ignoresReadThatOverlappedWrite",
+                "DDB-11/cache-late-fill")
+            .edit("storage/ItemCache.java", "!isWrittenSince(keys.get(i), stamp)", "true"),
+        Mutant.of(
+                "cache keeps an undone write",
+                "io.stillpoint.sqlite.storage.ItemCacheTest#discardsRolledBackWrites",
+                "DDB-11/cache-undone")
+            .edit("storage/ItemCache.java", "endTransaction(!undone)", "endTransaction(true)"),
+        Mutant.of(
                 "revision reused after a delete",
                 FILE + "RevisionRows#neverReusesRowRevision",
                 "COORD-1/never-again")
@@ -223,21 +238,14 @@ final class BatchMutants {
                 "where.append(\" AND k < ?\");",
                 "where.append(\" AND k <= ?\");"),
         Mutant.of("reverse range read in ascending order", RANGE, "DDB-3/range")
-            .edit(
-                "storage/RangeReads.java",
-                "\" ORDER BY k DESC LIMIT ?\"",
-                "\" ORDER BY k LIMIT ?\""),
+            .edit("storage/RangeReads.java", "\" ORDER BY k DESC\"", "\" ORDER BY k\""),
         Mutant.of("page never reports more entries", PAGES, "DDB-3/pages")
-            .edit("storage/RangeReads.java", "request.maxEntries() + 1L", "request.maxEntries()"),
+            .edit("storage/RangeReads.java", "new Page(entries, true)", "new Page(entries, false)"),
         Mutant.of("page exceeds its entry limit by one", PAGES, "DDB-3/page-entries")
             .edit(
                 "storage/RangeReads.java",
                 "if (entries.size() == request.maxEntries() || bytes",
-                "if (entries.size() == request.maxEntries() + 1 || bytes")
-            .edit(
-                "storage/RangeReads.java",
-                "request.maxEntries() + 1L",
-                "request.maxEntries() + 2L"),
+                "if (entries.size() == request.maxEntries() + 1 || bytes"),
         Mutant.of(
                 "page omits the entry that reaches its byte limit",
                 FILE + "Ranges#endsPageAtByteLimit",

@@ -1,9 +1,9 @@
 package io.stillpoint.engine.auth;
 
+import io.stillpoint.api.bytes.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -39,7 +39,7 @@ final class Credential {
       }
       byte[] expected = ((Mac) signing.prototype().clone()).doFinal(utf8(stringToSign));
       boolean valid =
-          MessageDigest.isEqual(utf8(HexFormat.of().formatHex(expected)), utf8(signature.value()));
+          MessageDigest.isEqual(utf8(Bytes.wrap(expected).hex()), utf8(signature.value()));
       if (valid && miss) {
         cached = signing;
       }

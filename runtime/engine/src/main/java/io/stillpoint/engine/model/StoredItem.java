@@ -9,6 +9,7 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.item.ItemSize;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * An item that converts lazily between attributes, canonical JSON and its stored form, so that most
@@ -65,6 +66,11 @@ public final class StoredItem {
       attributes = CanonicalJson.decodeItem(json());
     }
     return attributes;
+  }
+
+  /** Returns at least the named top-level attributes that exist, without parsing the others. */
+  public Map<String, AttributeValue> attributes(Set<String> names) {
+    return attributes == null ? CanonicalJson.attributes(json(), names) : attributes;
   }
 
   /** Returns one top-level attribute, or null if it is absent, without parsing the others. */

@@ -15,6 +15,7 @@ import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -31,6 +32,7 @@ final class PageReader {
 
   private final ReadSource source;
   private final ResultSelection selection;
+  private final Set<String> filterAttributes;
   private final PageSpec spec;
   private final StorageEngine storage;
   private final SlowSteps slow;
@@ -48,6 +50,7 @@ final class PageReader {
   PageReader(ReadSource source, PageSpec spec, StorageEngine storage, SlowSteps slow) {
     this.source = source;
     this.selection = ResultSelection.of(source, spec.select(), spec.filter(), spec.projection());
+    this.filterAttributes = spec.filter() == null ? Set.of() : spec.filter().attributes().all();
     this.spec = spec;
     this.storage = storage;
     this.slow = slow;
@@ -202,7 +205,7 @@ final class PageReader {
     // Bound the page by item size: a page of tiny index entries could otherwise fetch gigabytes.
     bounds.add(item.size());
     scannedBytes += entrySize;
-    if (selection.filter() == null || selection.filter().test(item.attributes())) {
+    if (selection.filter() == null || selection.filter().test(item.attributes(filterAttributes))) {
       count++;
       if (!selection.countOnly()) {
         items.add(ReadItem.of(item, selection.projection()));

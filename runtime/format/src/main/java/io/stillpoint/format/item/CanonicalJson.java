@@ -2,6 +2,7 @@ package io.stillpoint.format.item;
 
 import io.stillpoint.api.bytes.Bytes;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Encodes and decodes canonical DynamoDB JSON, the UTF-8 form in which items are stored, exported
@@ -112,6 +113,13 @@ public final class CanonicalJson {
    * @throws IllegalArgumentException if the input is malformed up to the end of that attribute
    */
   public static AttributeValue attribute(Bytes item, String name) {
-    return new CanonicalReader(item.array()).findMember(name);
+    return attributes(item, Set.of(name)).get(name);
+  }
+
+  /**
+   * Like {@link #attribute}, but decodes several attributes in one pass. Absent ones are omitted.
+   */
+  public static Map<String, AttributeValue> attributes(Bytes item, Set<String> names) {
+    return new CanonicalReader(item.array()).findMembers(names);
   }
 }

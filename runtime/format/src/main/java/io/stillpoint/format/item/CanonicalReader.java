@@ -1,8 +1,11 @@
 package io.stillpoint.format.item;
 
 import io.stillpoint.api.bytes.Bytes;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -10,13 +13,19 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** A strict recursive-descent parser for {@link CanonicalJson}. */
 final class CanonicalReader {
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final long EACH_BYTE = 0x0101010101010101L;
+
   private final byte[] in;
   private int position;
 
@@ -46,22 +55,29 @@ final class CanonicalReader {
     return Collections.unmodifiableMap(members);
   }
 
-  /** Returns the named member of the object at the current position, or null if it is absent. */
-  AttributeValue findMember(String name) {
+  /**
+   * Reads the named members of the object at the current position, and stops once it has them all.
+   */
+  Map<String, AttributeValue> findMembers(Set<String> names) {
+    Map<String, AttributeValue> found = new HashMap<>();
     expect('{');
     if (accept('}')) {
-      return null;
+      return found;
     }
     do {
-      boolean wanted = readString().equals(name);
+      String name = readString();
       expect(':');
-      if (wanted) {
-        return readValue(0);
+      if (names.contains(name)) {
+        found.put(name, readValue(0));
+      } else {
+        skipObject();
       }
-      skipObject();
+      if (found.size() == names.size()) {
+        return found;
+      }
     } while (accept(','));
     expect('}');
-    return null;
+    return found;
   }
 
   /** Skips one object by counting the braces outside strings. */
@@ -84,7 +100,30 @@ final class CanonicalReader {
     throw syntaxError("unexpected end of input");
   }
 
+  /**
+   * Advances eight bytes at a time to the first quote, backslash, control character or non-ASCII
+   * byte. May stop earlier near the end of the input.
+   */
+  private void skipPlainText() {
+    int at = position;
+    for (; at <= in.length - Long.BYTES; at += Long.BYTES) {
+      long word = (long) WORDS.get(in, at);
+      // A subtraction sets the high bit of a byte that was too small. Its borrow affects only later
+      // bytes.
+      long quotes = (word ^ (EACH_BYTE * '"')) - EACH_BYTE;
+      long backslashes = (word ^ (EACH_BYTE * '\\')) - EACH_BYTE;
+      long controls = word - EACH_BYTE * ' ';
+      long special = (word | quotes | backslashes | controls) & (EACH_BYTE << 7);
+      if (special != 0) {
+        at += Long.numberOfTrailingZeros(special) / Byte.SIZE;
+        break;
+      }
+    }
+    position = at;
+  }
+
   private void skipString() {
+    skipPlainText();
     while (position < in.length) {
       byte b = in[position++];
       if (b == '"') {
@@ -230,6 +269,7 @@ final class CanonicalReader {
     expect('"');
     int start = position;
     boolean ascii = true;
+    skipPlainText();
     while (position < in.length) {
       byte b = in[position];
       if (b == '"') {
