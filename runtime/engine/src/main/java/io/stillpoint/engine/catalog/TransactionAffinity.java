@@ -71,14 +71,19 @@ public final class TransactionAffinity {
     return TimeUnit.MILLISECONDS.toDays(clock.millis());
   }
 
+  /** Returns whether {@link #recordWrite} would access the metadata store. Does not block. */
+  public boolean needsRecording(Set<TableId> tables) {
+    return tables.size() > 1
+        && recordedDays.getOrDefault(tables, 0L) != today()
+        && cooldown.hasPassed();
+  }
+
   /**
    * Records that a transaction is about to write these tables. May block; logs storage failures.
    */
   public void recordWrite(Set<TableId> tables) {
     long today = today();
-    if (tables.size() < 2
-        || recordedDays.getOrDefault(tables, 0L) == today
-        || !cooldown.hasPassed()) {
+    if (!needsRecording(tables)) {
       return;
     }
     Deadline deadline = Deadline.after(TIMEOUT);

@@ -69,7 +69,7 @@ final class EngineAssembly implements AutoCloseable {
       MemoryBudget responseBudget) {
     TableAccess access = new TableAccess(backends, tables, workers);
     tokenSweeper = new TokenSweeper(access, clock);
-    WriteCommitter committer = new WriteCommitter();
+    WriteCommitter committer = new WriteCommitter(access.workers());
     TransactionAffinity affinity = new TransactionAffinity(NameRegistry.on(backends, home), clock);
     DataPlane engine =
         new DataPlane(

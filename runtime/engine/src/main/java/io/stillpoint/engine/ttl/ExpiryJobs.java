@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /**
  * Runs one job in the {@code ttl} queue for each table that has TTL enabled. The job follows its
@@ -37,6 +39,12 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
   private final InstanceScheduler scheduler = new InstanceScheduler("ttl");
   private final JobRunner<ExpiryJobHandler> runner;
 
+  /**
+   * Runs the blocking steps of deletions. A sweep waits for its deletion, which bounds the threads.
+   */
+  private final ExecutorService workers =
+      Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-ttl-write"));
+
   /** Jobs that ended recently. An orphaned table would otherwise get a new job in every pass. */
   private final Map<ExpiryTarget, Deadline> ended = new ConcurrentHashMap<>();
 
@@ -54,8 +62,8 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
     this.backends = backends;
     this.tables = tables;
     this.clock = clock;
-    this.access = new TableAccess(backends, tables);
-    this.writer = new ItemWriter(access, new WriteCommitter());
+    this.access = new TableAccess(backends, tables, workers);
+    this.writer = new ItemWriter(access, new WriteCommitter(access.workers()));
     this.runner = new JobRunner<>(registry, this, Threads.scheduler("stillpoint-ttl", 2), lease);
   }
 
@@ -95,5 +103,6 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
   public void close() {
     runner.close();
     scheduler.close();
+    workers.shutdownNow();
   }
 }

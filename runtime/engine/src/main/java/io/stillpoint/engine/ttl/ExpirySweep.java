@@ -163,11 +163,12 @@ final class ExpirySweep {
             .distinct()
             .<ItemAction>map(key -> new ExpireAction(ItemEntry.keyAttributes(schema, key), now))
             .toList();
-    writer.writeBatch(
-        target.account(),
-        List.of(new ItemWriter.TableBatch(ref, actions)),
-        false,
-        Deadline.after(TIMEOUT));
+    Stages.await(
+        writer.writeBatch(
+            target.account(),
+            List.of(new ItemWriter.TableBatch(ref, actions)),
+            false,
+            Deadline.after(TIMEOUT)));
     batchItems = Math.min(MAX_BATCH_ITEMS, 2 * batchItems);
     idlePasses = 0;
   }

@@ -11,10 +11,10 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.format.entry.ChangeRecord;
+import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.ChangeLogSettings;
-import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import java.util.ArrayList;
@@ -22,11 +22,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
- * Adds a record of each changed item to the outbox of its table's change log. A swap empties the
- * outbox before cutover instead of copying it.
+ * Adds a record of each write that changes an item to the outbox of its table's change log. A swap
+ * empties the outbox before cutover instead of copying it.
  */
 final class ChangeRecordContributor implements WriteContributor {
   @Override
@@ -51,22 +50,22 @@ final class ChangeRecordContributor implements WriteContributor {
     if (!plan.isRecorded()) {
       return;
     }
-    Map<TableId, List<Integer>> changedByTable = new LinkedHashMap<>();
-    for (int i = 0; i < plan.results().size(); i++) {
-      WriteResult write = plan.results().get(i);
+    Map<TableId, List<WritePlan.Step>> changedByTable = new LinkedHashMap<>();
+    for (WritePlan.Step step : plan.steps()) {
+      WriteResult write = step.result();
       if (needsOldImage(write.table().definition())
           && !json(write.oldImage()).equals(json(write.newImage()))) {
-        changedByTable.computeIfAbsent(write.table().id(), table -> new ArrayList<>()).add(i);
+        changedByTable.computeIfAbsent(write.table().id(), table -> new ArrayList<>()).add(step);
       }
     }
     changedByTable.values().forEach(changed -> addRecords(plan, changed));
   }
 
-  private static void addRecords(WritePlan plan, List<Integer> changed) {
+  private static void addRecords(WritePlan plan, List<WritePlan.Step> changed) {
     long bytes = 0;
     for (int position = 0; position < changed.size(); position++) {
-      WriteResult write = plan.results().get(changed.get(position));
-      ChangeRecord record = record(write, plan.action(changed.get(position)), plan.writeId());
+      WriteResult write = changed.get(position).result();
+      ChangeRecord record = record(write, changed.get(position).action(), plan.writeId());
       bytes += record.length();
       if (bytes > plan.maxRecordBytes()) {
         throw new LimitExceededException(
@@ -88,11 +87,7 @@ final class ChangeRecordContributor implements WriteContributor {
     Optional<StreamDefinition> stream = settings.enabledStream();
     StreamDefinition.ViewType view =
         stream.map(StreamDefinition::viewType).orElse(StreamDefinition.ViewType.KEYS_ONLY);
-    StoredItem keys =
-        StoredItem.of(
-            table.key().attributes().stream()
-                .map(KeyAttribute::name)
-                .collect(Collectors.toMap(name -> name, action.key()::get)));
+    StoredItem keys = StoredItem.of(ItemEntry.keyAttributes(table.key(), write.key()));
     StoredItem shownOld = view.hasOldImage() ? write.oldImage() : null;
     StoredItem shownNew = view.hasNewImage() ? write.newImage() : null;
     return new ChangeRecord(

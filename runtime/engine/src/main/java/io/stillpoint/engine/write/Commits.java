@@ -3,19 +3,12 @@ package io.stillpoint.engine.write;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
-import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.Expectation;
-import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.api.storage.TableRevision;
-import io.stillpoint.api.storage.WriteId;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -52,44 +45,11 @@ public final class Commits {
     }
   }
 
-  /**
-   * Commits a batch without waiting. A timeout yields an unknown outcome.
-   *
-   * @return a future that may complete on a backend thread or the JDK's timer thread; neither may
-   *     be blocked
-   */
-  static CompletableFuture<CommitOutcome> commitAsync(
-      StorageEngine storage, Batch batch, Deadline deadline) {
-    return storage
-        .commit(batch, deadline)
-        .toCompletableFuture()
-        .copy()
-        .completeOnTimeout(
-            TIMED_OUT,
-            Math.max(0, deadline.remainingNanos()) + GRACE.toNanos(),
-            TimeUnit.NANOSECONDS);
-  }
-
-  /**
-   * Returns whether an entry is confirmed durable. A database may expose a write before its
-   * standbys have it, but acknowledges a batch that checks the entry only once they do.
-   *
-   * @throws StaleRevisionException if a table's revision has changed
-   * @throws StorageException if the commit fails
-   */
-  public static boolean isDurable(
-      StorageEngine storage,
-      List<TableRevision> tables,
-      ReadKey key,
-      Entry entry,
-      Deadline deadline) {
-    Change check = Change.check(key.table(), key.space(), key.key(), Expectation.unchanged(entry));
-    Batch batch = new Batch(WriteId.fresh(), tables, List.of(check));
-    CommitOutcome outcome = commit(storage, batch, deadline);
-    if (outcome instanceof CommitOutcome.Stale stale) {
-      throw failure(stale);
-    }
-    return outcome instanceof CommitOutcome.Applied;
+  /** Converts a stale or transient outcome to an exception. */
+  static StorageException notApplied(CommitOutcome outcome) {
+    return outcome instanceof CommitOutcome.Stale stale
+        ? failure(stale)
+        : new TransientException(((CommitOutcome.Transient) outcome).reason());
   }
 
   /** Converts a stale outcome to an exception. */

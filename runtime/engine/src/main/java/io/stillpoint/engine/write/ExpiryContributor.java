@@ -36,7 +36,7 @@ final class ExpiryContributor implements WriteContributor {
 
   @Override
   public void contribute(WritePlan plan) {
-    for (WriteResult write : plan.results()) {
+    for (NetChange write : plan.items()) {
       write
           .table()
           .definition()
@@ -45,7 +45,7 @@ final class ExpiryContributor implements WriteContributor {
     }
   }
 
-  private static void update(WritePlan plan, WriteResult write, TimeToLive ttl) {
+  private static void update(WritePlan plan, NetChange write, TimeToLive ttl) {
     TableHandle table = write.table();
     Entry before = ExpiryIndex.entry(ttl, write.key(), write.oldImage(), plan.writeId());
     Entry after = ExpiryIndex.entry(ttl, write.key(), write.newImage(), plan.writeId());

@@ -15,11 +15,11 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.support.concurrent.Stages;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Prevents a transaction with an idempotency token from being applied twice. The transaction's
@@ -58,16 +58,20 @@ final class IdempotencyGuard {
   /**
    * Checks that no table holds an unexpired copy of the token.
    *
-   * @throws AlreadyAppliedException if the token was used for the same request
-   * @throws ServiceException IDEMPOTENT_PARAMETER_MISMATCH if it was used for a different request
+   * @return a stage that fails with {@link AlreadyAppliedException} if the token was used for the
+   *     same request, or with IDEMPOTENT_PARAMETER_MISMATCH if it was used for a different one
    */
-  void requireUnused(StorageEngine storage, Deadline deadline) {
+  CompletionStage<Void> requireUnused(StorageEngine storage, Deadline deadline) {
     List<ReadKey> keys =
         tables.stream().map(table -> new ReadKey(table.id(), Spaces.TOKENS, key)).toList();
-    List<Entry> entries = Stages.await(storage.readEach(revisions(), keys, true, deadline));
-    for (int i = 0; i < entries.size(); i++) {
-      observe(tables.get(i).id(), entries.get(i));
-    }
+    return storage
+        .readEach(revisions(), keys, true, deadline)
+        .thenAccept(
+            entries -> {
+              for (int i = 0; i < entries.size(); i++) {
+                observe(tables.get(i).id(), entries.get(i));
+              }
+            });
   }
 
   private List<TableRevision> revisions() {
@@ -78,13 +82,18 @@ final class IdempotencyGuard {
    * Confirms that the earlier transaction is durable. A commit can be visible before it is
    * replicated.
    *
-   * @throws OutcomeUnknownException if durability cannot be confirmed
+   * @return a stage that fails with {@link OutcomeUnknownException} if durability cannot be
+   *     confirmed
    */
-  void requireDurable(StorageEngine storage, Deadline deadline) {
-    if (!Commits.isDurable(storage, revisions(), foundAt, found, deadline)) {
-      throw new OutcomeUnknownException(
-          "Cannot confirm that the earlier request with this token is durable");
-    }
+  CompletionStage<Void> requireDurable(StorageEngine storage, Deadline deadline) {
+    return CommitProof.isDurable(storage, revisions(), foundAt, found, deadline)
+        .thenAccept(
+            durable -> {
+              if (!durable) {
+                throw new OutcomeUnknownException(
+                    "Cannot confirm that the earlier request with this token is durable");
+              }
+            });
   }
 
   /** Adds a conditional put of the token to each modified table. */

@@ -35,9 +35,9 @@ final class IndexContributor implements WriteContributor {
 
   @Override
   public void contribute(WritePlan plan) {
-    for (WriteResult write : plan.results()) {
+    for (NetChange write : plan.items()) {
       TableDefinition table = write.table().definition();
-      if (!table.indexes().isEmpty() && write.effect().kind() != Change.Kind.CHECK) {
+      if (!table.indexes().isEmpty() && write.kind() != Change.Kind.CHECK) {
         IndexEntries.changes(
             table,
             write.key(),

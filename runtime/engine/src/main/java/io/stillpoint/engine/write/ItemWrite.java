@@ -11,21 +11,22 @@ import io.stillpoint.format.entry.ItemEntry;
  *
  * @param key the item's encoded primary key
  * @param wantsOld whether the caller needs the old image even if the write is blind
+ * @param isBlind whether the write can be committed without reading the item first
  */
-record ItemWrite(TableHandle table, EntryKey key, ItemAction action, boolean wantsOld) {
+record ItemWrite(
+    TableHandle table, EntryKey key, ItemAction action, boolean wantsOld, boolean isBlind) {
   static ItemWrite validated(
       TableHandle table, ItemAction action, ItemAction.Context context, boolean wantsOld) {
     action.validate(table.definition(), context);
     return new ItemWrite(
-        table, ItemEntry.key(table.definition().key(), action.key()), action, wantsOld);
+        table,
+        ItemEntry.key(table.definition().key(), action.key()),
+        action,
+        wantsOld,
+        action.isBlind() && !WriteContributors.needOldImage(table.definition()));
   }
 
   ReadKey address() {
     return new ReadKey(table.id(), Spaces.ITEMS, key);
-  }
-
-  /** Returns whether the write can be committed without reading the item first. */
-  boolean isBlind() {
-    return action.isBlind() && !WriteContributors.needOldImage(table.definition());
   }
 }

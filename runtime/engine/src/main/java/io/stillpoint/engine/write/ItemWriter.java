@@ -17,9 +17,11 @@ import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 
-/** Executes single-item writes and non-transactional batches. Thread-safe. */
+/**
+ * Executes single-item writes and non-transactional batches. Thread-safe and never blocks. Stages
+ * may complete on a backend thread.
+ */
 public final class ItemWriter {
   /** The actions of a batch that target one table. */
   public record TableBatch(TableRef table, List<ItemAction> actions) {}
@@ -41,13 +43,13 @@ public final class ItemWriter {
   }
 
   /**
-   * Applies one action and waits for the commit.
+   * Applies one action.
    *
    * @param wantsOld whether to return the old image even if the action is blind
-   * @throws ServiceException if the action is invalid, its condition fails, or the table is missing
-   *     or unavailable; nothing was written
-   * @throws StorageException if the backend fails; after {@link OutcomeUnknownException} the write
-   *     may have been applied
+   * @return the result, after the commit. Fails with {@link ServiceException}, having written
+   *     nothing, if the action is invalid, its condition fails, or the table is missing or
+   *     unavailable. Fails with {@link StorageException} if the backend fails; after {@link
+   *     OutcomeUnknownException} the write may have been applied
    */
   public CompletionStage<WriteResult> write(
       String account, TableRef ref, ItemAction action, boolean wantsOld, Deadline deadline) {
@@ -57,78 +59,88 @@ public final class ItemWriter {
         deadline,
         (table, storage) -> {
           ItemWrite write = ItemWrite.validated(table, action, Context.SINGLE, wantsOld);
-          return Stages.offload(
-              access.workers(), () -> commit(storage, List.of(write), deadline).get(0));
+          return commit(storage, List.of(write), deadline).thenApply(results -> results.get(0));
         });
   }
 
   /**
    * Validates all actions, then applies them table by table. A retryable failure leaves actions
-   * unprocessed, and is thrown only if no action was applied. Other failures are thrown at once and
-   * do not undo earlier writes.
+   * unprocessed, and fails the stage only if no action was applied. Other failures fail it at once
+   * and do not undo earlier writes.
    *
    * @return one result per batch, in order
    */
   public CompletionStage<List<BatchResult>> writeBatch(
       String account, List<TableBatch> batches, boolean wantsOld, Deadline deadline) {
-    return Stages.offload(access.workers(), () -> writeAll(account, batches, wantsOld, deadline));
+    BatchWrite write = new BatchWrite(account, wantsOld, deadline);
+    // Applying a table's actions validates them, which is early enough if there is only one table.
+    List<TableBatch> validatedFirst = batches.size() == 1 ? List.of() : batches;
+    return Stages.inOrder(
+            validatedFirst,
+            batch ->
+                access.validate(
+                    account,
+                    batch.table(),
+                    deadline,
+                    table -> validate(table, batch.actions(), wantsOld)))
+        .thenCompose(valid -> Stages.inOrder(batches, write::apply))
+        .thenApply(write::requireProgress);
   }
 
-  private List<BatchResult> writeAll(
-      String account, List<TableBatch> batches, boolean wantsOld, Deadline deadline) {
-    for (TableBatch batch : batches) {
-      Stages.await(
-          access.validate(
-              account,
-              batch.table(),
-              deadline,
-              table -> validate(table, batch.actions(), wantsOld)));
+  /** One call of {@link #writeBatch}. */
+  private final class BatchWrite {
+    private final String account;
+    private final boolean wantsOld;
+    private final Deadline deadline;
+    private RuntimeException lastRetryable;
+
+    BatchWrite(String account, boolean wantsOld, Deadline deadline) {
+      this.account = account;
+      this.wantsOld = wantsOld;
+      this.deadline = deadline;
     }
-    List<BatchResult> results = new ArrayList<>();
-    RuntimeException failure = null;
-    for (TableBatch batch : batches) {
+
+    CompletionStage<BatchResult> apply(TableBatch batch) {
       BatchResult result = new BatchResult(batch.table(), new ArrayList<>(), new ArrayList<>());
-      failure = writeGroup(account, batch.actions(), wantsOld, result, deadline);
-      results.add(result);
+      return apply(batch.actions(), result).thenApply(done -> result);
     }
-    if (failure != null && results.stream().allMatch(result -> result.applied().isEmpty())) {
-      throw failure;
-    }
-    return results;
-  }
 
-  /**
-   * Writes actions in one commit, or one by one if the backend rejects them as a batch, and adds
-   * them to {@code result}.
-   *
-   * @return the retryable failure of the last commit, or null if that commit succeeded
-   */
-  private RuntimeException writeGroup(
-      String account,
-      List<ItemAction> actions,
-      boolean wantsOld,
-      BatchResult result,
-      Deadline deadline) {
-    RuntimeException failure = null;
-    try {
-      BiFunction<TableHandle, StorageEngine, List<WriteResult>> write =
-          (table, storage) -> commit(storage, validate(table, actions, wantsOld), deadline);
-      result.applied().addAll(access.withTableBlocking(account, result.table(), deadline, write));
-    } catch (LimitExceededException | UnsupportedException e) {
-      if (actions.size() == 1) {
-        throw e;
-      }
-      for (ItemAction action : actions) {
-        failure = writeGroup(account, List.of(action), wantsOld, result, deadline);
-      }
-    } catch (TransientException | ServiceException e) {
-      if (e instanceof ServiceException error && !error.isRetryable()) {
-        throw e;
-      }
-      result.unprocessed().addAll(actions);
-      failure = e;
+    /**
+     * Writes actions in one commit, or one by one if the backend rejects them as a batch, and adds
+     * them to {@code result}.
+     */
+    private CompletionStage<Void> apply(List<ItemAction> actions, BatchResult result) {
+      CompletionStage<List<WriteResult>> committed =
+          access.withTable(
+              account,
+              result.table(),
+              deadline,
+              (table, storage) -> commit(storage, validate(table, actions, wantsOld), deadline));
+      return Stages.recover(
+          committed.thenAccept(result.applied()::addAll),
+          failure -> {
+            if (actions.size() > 1
+                && (failure instanceof LimitExceededException
+                    || failure instanceof UnsupportedException)) {
+              return Stages.inOrder(actions, action -> apply(List.of(action), result))
+                  .thenApply(done -> null);
+            } else if (failure instanceof TransientException
+                || (failure instanceof ServiceException error && error.isRetryable())) {
+              result.unprocessed().addAll(actions);
+              lastRetryable = failure;
+              return Stages.completed(null);
+            }
+            throw failure;
+          });
     }
-    return failure;
+
+    List<BatchResult> requireProgress(List<BatchResult> results) {
+      if (lastRetryable != null
+          && results.stream().allMatch(result -> result.applied().isEmpty())) {
+        throw lastRetryable;
+      }
+      return results;
+    }
   }
 
   private static List<ItemWrite> validate(
@@ -141,12 +153,12 @@ public final class ItemWriter {
     return writes;
   }
 
-  private List<WriteResult> commit(
+  private CompletionStage<List<WriteResult>> commit(
       StorageEngine storage, List<ItemWrite> writes, Deadline deadline) {
-    try {
-      return committer.write(storage, writes, null, deadline);
-    } catch (ActionsFailedException e) {
-      throw e.first();
-    }
+    return Stages.recover(
+        committer.write(storage, writes, null, deadline),
+        failure -> {
+          throw failure instanceof ActionsFailedException failed ? failed.first() : failure;
+        });
   }
 }

@@ -39,19 +39,20 @@ final class TombstoneContributor implements WriteContributor {
     if (!plan.isRecorded()) {
       return;
     }
-    for (WriteResult write : plan.results()) {
-      TableHandle table = write.table();
-      if ((write.oldImage() == null || write.newImage() == null)
+    for (NetChange item : plan.items()) {
+      TableHandle table = item.table();
+      if ((item.oldImage() == null || item.removed())
           && ChangeLogSettings.of(table.definition()).isRecording()) {
-        EntryKey key = ChangeRecord.tombstoneKey(KeyCodec.digest(write.key()));
+        EntryKey key = ChangeRecord.tombstoneKey(KeyCodec.digest(item.key()));
         Entry known = plan.tombstones().get(new ReadKey(table.id(), Spaces.STREAM, key));
-        plan.add(
-            write.oldImage() == null
-                ? Change.check(table.id(), Spaces.STREAM, key, Expectation.unchanged(known))
-                : Change.put(table.id(), Spaces.STREAM, key, Expectation.any(), Bytes.EMPTY),
-            table,
-            // The item guards the check, which saves Cassandra a lock on every insert.
-            write.oldImage() == null ? write.key() : key);
+        Expectation expected =
+            item.oldImage() == null ? Expectation.unchanged(known) : Expectation.any();
+        if (item.removed()) {
+          plan.add(Change.put(table.id(), Spaces.STREAM, key, expected, Bytes.EMPTY), table, key);
+        } else {
+          // The item guards the check, which saves Cassandra a lock on every insert.
+          plan.add(Change.check(table.id(), Spaces.STREAM, key, expected), table, item.key());
+        }
       }
     }
   }

@@ -1,11 +1,13 @@
 package io.stillpoint.engine.write;
 
+import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TransactionAffinity;
@@ -19,11 +21,14 @@ import io.stillpoint.support.concurrent.Stages;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 
 /** Executes write transactions, each as one batch on one instance. Thread-safe. */
 public final class TransactionWriter {
@@ -53,14 +58,13 @@ public final class TransactionWriter {
   }
 
   /**
-   * Applies all steps or none, and waits for the commit.
+   * Applies all steps or none. Does not block.
    *
-   * @throws TransactionCanceledException if a step is invalid, fails its condition or keeps
-   *     conflicting
-   * @throws ServiceException if the tables are missing, unavailable or on different instances, or
-   *     the token was used for another request
-   * @throws StorageException if the backend fails; after {@link OutcomeUnknownException} the
-   *     transaction may have been applied
+   * @return the result, after the commit. Fails with {@link TransactionCanceledException} if a step
+   *     is invalid, fails its condition or keeps conflicting; with {@link ServiceException} if the
+   *     tables are missing, unavailable or on different instances, or the token was used for
+   *     another request; or with {@link StorageException}. After {@link OutcomeUnknownException}
+   *     the transaction may have been applied
    */
   public CompletionStage<Transaction.Result> write(
       String account, Transaction transaction, Deadline deadline) {
@@ -68,43 +72,59 @@ public final class TransactionWriter {
         account,
         transaction.tables(),
         deadline,
-        (tables, storage) ->
-            Stages.offload(
-                access.workers(), () -> write(account, transaction, tables, storage, deadline)));
+        (tables, storage) -> {
+          List<ItemWrite> writes = validate(transaction, tables);
+          IdempotencyGuard token = guard(account, transaction, tables);
+          CompletionStage<Transaction.Result> committed =
+              recordAffinity(tables)
+                  .thenCompose(recorded -> commit(writes, token, storage, deadline));
+          return Stages.recover(
+              committed,
+              failure -> {
+                if (failure instanceof IdempotencyGuard.AlreadyAppliedException) {
+                  return replay(
+                      transaction.wantsOld() ? writes : List.of(), token, storage, deadline);
+                }
+                throw translate(failure, writes.size());
+              });
+        });
   }
 
-  private Transaction.Result write(
-      String account,
-      Transaction transaction,
-      Map<String, TableHandle> tables,
-      StorageEngine storage,
-      Deadline deadline) {
-    List<ItemWrite> writes = validate(transaction, tables);
+  private CompletionStage<Void> recordAffinity(Map<String, TableHandle> tables) {
     if (tables.size() > 1) {
-      affinity.recordWrite(
-          tables.values().stream().map(TableHandle::id).collect(Collectors.toSet()));
+      Set<TableId> ids = new HashSet<>();
+      tables.values().forEach(table -> ids.add(table.id()));
+      if (affinity.needsRecording(ids)) {
+        return CompletableFuture.runAsync(() -> affinity.recordWrite(ids), access.workers());
+      }
     }
-    List<TableHandle> modified =
-        transaction.steps().stream()
-            .filter(Transaction.Step::isWrite)
-            .map(step -> tables.get(step.table().name()))
-            .distinct()
-            .toList();
-    if (transaction.token() == null || modified.isEmpty()) {
-      return commit(writes, null, storage, deadline);
+    return Stages.completed(null);
+  }
+
+  /**
+   * Returns the guard for the transaction's token, or null if it has no token or modifies nothing.
+   */
+  private IdempotencyGuard guard(
+      String account, Transaction transaction, Map<String, TableHandle> tables) {
+    if (transaction.token() == null) {
+      return null;
+    }
+    Map<TableId, TableHandle> modified = new LinkedHashMap<>();
+    for (Transaction.Step step : transaction.steps()) {
+      TableHandle table = tables.get(step.table().name());
+      if (step.isWrite() && modified.put(table.id(), table) == null) {
+        sweeper.track(account, table.definition().name());
+      }
     }
     Instant now = Instant.ofEpochMilli(clock.millis());
-    IdempotencyGuard token =
-        new IdempotencyGuard(account, transaction.token(), transaction.digest(), modified, now);
-    try {
-      token.requireUnused(storage, deadline);
-      modified.forEach(table -> sweeper.track(account, table.definition().name()));
-      return commit(writes, token, storage, deadline);
-    } catch (IdempotencyGuard.AlreadyAppliedException e) {
-      token.requireDurable(storage, deadline);
-      return new Transaction.Result(
-          true, transaction.wantsOld() ? readCurrent(writes, storage, deadline) : List.of());
-    }
+    return modified.isEmpty()
+        ? null
+        : new IdempotencyGuard(
+            account,
+            transaction.token(),
+            transaction.digest(),
+            List.copyOf(modified.values()),
+            now);
   }
 
   private static List<ItemWrite> validate(
@@ -125,20 +145,37 @@ public final class TransactionWriter {
     return writes;
   }
 
-  private Transaction.Result commit(
+  /**
+   * Commits without reading the token first: the batch expects it to be absent, and a mismatch
+   * returns it.
+   */
+  private CompletionStage<Transaction.Result> commit(
       List<ItemWrite> writes, IdempotencyGuard token, StorageEngine storage, Deadline deadline) {
-    try {
-      return new Transaction.Result(false, committer.write(storage, writes, token, deadline));
-    } catch (ActionsFailedException e) {
-      if (token != null) {
-        // The conditions may have failed because a concurrent retry of this request was applied.
-        token.requireUnused(storage, deadline);
-      }
-      throw canceled(e.errors(), writes.size());
-    } catch (WriteConflictException e) {
-      throw TransactionCanceledException.of(
-          writes.size(), i -> e.involves(i) ? Reason.CONFLICT : Reason.NONE);
+    return Stages.recover(
+        committer
+            .write(storage, writes, token, deadline)
+            .thenApply(items -> new Transaction.Result(false, items)),
+        failure -> {
+          if (token != null
+              && (failure instanceof ActionsFailedException
+                  || failure instanceof LimitExceededException)) {
+            // The request may have failed only because it has already been applied.
+            return token
+                .requireUnused(storage, deadline)
+                .thenCompose(unused -> CompletableFuture.failedStage(failure));
+          }
+          throw failure;
+        });
+  }
+
+  private static RuntimeException translate(RuntimeException failure, int steps) {
+    if (failure instanceof ActionsFailedException failed) {
+      return canceled(failed.errors(), steps);
+    } else if (failure instanceof WriteConflictException conflict) {
+      return TransactionCanceledException.of(
+          steps, i -> conflict.involves(i) ? Reason.CONFLICT : Reason.NONE);
     }
+    return failure;
   }
 
   /**
@@ -151,9 +188,19 @@ public final class TransactionWriter {
         .orElseGet(() -> TransactionCanceledException.of(steps, i -> Reason.of(errors.get(i))));
   }
 
-  private static List<WriteResult> readCurrent(
-      List<ItemWrite> writes, StorageEngine storage, Deadline deadline) {
-    Iterator<Entry> entries = WriteCommitter.read(storage, writes, deadline).iterator();
+  /**
+   * Returns the result of a transaction that was applied earlier, with the current items of {@code
+   * writes}.
+   */
+  private static CompletionStage<Transaction.Result> replay(
+      List<ItemWrite> writes, IdempotencyGuard token, StorageEngine storage, Deadline deadline) {
+    return token
+        .requireDurable(storage, deadline)
+        .thenCompose(durable -> OptimisticCommit.read(storage, writes, deadline))
+        .thenApply(entries -> new Transaction.Result(true, unchanged(writes, entries.iterator())));
+  }
+
+  private static List<WriteResult> unchanged(List<ItemWrite> writes, Iterator<Entry> entries) {
     List<WriteResult> results = new ArrayList<>();
     for (ItemWrite write : writes) {
       StoredItem item = StoredItem.of(entries.next());

@@ -20,14 +20,10 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Builds the batch for one write attempt. The batch starts with one change per item, in request
@@ -37,15 +33,30 @@ final class WritePlan {
   /** Bounds the heap used by a transaction whose small updates rewrite large items. */
   private static final long MAX_ITEM_BYTES = 16L * 1024 * 1024;
 
+  /**
+   * Bounds the heap and time used to evaluate combined writes, each of which has its own image of
+   * the item.
+   */
+  private static final long MAX_COMBINED_BYTES = 1024 * 1024;
+
+  /** A write that succeeds if the batch commits. */
+  record Step(ItemAction action, WriteResult result) {}
+
   /** A change, with the key of the item or token that it belongs to. */
   record OwnedChange(Change change, TableHandle table, EntryKey owner) {}
 
   private final WriteId writeId;
   private final boolean recorded;
   private final Map<ReadKey, Entry> tombstones;
-  private final List<ItemAction> actions = new ArrayList<>();
+  private final boolean combined;
+  private final List<Step> steps = new ArrayList<>();
+  private final List<NetChange> items = new ArrayList<>();
   private final List<OwnedChange> changes = new ArrayList<>();
+
+  /** One element per write; null where {@link #errors} has the position. */
   private final List<WriteResult> results = new ArrayList<>();
+
+  private final SortedMap<Integer, ServiceException> errors = new TreeMap<>();
   private final IdempotencyGuard token;
   private final long maxBytes;
   private long batchBytes;
@@ -58,6 +69,7 @@ final class WritePlan {
       IdempotencyGuard token,
       long maxBytes) {
     this.tombstones = tombstones;
+    this.combined = writes.size() > stored.size();
     this.recorded = anyRecording(writes);
     this.writeId = recorded ? timedId(stored, tombstones.values()) : WriteId.fresh();
     this.token = token;
@@ -78,22 +90,28 @@ final class WritePlan {
    * differ.
    */
   private static WriteId timedId(List<Entry> items, Collection<Entry> tombstones) {
-    return WriteTimes.freshId(
-        Stream.concat(items.stream(), tombstones.stream())
-            .filter(Objects::nonNull)
-            .mapToLong(entry -> WriteTimes.timeOf(entry.writeId()) + 1)
-            .reduce(WriteTimes.of(Instant.now()), Math::max));
+    long latest = Math.max(latestTime(items), latestTime(tombstones));
+    return WriteTimes.freshId(Math.max(WriteTimes.of(Instant.now()), latest + 1));
+  }
+
+  private static long latestTime(Collection<Entry> entries) {
+    long latest = 0;
+    for (Entry entry : entries) {
+      latest = Math.max(latest, entry == null ? 0 : WriteTimes.timeOf(entry.writeId()));
+    }
+    return latest;
   }
 
   /**
    * Evaluates item writes and derives their changes.
    *
-   * @param stored the stored entry for each write; null where it is absent or the write is blind
+   * @param writes either writes to distinct items, which succeed or fail together, or combined
+   *     writes to one item, which are evaluated in order and succeed or fail separately
+   * @param stored the stored entry for each item; null where it is absent or its first write is
+   *     blind
    * @param tombstones those that earlier attempts have found; any other is expected to be absent
    * @param token the transaction's idempotency token, or null
-   * @throws ActionsFailedException if any action fails its condition or produces an invalid item
-   * @throws LimitExceededException as soon as the batch exceeds {@code maxBytes}, before the rest
-   *     is allocated
+   * @throws LimitExceededException as soon as the batch is too large, before the rest is allocated
    */
   static WritePlan of(
       List<ItemWrite> writes,
@@ -102,18 +120,10 @@ final class WritePlan {
       IdempotencyGuard token,
       long maxBytes) {
     WritePlan plan = new WritePlan(writes, stored, tombstones, token, maxBytes);
-    SortedMap<Integer, ServiceException> errors = new TreeMap<>();
-    for (int i = 0; i < writes.size(); i++) {
-      try {
-        plan.addItem(writes.get(i), stored.get(i));
-      } catch (ServiceException e) {
-        errors.put(i, e);
-      }
+    for (int i = 0; i < stored.size(); i++) {
+      plan.addItem(plan.combined ? writes : List.of(writes.get(i)), stored.get(i));
     }
     plan.addDerivedChanges();
-    if (!errors.isEmpty()) {
-      throw new ActionsFailedException(errors);
-    }
     return plan;
   }
 
@@ -129,30 +139,49 @@ final class WritePlan {
     WriteContributors.ALL.forEach(contributor -> contributor.contribute(this));
   }
 
-  private void addItem(ItemWrite write, Entry stored) {
-    TableHandle table = write.table();
-    EntryKey key = write.key();
-    StoredItem old = StoredItem.of(stored);
+  /** Evaluates the writes to one item, and adds their net change unless all of them fail. */
+  private void addItem(List<ItemWrite> writes, Entry stored) {
+    ItemWrite first = writes.get(0);
+    TableHandle table = first.table();
+    EntryKey key = first.key();
+    NetChange net = NetChange.none(table, key, StoredItem.of(stored));
+    int earlierSteps = steps.size();
+    for (ItemWrite write : writes) {
+      WriteResult result = null;
+      try {
+        result = evaluate(write, net.newImage());
+        steps.add(new Step(write.action(), result));
+        net = net.then(result.effect());
+      } catch (ServiceException e) {
+        errors.put(results.size(), e);
+      }
+      results.add(result);
+    }
+    if (steps.size() > earlierSteps) {
+      Bytes value = net.kind() == Change.Kind.PUT ? net.newImage().entryValue(key) : null;
+      Expectation expected = first.isBlind() ? Expectation.any() : Expectation.unchanged(stored);
+      boolean wantOld = first.isBlind() && first.wantsOld();
+      add(
+          new Change(table.id(), Spaces.ITEMS, key, expected, net.kind(), value, wantOld),
+          table,
+          key);
+      items.add(net);
+    }
+  }
+
+  private WriteResult evaluate(ItemWrite write, StoredItem old) {
     write.action().precondition().require(old);
-    Effect effect = write.action().evaluate(table.definition(), old);
-    Bytes value = null;
+    Effect effect = write.action().evaluate(write.table().definition(), old);
     if (effect.kind() == Change.Kind.PUT) {
       itemBytes += effect.newImage().size();
-      if (itemBytes > MAX_ITEM_BYTES) {
+      if (combined && itemBytes > MAX_COMBINED_BYTES) {
+        throw new LimitExceededException("The item is too large to combine this many writes.");
+      } else if (itemBytes > MAX_ITEM_BYTES) {
         throw ServiceException.validation(
             "The items of the transaction are larger than 16 MB in total. Write fewer items.");
       }
-      value = effect.newImage().entryValue(key);
     }
-    boolean blind = write.isBlind();
-    Expectation expected = blind ? Expectation.any() : Expectation.unchanged(stored);
-    boolean wantOld = blind && write.wantsOld();
-    add(
-        new Change(table.id(), Spaces.ITEMS, key, expected, effect.kind(), value, wantOld),
-        table,
-        key);
-    results.add(new WriteResult(table, key, old, effect));
-    actions.add(write.action());
+    return new WriteResult(write.table(), write.key(), old, effect);
   }
 
   /** Adds a change on behalf of the item or token with the key {@code owner}. */
@@ -189,9 +218,14 @@ final class WritePlan {
     return tombstones;
   }
 
-  /** Returns the action that produced one of the {@link #results()}. */
-  ItemAction action(int index) {
-    return actions.get(index);
+  /** Returns the writes that succeed, in order. There may be several for one item. */
+  List<Step> steps() {
+    return steps;
+  }
+
+  /** Returns the net change of each item. */
+  List<NetChange> items() {
+    return items;
   }
 
   /** Returns the transaction's idempotency token, or null. */
@@ -204,38 +238,70 @@ final class WritePlan {
     return List.copyOf(changes);
   }
 
+  /** Returns the change at a position of the batch. */
+  Change change(int position) {
+    return changes.get(position).change();
+  }
+
+  static ReadKey address(Change change) {
+    return new ReadKey(change.table(), change.space(), change.key());
+  }
+
   Batch batch() {
-    Set<TableRevision> tables = new LinkedHashSet<>();
+    List<TableRevision> tables = new ArrayList<>(1);
     List<Change> batch = new ArrayList<>(changes.size());
     for (OwnedChange owned : changes) {
-      tables.add(owned.table().at());
+      TableRevision table = owned.table().at();
+      if (!tables.contains(table)) {
+        tables.add(table);
+      }
       batch.add(owned.change());
     }
-    return new Batch(writeId, List.copyOf(tables), batch);
+    return new Batch(writeId, tables, batch);
   }
 
   /**
-   * Returns whether the plan only checks one item, so that the preceding read makes a commit
-   * unnecessary.
+   * Returns false if the read alone decides the results: every request has failed, or the plan only
+   * checks one item.
    */
-  boolean isReadOnly() {
-    return changes.size() == 1 && changes.get(0).change().kind() == Change.Kind.CHECK;
+  boolean needsCommit() {
+    boolean failed = combined ? steps.isEmpty() : !errors.isEmpty();
+    return !failed && (changes.size() > 1 || change(0).kind() != Change.Kind.CHECK);
   }
 
-  /** Returns the result that each item write has if the batch commits. */
-  List<WriteResult> results() {
-    return results;
+  /**
+   * Returns the entry that the plan stores for its only item, or null if there is no such entry.
+   */
+  Entry writtenEntry() {
+    return needsCommit() && items.size() == 1 && change(0).kind() == Change.Kind.PUT
+        ? new Entry(change(0).key(), writeId, change(0).value())
+        : null;
   }
 
-  /** Returns the results, including the old images that the backend returned for blind writes. */
-  List<WriteResult> results(CommitOutcome.Applied applied) {
-    for (int i = 0; i < results.size(); i++) {
+  /** Adds the old images that the backend returned for blind writes to their results. */
+  void addOldImages(CommitOutcome.Applied applied) {
+    for (int i = 0; i < items.size(); i++) {
       StoredItem old = StoredItem.of(applied.old().get(i));
       if (old != null) {
         WriteResult result = results.get(i);
         results.set(i, new WriteResult(result.table(), result.key(), old, result.effect()));
       }
     }
-    return results;
+  }
+
+  /**
+   * Returns the results of one request, whose writes are at {@code from} (inclusive) to {@code to}
+   * (exclusive).
+   *
+   * @throws ActionsFailedException if any of them failed its condition or produced an invalid item
+   */
+  List<WriteResult> results(int from, int to) {
+    List<WriteResult> own = results.subList(from, to);
+    if (own.contains(null)) {
+      SortedMap<Integer, ServiceException> failed = new TreeMap<>();
+      errors.subMap(from, to).forEach((position, error) -> failed.put(position - from, error));
+      throw new ActionsFailedException(failed);
+    }
+    return own;
   }
 }

@@ -61,6 +61,14 @@ class AsyncOutcomesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "PutItem " + PUT,
+        "UpdateItem " + OutcomesTest.ADD,
+        "DeleteItem " + GET,
+        "BatchWriteItem {'RequestItems':{'tab':[{'DeleteRequest':{'Key':{'h':{'S':'a'}}}}]}}",
+        "TransactWriteItems {'ClientRequestToken':'x','TransactItems':[{'Update':"
+            + OutcomesTest.ADD
+            + "}]}",
+        "ExecuteStatement {'Statement':'DELETE FROM tab WHERE h = ?','Parameters':[{'S':'a'}]}",
         "GetItem " + GET,
         "Query {'TableName':'tab','KeyConditionExpression':'h = :h','ExpressionAttributeValues':{':h':{'S':'a'}}}",
         "Scan {'TableName':'tab'}",

@@ -3,85 +3,124 @@ package io.stillpoint.engine.mutant;
 import io.stillpoint.tck.mutant.Mutant;
 import java.util.List;
 
-/** Mutants that mishandle a write whose outcome is unknown, or a contended item. */
-// Edits are fragments of lines, which text blocks would not make clearer.
-@SuppressWarnings("StringConcatToTextBlock")
+/**
+ * Mutants that mishandle a write whose outcome is unknown, a contended item, or combined writes.
+ */
 final class WriteMutants {
-  private static final String COMMITTER = "write/WriteCommitter.java";
-  private static final String BLOCKING = "io.stillpoint.engine.dispatch.OutcomesTest#";
-  private static final String ASYNC = "io.stillpoint.engine.dispatch.AsyncOutcomesTest#";
-  private static final String PROVED = "succeedsWhenUnknownOutcomeIsProvedApplied";
-  private static final String WITHOUT_PROOF = "returns500WithoutRetryForUnprovedOutcome";
-  private static final String RESOLVE = "return resolve(storage, plan, unknown);";
-  private static final String PROOF_CONDITION = "if (!puts.isEmpty() && !oldImageLost) {";
-  private static final String UNPROVED =
-      "    throw new OutcomeUnknownException(unknown.reason());\n";
+  private static final String COMMIT = "write/OptimisticCommit.java";
+  private static final String PROOF = "write/CommitProof.java";
+  private static final String PLAN = "write/WritePlan.java";
+  private static final String OUTCOMES = "io.stillpoint.engine.dispatch.OutcomesTest#";
+  private static final String COMBINING = "io.stillpoint.engine.dispatch.WriteCombiningTest#";
+  private static final String PROVED = OUTCOMES + "succeedsWhenUnknownOutcomeIsProvedApplied";
+  private static final String WITHOUT_PROOF = OUTCOMES + "returns500WithoutRetryForUnprovedOutcome";
+  private static final String OTHER_ATTEMPT = OUTCOMES + "entryOfAnotherAttemptIsNotProof";
+  private static final String OWN_RESULTS = COMBINING + "commitsQueuedWritesTogetherWithOwnResults";
+  private static final String RESOLVE = "return CommitProof.require(";
+  private static final String UNPROVABLE = "if (puts.isEmpty() || oldImageLost) {";
 
   private WriteMutants() {}
 
   static List<Mutant> all() {
     return List.of(
-        Mutant.ofEngine("does not resolve an unknown outcome", BLOCKING + PROVED, "DDB-12/proved")
-            .edit(COMMITTER, PROOF_CONDITION, "if (puts.isEmpty() && !oldImageLost) {"),
+        Mutant.ofEngine("does not resolve an unknown outcome", PROVED, "DDB-12/proved")
+            .edit(PROOF, UNPROVABLE, "if (true) {"),
+        Mutant.ofEngine("retries after an unknown outcome", WITHOUT_PROOF, "DDB-12/sent-once")
+            .edit(COMMIT, RESOLVE, "if (conflicts++ == 0) { return attempt(); } " + RESOLVE),
         Mutant.ofEngine(
-                "does not resolve an unknown outcome on the fast path",
-                ASYNC + PROVED,
-                "DDB-12/proved")
+                "repeats an applied write after an unknown outcome", PROVED, "DDB-12/proved")
+            .edit(COMMIT, RESOLVE, "Commits.commit(storage, plan().batch(), deadline); " + RESOLVE),
+        Mutant.ofEngine("accepts any entry as proof", OTHER_ATTEMPT, "DDB-12/own-id")
+            .edit(PROOF, " && entry.writeId().equals(batch.writeId())", ""),
+        Mutant.ofEngine("reuses one write ID for all attempts", OTHER_ATTEMPT, "DDB-12/own-id")
+            .edit(PLAN, "WriteId.fresh();", "new WriteId(1, 1);"),
+        Mutant.ofEngine(
+                "reports an unproved write as not applied", WITHOUT_PROOF, "DDB-12/no-proof")
             .edit(
-                COMMITTER,
-                "return CompletableFuture.supplyAsync(",
-                "if (plan != null) { throw new OutcomeUnknownException(unknown.reason()); } "
-                    + "return CompletableFuture.supplyAsync("),
-        Mutant.ofEngine(
-                "retries after an unknown outcome", BLOCKING + WITHOUT_PROOF, "DDB-12/sent-once")
-            .edit(COMMITTER, RESOLVE, "if (deadline.hasPassed()) {\n" + RESOLVE + "\n}"),
-        Mutant.ofEngine(
-                "repeats an applied write after an unknown outcome",
-                BLOCKING + PROVED,
-                "DDB-12/proved")
-            .edit(
-                COMMITTER,
-                RESOLVE,
-                "Commits.commit(storage, WritePlan.of(writes, stored, tombstones, token, maxBytes).batch(),"
-                    + " deadline);\n"
-                    + RESOLVE),
-        Mutant.ofEngine(
-                "accepts any entry as proof",
-                BLOCKING + "entryOfAnotherAttemptIsNotProof",
-                "DDB-12/own-id")
-            .edit(COMMITTER, " && entry.writeId().equals(batch.writeId())", ""),
-        Mutant.ofEngine(
-                "accepts any entry as proof on the fast path",
-                ASYNC + "entryOfAnotherAttemptIsNotProof",
-                "DDB-12/own-id")
-            .edit(COMMITTER, " && entry.writeId().equals(batch.writeId())", ""),
-        Mutant.ofEngine(
-                "reuses one write ID for all attempts",
-                BLOCKING + "entryOfAnotherAttemptIsNotProof",
-                "DDB-12/own-id")
-            .edit("write/WritePlan.java", "WriteId.fresh();", "new WriteId(1, 1);"),
-        Mutant.ofEngine(
-                "reports an unproved write as not applied",
-                BLOCKING + WITHOUT_PROOF,
-                "DDB-12/no-proof")
-            .edit(COMMITTER, UNPROVED, UNPROVED.replace("OutcomeUnknown", "Transient")),
+                PROOF,
+                "new OutcomeUnknownException(",
+                "new io.stillpoint.api.error.TransientException("),
         Mutant.ofEngine(
                 "accepts a missing entry as proof of a delete",
-                BLOCKING + "absenceDoesNotProveDelete",
+                OUTCOMES + "absenceDoesNotProveDelete",
                 "DDB-12/absence-is-no-proof")
             .edit(
-                COMMITTER,
-                PROOF_CONDITION,
-                "if (puts.isEmpty()) {\n return plan.results();\n}\n" + PROOF_CONDITION),
+                PROOF,
+                "return Stages.completed(false);",
+                "return Stages.completed(puts.isEmpty());"),
         Mutant.ofEngine(
                 "reports success without the requested old image",
-                BLOCKING + "returns500WhenRequestedOldImageIsLost",
+                OUTCOMES + "returns500WhenRequestedOldImageIsLost",
                 "DDB-12/old-item")
-            .edit(COMMITTER, PROOF_CONDITION, "if (!puts.isEmpty()) {"),
+            .edit(PROOF, UNPROVABLE, "if (puts.isEmpty()) {"),
         Mutant.ofEngine(
                 "never locks a contended item",
-                "io.stillpoint.engine.dispatch.TwoServersTest#" + "locksItemAfterRepeatedConflicts",
+                "io.stillpoint.engine.dispatch.TwoServersTest#locksItemAfterRepeatedConflicts",
                 "DDB-4/lock-first")
-            .edit(COMMITTER, "conflicts < CONFLICTS_BEFORE_LOCKING ? null", "true ? null"));
+            .edit(COMMIT, "needsLock() ? tryLock(plan.batch()) : null", "null"),
+        Mutant.ofEngine("never combines writes", OWN_RESULTS, "DDB-11/combined")
+            .edit("write/KeyQueues.java", "first.combinesWith(later)", "false"),
+        Mutant.ofEngine(
+                "evaluates every combined write against the stored item",
+                OWN_RESULTS,
+                "DDB-11/combined-order")
+            .edit(PLAN, "evaluate(write, net.newImage())", "evaluate(write, net.oldImage())"),
+        Mutant.ofEngine(
+                "reports a failed condition before the commit",
+                COMBINING + "holdsFailedConditionUntilCommit",
+                "DDB-12/combined-wait")
+            .edit(
+                COMMIT,
+                "KeyLock lock =",
+                """
+                for (int i = 0; i < group.members().size(); i++) {
+                  try {
+                    plan.results(i, i + 1);
+                  } catch (ActionsFailedException e) {
+                    group.members().get(i).result.completeExceptionally(e);
+                  }
+                }
+                KeyLock lock ="""),
+        Mutant.ofEngine(
+                "returns the results from before a mismatch",
+                COMBINING + "reevaluatesAllAfterMismatch",
+                "DDB-11/combined-mismatch")
+            .edit(
+                COMMIT,
+                "conflicts++;",
+                "if (group.isCombined()) { return attempt().thenApply(next -> plan); }"),
+        Mutant.ofEngine(
+                "splits a group after an unknown outcome",
+                COMBINING + "returns500ToAllAfterUnknownOutcome",
+                "DDB-12/combined-unknown")
+            .edit("write/WriteCommitter.java", "instanceof LimitExceededException", "!= null"),
+        Mutant.ofEngine(
+                "fails conditions on an item that it has not read",
+                COMBINING + "readsBeforeFailingEveryCondition",
+                "DDB-11/combined-fresh")
+            .edit(COMMIT, "assumed = true;", ""),
+        Mutant.ofEngine(
+                "rejects writes because their group is too large",
+                COMBINING + "splitsGroupThatExceedsBackendLimit",
+                "DDB-11/combined-split")
+            .edit("write/WriteCommitter.java", "instanceof LimitExceededException", "== null"),
+        Mutant.ofEngine(
+                "commits a group after a member's deadline",
+                COMBINING + "neverAppliesWriteThatExpiredInQueue",
+                "DDB-12/combined-deadline")
+            .edit("write/WriteGroup.java", "earliest = member.deadline;", ""),
+        Mutant.ofEngine(
+                "records only the last combined write",
+                COMBINING + "limitsRecordsPerBatch",
+                "DDB-6/combined-records")
+            .edit(PLAN, "return steps;", "return steps.subList(steps.size() - 1, steps.size());"),
+        Mutant.ofEngine(
+                "leaves no tombstone for a combined insert and delete",
+                COMBINING + "leavesTombstoneOfItemThatWasNeverStored",
+                "DDB-6/combined-tombstone")
+            .edit(
+                "write/NetChange.java",
+                "removes = newImage != null",
+                "removes = oldImage != null"));
   }
 }

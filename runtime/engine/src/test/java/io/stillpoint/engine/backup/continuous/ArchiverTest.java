@@ -94,7 +94,8 @@ class ArchiverTest {
   private final TableDirectory tables = new TableDirectory(backends, registry);
   private final ItemWriter writer =
       new ItemWriter(
-          new TableAccess(backends, tables, ForkJoinPool.commonPool()), new WriteCommitter());
+          new TableAccess(backends, tables, ForkJoinPool.commonPool()),
+          new WriteCommitter(ForkJoinPool.commonPool()));
   private final Map<Integer, Map<String, AttributeValue>> items = new HashMap<>();
   private Duration clockOffset = Duration.ZERO;
   private final InstantSource clock = () -> Instant.now().plus(clockOffset);

@@ -1,0 +1,72 @@
+package io.stillpoint.engine.write;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import java.util.List;
+
+/**
+ * The requests that share one commit: either one request, or several that each write only the same
+ * item.
+ *
+ * @param members in arrival order
+ * @param lastWritten the entry that the preceding group committed, or null. Another server may have
+ *     replaced it
+ */
+record WriteGroup(List<PendingWrite> members, Entry lastWritten) {
+  PendingWrite first() {
+    return members.get(0);
+  }
+
+  boolean isCombined() {
+    return members.size() > 1;
+  }
+
+  /** Returns the writes of all members, in order. */
+  List<ItemWrite> writes() {
+    return isCombined()
+        ? members.stream().map(member -> member.writes.get(0)).toList()
+        : first().writes;
+  }
+
+  /** Returns the earliest deadline of any member. */
+  Deadline deadline() {
+    Deadline earliest = first().deadline;
+    for (PendingWrite member : members) {
+      if (member.deadline.nanoTime() - earliest.nanoTime() < 0) {
+        earliest = member.deadline;
+      }
+    }
+    return earliest;
+  }
+
+  List<WriteGroup> halves() {
+    int middle = members.size() / 2;
+    return List.of(
+        new WriteGroup(members.subList(0, middle), null),
+        new WriteGroup(members.subList(middle, members.size()), null));
+  }
+
+  /**
+   * Gives each member its own results or errors from a plan that was committed or needed no commit.
+   */
+  void complete(WritePlan plan) {
+    int from = 0;
+    for (PendingWrite member : members) {
+      int to = from + member.writes.size();
+      try {
+        member.result.complete(plan.results(from, to));
+      } catch (ActionsFailedException e) {
+        member.result.completeExceptionally(e);
+      }
+      from = to;
+    }
+  }
+
+  /**
+   * Fails every member, including those whose condition was false: it may have seen a write that
+   * was not applied.
+   */
+  void fail(Throwable failure) {
+    members.forEach(member -> member.result.completeExceptionally(failure));
+  }
+}
