@@ -15,7 +15,10 @@ import java.sql.SQLException;
  * up, and SQLite resets only a fully checkpointed WAL, so it asks the writer to copy the remainder.
  */
 final class Checkpointer implements AutoCloseable {
-  private static final long MIN_WAL_BYTES = 4L << 20;
+  /**
+   * A shorter WAL is left to the writer, whose checkpoint a partial one here would only postpone.
+   */
+  private static final long MIN_WAL_BYTES = 2 * Writer.CHECKPOINT_BYTES;
 
   /**
    * The WAL file is not truncated below this size, so that it need not grow again after each reset.
@@ -62,7 +65,8 @@ final class Checkpointer implements AutoCloseable {
   /** Checkpoints if the WAL needs it. Called periodically. */
   void run() throws SQLException {
     long fileBytes = logBytes();
-    if (fileBytes < MIN_WAL_BYTES) {
+    if (fileBytes < MIN_WAL_BYTES
+        || (fileBytes <= RETAINED_BYTES && status(connection).walBytes() < MIN_WAL_BYTES)) {
       return;
     }
     boolean large = passive(connection).isLarge();

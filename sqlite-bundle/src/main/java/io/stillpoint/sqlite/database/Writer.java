@@ -82,7 +82,7 @@ final class Writer {
   private static final long MAX_GROUP_NANOS = Duration.ofMillis(20).toNanos();
 
   /** WAL growth that triggers a checkpoint. */
-  private static final long CHECKPOINT_BYTES = 8L << 20;
+  static final long CHECKPOINT_BYTES = 8L << 20;
 
   private static final long SLOW_NANOS = Duration.ofMillis(50).toNanos();
 

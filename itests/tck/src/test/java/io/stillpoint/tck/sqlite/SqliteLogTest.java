@@ -29,7 +29,7 @@ class SqliteLogTest extends ContractTest implements BackendSource {
   private static final int VALUE = 100_000;
   private static final int PUTS = 400;
 
-  /** Over twice the checkpoint interval, but far below the total written. */
+  /** Above the checkpoint interval, but far below the total written. */
   private static final long MAX_WAL_BYTES = 12L << 20;
 
   /** Above one 1 MB chunk plus B-tree overhead, but below the whole 3 MB load. */
