@@ -46,10 +46,14 @@
     <excluded.tags>interop | ${soak.only}</excluded.tags>
     <!-- Test JVMs are too short-lived to benefit from the C2 compiler or a parallel collector. -->
     <!-- Without C2 the code cache defaults to 48 MB, which tests that reload the engine exhaust. -->
-    <short.lived.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC</short.lived.jvm>
+    <!-- Bytecode is still verified in the servers that tests start as processes. -->
+    <short.lived.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</short.lived.jvm>
     <argLine>${short.lived.jvm}</argLine>
     <unit.test.forks>4</unit.test.forks>
-    <integration.test.forks>2</integration.test.forks>
+    <integration.test.forks>3</integration.test.forks>
+    <!-- The longest suites, those of Cassandra and MongoDB, must not start last. -->
+    <surefire.runOrder>alphabetical</surefire.runOrder>
+    <failsafe.runOrder>alphabetical</failsafe.runOrder>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
@@ -609,6 +613,10 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
             <release>17</release>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
+            <compilerArgs>
+              <!-- By default, the JVM generates classes for a string concatenation on first use, which slows startup. -->
+              <arg>-XDstringConcat=inline</arg>
+            </compilerArgs>
           </configuration>
         </plugin>
         <plugin>
@@ -680,6 +688,8 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
             <configuration>
               <archive>
                 <manifestFile>${project.build.outputDirectory}/META-INF/MANIFEST.MF</manifestFile>
+                <!-- A bundle consists mostly of jars, which every start would have to inflate. -->
+                <compress>false</compress>
               </archive>
             </configuration>
           </plugin>
@@ -778,6 +788,8 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
         <!-- Fewer forks, because some soak tests measure throughput and latency. -->
         <unit.test.forks>2</unit.test.forks>
         <integration.test.forks>1</integration.test.forks>
+        <!-- The kill tests take longest, so they start early. -->
+        <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
         <!-- A JUnit tag expression. -->
         <soak.part>kills | restores | cycles | properties | histories | mutants | matrix | slow | layouts | failover | ring | bulkheads | guide</soak.part>
         <soak.only>none</soak.only>

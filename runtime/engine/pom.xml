@@ -12,6 +12,11 @@
   <name>Stillpoint engine</name>
   <description>Table semantics, the backend directory and the control plane</description>
 
+  <properties>
+    <!-- The swap tests take longest, so they start early. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>

@@ -11,7 +11,9 @@ COPY bundles /opt/stillpoint/bundles
 
 ENV PATH=/opt/stillpoint/bin:$PATH \
     STILLPOINT_DATA=/var/lib/stillpoint \
+    STILLPOINT_CLASS_CACHE=/var/cache/stillpoint \
     STILLPOINT_JAVA_OPTS=-XX:MaxRAMPercentage=50
+RUN install -d /var/cache/stillpoint && stillpoint cache-classes
 USER 10001
 WORKDIR /var/lib/stillpoint
 VOLUME /var/lib/stillpoint

@@ -6,6 +6,8 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** Synchronizes tests on lock waits in {@code pg_locks}. */
 public final class LockWaits {
@@ -38,6 +40,7 @@ public final class LockWaits {
         if (seen >= sessions) {
           return;
         }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
       }
       throw new AssertionError(
           message

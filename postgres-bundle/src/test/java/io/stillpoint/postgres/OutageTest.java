@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,7 @@ class OutageTest {
           }
         }
         assertFalse(deadline.hasPassed(), "the standby did not catch up within 30 s");
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
       }
     }
   }
@@ -225,6 +227,7 @@ class OutageTest {
       Deadline deadline = Deadline.after(Duration.ofSeconds(30));
       while (database.checkOutage() != null) {
         assertFalse(deadline.hasPassed(), "the outage is still reported after 30 s");
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
       }
     } finally {
       TestServer.dropDatabase(name);

@@ -40,6 +40,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -106,6 +107,7 @@ class SeparateLayoutTest {
       if (deadline.hasPassed()) {
         throw new AssertionError(message + "; seen: " + running.instance.poller().state());
       }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
   }
 
@@ -121,6 +123,7 @@ class SeparateLayoutTest {
     Deadline deadline = defaultDeadline();
     while (passes() == passes) {
       assertFalse(deadline.hasPassed(), "the poller finishes its pass");
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
   }
 
@@ -484,6 +487,7 @@ class SeparateLayoutTest {
       } catch (TransientException e) {
         assertFalse(deadline.hasPassed(), e::getMessage);
       }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
   }
 

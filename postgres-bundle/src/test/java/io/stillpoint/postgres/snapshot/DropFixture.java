@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /** Deletes tables of a {@link TableFixture}, blocks their drops and checks what remains. */
@@ -44,7 +45,7 @@ final class DropFixture {
                 + "; poller state: "
                 + fixture.pollerState());
       }
-      Thread.onSpinWait();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }
     return Duration.ofNanos(System.nanoTime() - startNanos);
   }
@@ -58,7 +59,7 @@ final class DropFixture {
         throw new AssertionError(
             message + "; seen after " + TestTimeouts.standard() + ": " + state);
       }
-      Thread.onSpinWait();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
       state = fixture.pollerState();
     }
     return state;

@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -220,6 +221,7 @@ class DropWaitsTest {
           "SELECT deadlocks FROM pg_stat_database WHERE datname = '" + fixture.database + "'";
       while (drops.count(deadlocks) == 0) {
         assertFalse(deadline.hasPassed(), "PostgreSQL recorded no deadlock within 20 s");
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
       }
       holder.rollback();
     }

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -92,7 +93,7 @@ class OpenAndDeleteTest {
     Deadline deadline = TableFixture.defaultDeadline();
     while (fixture.storage().describe(table, TableFixture.defaultDeadline()).isPresent()) {
       assertFalse(deadline.hasPassed(), "[DROP-6/removed] a DELETING table is removed within 20 s");
-      Thread.onSpinWait();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }
   }
 
@@ -263,6 +264,7 @@ class OpenAndDeleteTest {
         assertFalse(
             exists && deadline.hasPassed(),
             "[DDB-5/index-gone] a dropped index's relation is dropped within 5 s");
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
       }
     }
   }

@@ -11,6 +11,8 @@ import io.stillpoint.support.drop.PollerState;
 import io.stillpoint.support.drop.WakeReason;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +38,7 @@ class OtherServersTest {
       if (deadline.hasPassed()) {
         throw new AssertionError(message);
       }
-      Thread.onSpinWait();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }
   }
 

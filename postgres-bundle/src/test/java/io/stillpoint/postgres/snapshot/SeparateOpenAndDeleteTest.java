@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -125,7 +126,7 @@ class SeparateOpenAndDeleteTest extends OpenAndDeleteTest {
     while (fixture.storage().diagnostics().gauges().stream()
         .noneMatch(number -> number.name().equals("waiting_calls") && number.value() > 0)) {
       assertFalse(deadline.hasPassed(), "the open waits for a connection");
-      Thread.onSpinWait();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }
   }
 

@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -233,7 +235,7 @@ class StatementFaultsTest {
         assertFalse(
             deadline.hasPassed(),
             "neither the fault nor the drop occurred within 20 s, " + context);
-        Thread.onSpinWait();
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
       }
       n = next(n, recover(fault));
       assertIntactOrDeleted(table, context);

@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
       "  bin/stillpoint stop   [--data DIR]",
       "  bin/stillpoint shell  [--data DIR]",
       "  bin/stillpoint exec COMMAND  [--data DIR]",
-      "  bin/stillpoint SCOPE:COMMAND [--data DIR]    (short for exec)"
+      "  bin/stillpoint SCOPE:COMMAND [--data DIR]    (short for exec)",
+      "  bin/stillpoint cache-classes                 (speeds up later starts; normally automatic)"
     },
     optionListHeading = "%nOptions:%n",
     exitCodeListHeading =
@@ -145,6 +146,8 @@ final class LauncherOptions {
           case "start" -> Verb.START;
           case "stop" -> Verb.STOP;
           case "shell" -> Verb.SHELL;
+          // The script handles the valid form of this command.
+          case "cache-classes" -> throw usage("cache-classes takes no arguments.");
           case "exec" -> throw usage("exec needs a command, for example: exec 'table:list'.");
           default -> throw usage("Unknown command '" + name + "'.");
         };

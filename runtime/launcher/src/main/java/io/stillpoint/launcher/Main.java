@@ -12,6 +12,10 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) {
+    // The script sets this for a server, so that preloading overlaps the parsing of the arguments.
+    if (Boolean.getBoolean("stillpoint.preload")) {
+      LibraryPreloader.start();
+    }
     int status;
     try {
       status = run(EnvironmentOptions.parse(System.getenv(), args));
@@ -39,7 +43,7 @@ public final class Main {
         System.out.println(Banner.title() + " on Java " + Runtime.version());
         yield ExitStatus.OK.code();
       }
-      case START -> new Server(invocation, program).run();
+      case START -> new Server(invocation, program).run(address -> {});
       case STOP -> StopCommand.run(invocation.dataFolder(), System.out);
       case SHELL -> ShellClient.interactive(invocation.dataFolder());
       case EXEC -> ShellClient.exec(invocation.dataFolder(), invocation.command());

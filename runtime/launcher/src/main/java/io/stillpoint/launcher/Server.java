@@ -14,6 +14,7 @@ import io.stillpoint.launcher.log.Terminal;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Runs a server in the foreground: locks the data folder, starts the OSGi framework, waits for
@@ -39,10 +40,11 @@ final class Server {
    * Runs until the server is stopped. After a signal, the process exits without this method
    * returning.
    *
+   * @param onReady receives the endpoint's address once the server is ready
    * @return the exit status after {@code server:stop}
    * @throws LaunchException if startup fails
    */
-  int run() throws LaunchException {
+  int run(Consumer<String> onReady) throws LaunchException {
     Distribution distribution = Distribution.find();
     DataFolder folder =
         invocation.inMemory() ? DataFolder.temporary() : DataFolder.open(invocation.dataFolder());
@@ -61,6 +63,7 @@ final class Server {
             Banner.text(
                 address, Readiness.adminAddress(framework.context()), folder, log.file(), program));
         log.openTerminal();
+        onReady.accept(address);
       } catch (LaunchException | RuntimeException e) {
         // Startup failures are expected if server:stop arrives during startup.
         if (!framework.isStopping()) {

@@ -254,6 +254,7 @@ class BuiltServerIT {
     assumeTrue(
         system.getSystemLoadAverage() < system.getAvailableProcessors(),
         "the machine is too busy to measure startup time");
+    stillpoint.environment("STILLPOINT_JAVA_OPTS", "");
     Duration best = Duration.ofDays(1);
     for (int i = 0; i < ATTEMPTS; i++) {
       long start = System.nanoTime();

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code contract:run} against the PostgreSQL server of a running instance. */
 @Tag("COORD-10")
+@Tag("slow")
 class ContractRunIT {
   private final String database = TestServer.createDatabase();
 

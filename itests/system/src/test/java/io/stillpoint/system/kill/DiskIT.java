@@ -59,6 +59,7 @@ class DiskIT {
   }
 
   @Test
+  @Tag("slow")
   void reportsNoexecCacheFolder(@TempDir Path data) throws Exception {
     assumeMounts();
     Path cache = Files.createDirectory(data.resolve("cache"));

@@ -82,16 +82,11 @@ class ServersIT {
         Workload load = Workloads.start(spread, table, history, seed)) {
       for (int i = 0; i < KILLS; i++) {
         Workloads.awaitStarted(load, load.started() + 300);
-        ServerProcess victim = killDuringBackfill(table, i);
+        ServerProcess victim = killDuringBackfill(table, i, load);
         ServerProcess survivor = nextServer(victim);
         OnlineIndex.awaitTable(
             survivor, "load", t -> OnlineIndex.status(t, "late") == IndexStatus.ACTIVE);
-        assertTrue(
-            queryLong(
-                    "SELECT count(*) FROM stillpoint.jobs"
-                        + " WHERE queue = 'index-build' AND generation > 1")
-                > i,
-            "another server took over the backfill");
+
         load.pause(Workloads.TIMEOUT);
         Dump dump = Workloads.dump(survivor, OnlineIndex.with(table, "late"));
         assertTrue(
@@ -121,7 +116,8 @@ class ServersIT {
    * Kills the server that runs the backfill. Any server may claim that job, so each first deletes a
    * table whose drop is blocked by a reader.
    */
-  private ServerProcess killDuringBackfill(TableModel table, int round) throws Exception {
+  private ServerProcess killDuringBackfill(TableModel table, int round, Workload load)
+      throws Exception {
     ServerProcess victim;
     List<String> held = new ArrayList<>();
     try (Connection reader = TestServer.connect(database);
@@ -144,6 +140,7 @@ class ServersIT {
       victim.kill();
       reader.rollback();
     }
+    awaitTakeover(round, load);
     try (DynamoDbClient sdk = Workloads.connect(nextServer(victim))) {
       Workloads.await(
           "the deferred drops complete",
@@ -154,6 +151,19 @@ class ServersIT {
         queryLong("SELECT count(*) FROM stillpoint.tables WHERE name LIKE 'held%'"),
         "catalog rows of the dropped tables");
     return victim;
+  }
+
+  /**
+   * Suspends the load for most of the dead server's lease, and resumes it for the rest of the
+   * backfill.
+   */
+  private void awaitTakeover(int round, Workload load) throws Exception {
+    Workloads.awaitStarted(load, load.started() + 1_000);
+    load.pause(Workloads.TIMEOUT);
+    String takeovers =
+        "SELECT count(*) FROM stillpoint.jobs WHERE queue = 'index-build' AND generation > 1";
+    Workloads.await("another server takes over the backfill", () -> queryLong(takeovers) > round);
+    load.resume();
   }
 
   private String id(String table) throws SQLException {

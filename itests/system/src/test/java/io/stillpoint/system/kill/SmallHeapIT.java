@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("DDB-10")
 class SmallHeapIT {
-  private static final String HEAP = "-Xmx192m";
+  private static final String HEAP = "-Xmx192m -XX:TieredStopAtLevel=1";
   private static final Set<Integer> EXPECTED = Set.of(200, 400, 413, 503);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -23,6 +23,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -239,7 +241,7 @@ public abstract class CatalogContract extends ContractTest {
     Deadline deadline = defaultDeadline();
     while (storage().describe(table, defaultDeadline()).isPresent()) {
       assertFalse(deadline.hasPassed(), "a DELETING table disappears within 10 s");
-      Thread.onSpinWait();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }
   }
 }

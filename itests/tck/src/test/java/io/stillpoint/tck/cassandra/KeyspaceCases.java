@@ -24,6 +24,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -137,7 +139,7 @@ abstract class KeyspaceCases extends ContractTest {
     storage().delete(table.at(), defaultDeadline());
     Deadline limit = Deadline.after(TIMEOUT);
     while (storage().describe(table.id(), limit).isPresent()) {
-      Thread.onSpinWait();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
   }
 

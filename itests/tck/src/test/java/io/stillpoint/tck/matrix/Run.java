@@ -16,6 +16,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * One execution of a row. Owns a fresh database and the client processes, and collects
@@ -213,6 +215,7 @@ final class Run implements AutoCloseable {
         throw new AssertionError(
             "timed out after " + TIMEOUT + " waiting for " + value + ": " + sql);
       }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
   }
 
@@ -235,6 +238,7 @@ final class Run implements AutoCloseable {
           throw e;
         }
       }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
   }
 

@@ -8,6 +8,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Blocks writes to a table's items inside COMMIT. A deferred trigger waits for an advisory lock
@@ -51,6 +53,7 @@ final class CommitTrigger implements CommitHold {
       if (System.nanoTime() - end > 0) {
         throw new AssertionError("no commit was blocked within " + timeout);
       }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }
   }
 

@@ -27,6 +27,7 @@ class PostgresSeparateContractTest implements BackendSource {
   class Catalogs extends CatalogContract {}
 
   @Nested
+  @Tag("layouts")
   class Commits extends CommitContract {}
 
   @Nested

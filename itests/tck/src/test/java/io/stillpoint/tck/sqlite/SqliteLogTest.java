@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -121,7 +123,7 @@ class SqliteLogTest extends ContractTest implements BackendSource {
     Deadline deadline = defaultDeadline();
     while (storage().describe(table.table(), defaultDeadline()).isPresent()) {
       assertFalse(deadline.hasPassed(), "waited 10 s for the table to be gone");
-      Thread.onSpinWait();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }
     return transactions(file.log()).size() - before;
   }

@@ -1,7 +1,6 @@
 package io.stillpoint.launcher.framework;
 
 import io.stillpoint.launcher.data.DataFolder;
-import io.stillpoint.launcher.data.DiskSpaceCheck;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.launcher.log.FrameworkLog;
@@ -11,7 +10,6 @@ import io.stillpoint.plugins.jar.DeployFolder;
 import io.stillpoint.plugins.jar.DeployOverlay;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -65,8 +63,7 @@ public final class ServerFramework {
     properties.put("stillpoint.kit", distribution.folder().resolveSibling("lib/kit").toString());
     List<BundleFile> bundles = bundlesToInstall(distribution, folder);
     try {
-      properties.putAll(felixProperties(folder));
-      DiskSpaceCheck.require(folder.cache(), cacheBytes(bundles));
+      properties.putAll(felixProperties(FrameworkCache.prepare(folder, bundles)));
     } catch (IOException e) {
       throw new LaunchException(
           ExitStatus.STORAGE, folder.cache() + " cannot be cleared: " + e.getMessage());
@@ -75,15 +72,6 @@ public final class ServerFramework {
     int highest =
         distribution.bundles().stream().mapToInt(BundleFile::startLevel).max().orElseThrow();
     return new ServerFramework(new FrameworkFactory().newFramework(properties), bundles, highest);
-  }
-
-  /** Estimates the cache size: Felix stores each bundle and also extracts its nested jars. */
-  private static long cacheBytes(List<BundleFile> bundles) throws IOException {
-    long bytes = 0;
-    for (BundleFile bundle : bundles) {
-      bytes += 2 * Files.size(bundle.jar());
-    }
-    return bytes;
   }
 
   private static List<BundleFile> bundlesToInstall(Distribution distribution, DataFolder folder)
@@ -112,15 +100,16 @@ public final class ServerFramework {
         "stillpoint.cache", folder.cache().toString());
   }
 
-  private static Map<String, Object> felixProperties(DataFolder folder) throws IOException {
-    // Always rebuild the cache. That is fast, and a stale cache would run outdated bundles.
-    Path cache = folder.cache().resolve("framework");
-    if (Files.exists(cache)) {
-      DataFolder.deleteAll(cache);
-    }
+  private static Map<String, Object> felixProperties(Path cache) {
     return Map.of(
         Constants.FRAMEWORK_STORAGE,
         cache.toString(),
+        // Felix copies tens of megabytes at each start, by default 4 KiB at a time.
+        "felix.cache.bufsize",
+        "131072",
+        // Resolving takes less time than handing it to other threads.
+        FelixConstants.RESOLVER_PARALLELISM,
+        "1",
         // start() raises the level asynchronously, so that it can time out.
         Constants.FRAMEWORK_BEGINNING_STARTLEVEL,
         "0",

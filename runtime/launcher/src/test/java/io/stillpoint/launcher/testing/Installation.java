@@ -18,8 +18,7 @@ public final class Installation implements AutoCloseable {
   private static final String DISTRIBUTION = "stillpoint.distribution";
 
   /** JVM options that reduce the CPU cost of short-lived servers. */
-  private static final String FAST_START_OPTIONS =
-      "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dstillpoint.home=";
+  private static final String FAST_START_OPTIONS = "-XX:TieredStopAtLevel=1";
 
   private final Path script;
   private final Path home;
@@ -31,6 +30,7 @@ public final class Installation implements AutoCloseable {
     this.script = script;
     this.home = home;
     this.folder = folder;
+    environment.put("STILLPOINT_JAVA_OPTS", FAST_START_OPTIONS);
   }
 
   public static Path distribution() throws IOException {
@@ -54,7 +54,8 @@ public final class Installation implements AutoCloseable {
         built.resolve("bundles/3-engine/stillpoint-engine.jar"));
     Path root = built.resolve("../../../..").normalize();
     Installation installation = new Installation(root.resolve("bin/stillpoint"), home, folder);
-    installation.environment.put("STILLPOINT_JAVA_OPTS", FAST_START_OPTIONS + home);
+    installation.environment.put(
+        "STILLPOINT_JAVA_OPTS", FAST_START_OPTIONS + " -Dstillpoint.home=" + home);
     installation.bundle("home", Map.of(FakeBundle.HOME, FakeBundle.SERVING));
     installation.bundle("engine", Map.of(FakeBundle.ENGINE, FakeBundle.OPEN));
     installation.bundle("endpoint", Map.of(FakeBundle.ENDPOINT, FakeBundle.LISTENING));
@@ -85,7 +86,8 @@ public final class Installation implements AutoCloseable {
       }
     }
     Installation installation = new Installation(built(folder).script, home, folder);
-    installation.environment.put("STILLPOINT_JAVA_OPTS", FAST_START_OPTIONS + home);
+    installation.environment.put(
+        "STILLPOINT_JAVA_OPTS", FAST_START_OPTIONS + " -Dstillpoint.home=" + home);
     return installation;
   }
 

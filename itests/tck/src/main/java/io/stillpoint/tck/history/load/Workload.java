@@ -23,8 +23,14 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Thread-safe. The caller owns the client and closes it after the workload has ended.
  */
 public final class Workload implements AutoCloseable {
-  /** Keeps fast rejections from an unavailable server from using up the planned requests. */
+  /**
+   * Keeps fast rejections from using up the planned requests and the CPU time that a restarting
+   * server needs.
+   */
   private static final long REJECTION_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /** The pause grows with consecutive rejections, up to this factor. */
+  private static final int MAX_PAUSE_FACTOR = 20;
 
   private final LoadPlan plan;
   private final Client client;
@@ -119,6 +125,7 @@ public final class Workload implements AutoCloseable {
   }
 
   private void run(OperationGenerator generator) {
+    int rejections = 0;
     try {
       while (!stopped.get()) {
         long number = started.getAndIncrement();
@@ -135,9 +142,8 @@ public final class Workload implements AutoCloseable {
         } finally {
           gate.leave();
         }
-        if (rejected) {
-          LockSupport.parkNanos(REJECTION_PAUSE_NANOS);
-        }
+        rejections = rejected ? Math.min(rejections + 1, MAX_PAUSE_FACTOR) : 0;
+        LockSupport.parkNanos(rejections * REJECTION_PAUSE_NANOS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
