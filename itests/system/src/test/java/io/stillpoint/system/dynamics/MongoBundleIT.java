@@ -13,6 +13,7 @@ import io.stillpoint.system.MongoServers;
 import io.stillpoint.system.ServiceHandle;
 import io.stillpoint.system.kill.ServerProcess;
 import io.stillpoint.system.kill.Workloads;
+import io.stillpoint.tck.history.load.LoadPlan;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -90,8 +91,10 @@ class MongoBundleIT {
   @Test
   @Tag("RT-5")
   void swapsToMongoAndBackUnderLoad() throws Exception {
+    // Unpaced writers starve mongod on a small machine. SwapThrottlingTest covers overload.
+    LoadPlan plan = LoadPlan.standard(Long.MAX_VALUE).withThreads(CONNECTIONS).withPerSecond(100);
     try (ServerProcess server = ServerProcess.start(data, config);
-        TableWorkload load = TableWorkload.start(server.endpoint(), "load", CONNECTIONS)) {
+        TableWorkload load = TableWorkload.start(server.endpoint(), "load", plan)) {
       server.awaitServing("mongo");
       for (String target : List.of("mongo", "local")) {
         load.awaitAcknowledged();

@@ -34,18 +34,12 @@ public final class TableWorkload implements AutoCloseable {
   private final CountingClient client;
   private final Workload load;
 
-  private TableWorkload(DynamoDbClient sdk, TableModel table, int connections) {
+  private TableWorkload(DynamoDbClient sdk, TableModel table, LoadPlan plan) {
     this.sdk = sdk;
     this.table = table;
     history = new History(table.name());
     client = new CountingClient(new SdkClient(sdk, table));
-    load =
-        Workload.start(
-            LoadPlan.standard(Long.MAX_VALUE).withThreads(connections),
-            client,
-            history,
-            "load",
-            table.name());
+    load = Workload.start(plan, client, history, "load", table.name());
   }
 
   /** Creates the table and starts the workload. */
@@ -54,8 +48,12 @@ public final class TableWorkload implements AutoCloseable {
   }
 
   public static TableWorkload start(URI endpoint, String name, int connections) {
-    DynamoDbClient sdk = SdkClient.connect(endpoint, TIMEOUT, connections);
-    return new TableWorkload(sdk, SdkTable.create(sdk, name, TIMEOUT), connections);
+    return start(endpoint, name, LoadPlan.standard(Long.MAX_VALUE).withThreads(connections));
+  }
+
+  static TableWorkload start(URI endpoint, String name, LoadPlan plan) {
+    DynamoDbClient sdk = SdkClient.connect(endpoint, TIMEOUT, plan.threads());
+    return new TableWorkload(sdk, SdkTable.create(sdk, name, TIMEOUT), plan);
   }
 
   /** Waits for another {@link #STEP} successful operations. */

@@ -8,11 +8,11 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backup.files.SourceCursor;
 import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.engine.transfer.BatchSizer;
 import io.stillpoint.engine.transfer.EntryLoader;
 import io.stillpoint.engine.transfer.TableData;
 import io.stillpoint.engine.write.Commits;
 import io.stillpoint.format.entry.ItemEntry;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,13 +29,10 @@ final class BatchLoader {
   private static final int MIN_ITEMS = 100;
   private static final int MAX_ITEMS = 10_000;
 
-  /** Batches grow while the target loads them within this time, and shrink otherwise. */
-  private static final Duration BATCH_DURATION = Duration.ofMillis(500);
-
   private final TableData target;
   private final boolean overwrites;
   private final Executor helpers;
-  private volatile int batchItems = MIN_ITEMS;
+  private final BatchSizer batches = new BatchSizer(MIN_ITEMS, MAX_ITEMS);
 
   /** Creates a loader. {@code overwrites} says whether a key may occur with different items. */
   BatchLoader(TableData target, boolean overwrites, Executor helpers) {
@@ -57,7 +54,7 @@ final class BatchLoader {
         writing =
             CompletableFuture.runAsync(
                 () -> {
-                  write(batch);
+                  batches.run(batch.size(), () -> write(batch));
                   onBatch.run();
                 },
                 helpers);
@@ -70,9 +67,9 @@ final class BatchLoader {
   private Collection<Entry> read(SourceCursor cursor) {
     Map<EntryKey, Entry> batch = new LinkedHashMap<>();
     WriteId writeId = WriteId.fresh();
-    Deadline slow = Deadline.after(BATCH_DURATION);
+    Deadline slow = Deadline.after(BatchSizer.TARGET);
     long bytes = 0;
-    while (batch.size() < batchItems && bytes < TableData.PAGE_BYTES && !slow.hasPassed()) {
+    while (batch.size() < batches.size() && bytes < TableData.PAGE_BYTES && !slow.hasPassed()) {
       StoredItem item = cursor.next();
       if (item == null) {
         break;
@@ -86,13 +83,9 @@ final class BatchLoader {
   }
 
   private void write(Collection<Entry> batch) {
-    Deadline slow = Deadline.after(BATCH_DURATION);
     EntryLoader loader = new EntryLoader(target, Spaces.ITEMS, overwrites);
     batch.forEach(entry -> loader.set(entry.key(), entry));
     loader.flush();
-    batchItems =
-        Math.max(
-            MIN_ITEMS, Math.min(MAX_ITEMS, slow.hasPassed() ? batch.size() / 2 : batch.size() * 4));
   }
 
   /** The deadlines of the helper's backend calls bound this wait. */

@@ -3,6 +3,7 @@ package io.stillpoint.engine.changelog;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.entry.WriteTimes;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -23,18 +24,26 @@ final class DuplicateDetector {
     if (suspects.isEmpty()) {
       return found;
     }
-    // A record's time in the log is never earlier than the writer's timestamp.
-    long next =
-        log.firstChunkSince(
-            head, suspects.stream().mapToLong(WriteTimes::timeOf).min().orElseThrow());
-    while (next < head.next() && found.size() < suspects.size()) {
-      for (Chunk chunk : log.chunks(next, head.next())) {
-        chunk.records().stream()
-            .map(record -> record.change().batch())
-            .filter(suspects::contains)
-            .forEach(found::add);
-        next++;
+    // A record's time in the log is never earlier than the writer's timestamp. Most suspects merely
+    // committed late, and the last chunk is enough to clear them.
+    long oldest = suspects.stream().mapToLong(WriteTimes::timeOf).min().orElseThrow();
+    long end = head.next();
+    long reached = head.time();
+    while (end > head.first() && reached >= oldest && found.size() < suspects.size()) {
+      long start = Math.max(head.first(), end - Math.max(1, head.next() - end));
+      long next = start;
+      while (next < end) {
+        for (Chunk chunk : log.chunks(next, end)) {
+          List<LogRecord> records = chunk.records();
+          reached = Math.min(reached, records.get(0).time());
+          records.stream()
+              .map(record -> record.change().batch())
+              .filter(suspects::contains)
+              .forEach(found::add);
+          next++;
+        }
       }
+      end = start;
     }
     return found;
   }

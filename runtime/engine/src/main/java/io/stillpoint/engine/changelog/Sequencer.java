@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
@@ -35,12 +36,17 @@ public final class Sequencer {
 
   private final InstantSource clock;
 
-  /** Keeps the threads of this server from duplicating each other's passes. */
-  private final LoadingCache<TableId, Lock> locks =
-      Caffeine.newBuilder()
-          .weakValues()
-          .executor(Runnable::run)
-          .build(table -> new ReentrantLock(true));
+  private final LoadingCache<TableId, PassQueue> queues =
+      Caffeine.newBuilder().weakValues().executor(Runnable::run).build(table -> new PassQueue());
+
+  /** Keeps the threads of this server from duplicating each other's passes over one table. */
+  private static final class PassQueue {
+    final Lock lock = new ReentrantLock(true);
+    final AtomicLong started = new AtomicLong();
+
+    /** The number of the last pass that emptied the outbox. Guarded by the lock. */
+    long lastDrained;
+  }
 
   public Sequencer(InstantSource clock) {
     this.clock = clock;
@@ -82,9 +88,10 @@ public final class Sequencer {
   }
 
   private long pass(ChangeLog log, boolean heartbeat) {
-    Lock lock = locks.get(log.table().id());
+    PassQueue queue = queues.get(log.table().id());
+    long startedEarlier = queue.started.get();
     try {
-      if (!lock.tryLock(log.deadlines().get().remainingNanos(), TimeUnit.NANOSECONDS)) {
+      if (!queue.lock.tryLock(log.deadlines().get().remainingNanos(), TimeUnit.NANOSECONDS)) {
         throw new TransientException(
             "The change log of table '"
                 + log.table().definition().name()
@@ -95,12 +102,21 @@ public final class Sequencer {
       throw new TransientException("The server is stopping", e);
     }
     try {
-      return new SequencerPass(log, clock.instant()).run(heartbeat);
+      if (!heartbeat && queue.lastDrained > startedEarlier) {
+        // A pass that started during the wait has done the work.
+        return SequencerPass.DRAINED;
+      }
+      long number = queue.started.incrementAndGet();
+      long remaining = new SequencerPass(log, clock.instant()).run(heartbeat);
+      if (remaining == SequencerPass.DRAINED) {
+        queue.lastDrained = number;
+      }
+      return remaining;
     } catch (OutcomeUnknownException e) {
       // Either outcome leaves a valid log, so the caller can safely retry.
       throw new TransientException(e.getMessage(), e);
     } finally {
-      lock.unlock();
+      queue.lock.unlock();
     }
   }
 

@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.transfer.BatchSizer;
 import io.stillpoint.engine.transfer.EntryLoader;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,7 @@ final class CatchUpPass {
   /** The largest backlog of dirty keys that is left for a write pause. */
   static final int SMALL_BACKLOG = 100;
 
-  /** Keys replicated between deadline checks while writes are not paused. */
+  /** The most keys replicated between deadline checks while writes are not paused. */
   private static final int KEYS_PER_BATCH = 500;
 
   private static final int PAGE_SIZE = 1_000;
@@ -30,6 +31,8 @@ final class CatchUpPass {
    * contend with writers, and hot keys would become dirty again anyway.
    */
   private final Map<EntryKey, Entry> replicated = new HashMap<>();
+
+  private final BatchSizer batches = new BatchSizer(SMALL_BACKLOG, KEYS_PER_BATCH);
 
   /** The key at which the current pass resumes, or null at the start of a pass. */
   private EntryKey nextKey;
@@ -89,18 +92,22 @@ final class CatchUpPass {
    * @return the key at which to resume, or null if the scan reached the end
    */
   private EntryKey replicateFrom(
-      SwappedTable table, EntryKey first, int batchSize, Deadline until) {
+      SwappedTable table, EntryKey first, int maxBatchSize, Deadline until) {
     EntryKey from = first;
     while (true) {
       Page page = table.sourceData().page(Spaces.DIRTY, from, PAGE_SIZE);
       List<Entry> changed = page.entries().stream().filter(this::needsReplication).toList();
-      for (int i = 0; i < changed.size(); i += batchSize) {
+      int i = 0;
+      while (i < changed.size()) {
         if (i > 0 && until.hasPassed()) {
           return changed.get(i).key();
         }
+        int batchSize = Math.min(maxBatchSize, batches.size());
         List<Entry> batch = changed.subList(i, Math.min(changed.size(), i + batchSize));
-        EntryLoader.replicate(
-            table.sourceData(), table.targetData(), batch.stream().map(Entry::key).toList());
+        List<EntryKey> keys = batch.stream().map(Entry::key).toList();
+        batches.run(
+            keys.size(), () -> EntryLoader.replicate(table.sourceData(), table.targetData(), keys));
+        i += keys.size();
         batch.forEach(entry -> replicated.put(entry.key(), entry));
         keysInPass += batch.size();
         table.progress.replicated += batch.size();

@@ -9,7 +9,6 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.write.Commits;
 import io.stillpoint.engine.write.WriteContributors;
 import io.stillpoint.support.concurrent.Threads;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -29,11 +28,8 @@ public final class BulkCopy {
   private static final int MIN_PAGE_ENTRIES = 250;
   private static final int MAX_PAGE_ENTRIES = 10_000;
 
-  /** Pages grow while the target loads them within this time, and shrink otherwise. */
-  private static final Duration PAGE_DURATION = Duration.ofMillis(500);
-
   private final boolean overwrites;
-  private int pageEntries = MIN_PAGE_ENTRIES;
+  private final BatchSizer pages = new BatchSizer(MIN_PAGE_ENTRIES, MAX_PAGE_ENTRIES);
   private Slice slice;
 
   /**
@@ -88,7 +84,7 @@ public final class BulkCopy {
     }
     List<Integer> spaces = WriteContributors.copiedSpaces(source.copy().definition());
     int space = spaces.get(slice.next().scan());
-    Page page = source.page(space, slice.next().from(), pageEntries);
+    Page page = source.page(space, slice.next().from(), pages.size());
     SpaceSize size = SpaceSize.of(space == Spaces.ITEMS ? page.entries() : List.of());
     Cursor next = slice.next().after(page);
     slice =
@@ -101,14 +97,13 @@ public final class BulkCopy {
   }
 
   private void write(TableData target, SpacePage page) {
-    Deadline slow = Deadline.after(PAGE_DURATION);
     EntryLoader loader = new EntryLoader(target, page.space(), overwrites);
-    page.entries().forEach(entry -> loader.set(entry.key(), entry));
-    loader.flush();
-    int wanted = slow.hasPassed() ? page.entries().size() / 2 : page.entries().size() * 4;
-    synchronized (this) {
-      pageEntries = Math.max(MIN_PAGE_ENTRIES, Math.min(MAX_PAGE_ENTRIES, wanted));
-    }
+    pages.run(
+        page.entries().size(),
+        () -> {
+          page.entries().forEach(entry -> loader.set(entry.key(), entry));
+          loader.flush();
+        });
   }
 
   /** Waits for the helper. The deadlines of its backend calls bound the wait. */

@@ -23,6 +23,7 @@ import io.stillpoint.engine.changelog.LogRecord;
 import io.stillpoint.engine.changelog.Sequencer;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.lifecycle.TestEngine;
 import io.stillpoint.engine.model.ShardIterator;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.model.StreamRef;
@@ -36,12 +37,17 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -174,6 +180,30 @@ class ChangeLogTest {
           load(Spaces.PENDING, delivered);
         });
     assertEquals(List.of("INSERT", "MODIFY"), events(), "[DDB-6/once]");
+  }
+
+  @Test
+  void sharesOnlyPassesThatStartedAfterCall() throws Exception {
+    put("a", 1);
+    List<FutureTask<Boolean>> readers = new ArrayList<>();
+    AtomicInteger scans = new AtomicInteger();
+    beforeNextCommit(
+        () -> {
+          put("b", 1);
+          storage.beforeRange = (real, deadline) -> scans.incrementAndGet();
+          for (int i = 0; i < 3; i++) {
+            readers.add(new FutureTask<>(() -> sequencer.catchUp(log, deadline())));
+            Thread reader = Threads.start("reader", readers.get(i));
+            TestEngine.await(
+                "the reader waits", () -> reader.getState() == Thread.State.TIMED_WAITING);
+          }
+        });
+    sequencer.catchUp(log, deadline());
+    for (FutureTask<Boolean> reader : readers) {
+      assertTrue(reader.get(20, TimeUnit.SECONDS));
+    }
+    assertEquals(2, scans.get(), "one further pass");
+    assertEquals(List.of(), entries(Spaces.PENDING));
   }
 
   @Test
