@@ -28,8 +28,10 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 final class Committer {
-  /** Groups per set of tables: one can execute while the other waits for its WAL flush. */
-  static final int MAX_IN_FLIGHT = 2;
+  /**
+   * Groups per set of tables: one can execute while the others wait for the network or a WAL flush.
+   */
+  static final int MAX_IN_FLIGHT = 3;
 
   private static final int SKIPS_BEFORE_WAITING = 2;
   private static final long MAX_RETRY_DELAY_MILLIS = 20;
@@ -55,7 +57,9 @@ final class Committer {
     lockWaiters = new Semaphore(connections / 4);
     groups =
         new RequestBatcher<>(
-            MAX_IN_FLIGHT, executor, group -> write(group, LockStripes.Mode.SKIP_BUSY));
+            Math.min(MAX_IN_FLIGHT, connections / 3),
+            executor,
+            group -> write(group, LockStripes.Mode.SKIP_BUSY));
     largeBatches =
         new RequestBatcher<>(1, executor, group -> write(group, LockStripes.Mode.WHOLE_TABLE));
   }

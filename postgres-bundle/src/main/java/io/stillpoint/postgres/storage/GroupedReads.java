@@ -18,10 +18,8 @@ import java.util.function.Supplier;
  * consistent, because the statement starts after all of them were requested. Thread-safe.
  */
 final class GroupedReads {
-  /**
-   * Reads rarely wait for disk or locks, so larger groups are cheaper than concurrent statements.
-   */
-  private static final int MAX_IN_FLIGHT = 1;
+  /** A second statement hides the network latency of the first. */
+  private static final int MAX_IN_FLIGHT = 2;
 
   /** A read of more keys gains little from a group, and would delay it. */
   private static final int MAX_KEYS = 25;

@@ -10,18 +10,17 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
  * Groups concurrent requests so that they share one database round trip.
  *
- * <p>A limited number of groups can be in flight for each group key. Below that limit a request
- * runs immediately, so batching adds no latency on an idle system. Otherwise the request is queued,
- * and the next group takes up to 64 queued requests or about 1 MiB. Requests with different group
- * keys never wait for each other. Thread-safe.
+ * <p>A limited number of groups can be in flight for each group key. The first starts immediately,
+ * so batching adds no latency on an idle system. A further one starts once as many requests are
+ * queued as recent groups had, up to six, or after at most 100 ms. A few clients therefore run in
+ * parallel, and many clients form large groups. A group takes up to 64 requests or about 1 MiB.
+ * Requests with different group keys never wait for each other. Thread-safe.
  *
  * @param <R> the request type
  */
@@ -55,10 +54,13 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
   /** A group takes no further requests once their {@link Request#bytes} reach this total. */
   public static final long MAX_GROUP_BYTES = 1 << 20;
 
-  /** The interval between checks for queued requests that have expired. */
-  private static final long EXPIRY_INTERVAL_MILLIS = 100;
+  /** A group of this size is always worth a round trip of its own. */
+  private static final int EFFICIENT_GROUP_SIZE = 6;
 
-  /** The state of one group key. Requests are queued only while the in-flight limit is reached. */
+  /** The weight of the latest group in the moving average of group sizes. */
+  private static final double AVERAGE_WEIGHT = 0.125;
+
+  /** The state of one group key. It exists only while a group is in flight. */
   private static final class RequestQueue<R> {
     private final Deque<R> waiting = new ArrayDeque<>();
     private int inFlight;
@@ -68,7 +70,8 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
   private final Executor executor;
   private final Consumer<List<R>> handler;
   private final Map<Object, RequestQueue<R>> queues = new HashMap<>();
-  private boolean expiryScheduled;
+  private final ExpiryTimer timer = new ExpiryTimer(this::checkQueues);
+  private double averageGroupSize = 1;
 
   /**
    * Creates a batcher.
@@ -87,23 +90,9 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
 
   /** Submits a request to run on the executor. Does not block. */
   public void submit(R request) {
-    if (admitOrEnqueue(request)) {
-      drainAsync(List.of(request));
-    }
-  }
-
-  /**
-   * Runs a request on the calling thread if the in-flight limit allows. Otherwise queues it and
-   * returns.
-   */
-  public void run(R request) {
-    if (admitOrEnqueue(request)) {
-      execute(List.of(request));
-      List<R> next = nextGroup(request.groupKey());
-      if (!next.isEmpty()) {
-        drainAsync(next);
-      }
-    }
+    List<R> expired = new ArrayList<>();
+    drainAsync(enqueue(request, expired));
+    expired.forEach(Request::expire);
   }
 
   private void drainAsync(List<R> first) {
@@ -140,35 +129,49 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
     }
   }
 
-  /** Returns true if the request may run now; otherwise queues it. */
-  private synchronized boolean admitOrEnqueue(R request) {
+  /** Queues a request, and returns the group to start, which may be empty. */
+  private synchronized List<R> enqueue(R request, List<R> expired) {
     RequestQueue<R> queue = queues.computeIfAbsent(request.groupKey(), key -> new RequestQueue<>());
     if (queue.inFlight < maxInFlight) {
-      queue.inFlight++;
-      return true;
+      removeExpired(queue, expired);
     }
     queue.waiting.add(request);
-    if (!expiryScheduled) {
-      expiryScheduled = true;
-      scheduleExpiry();
+    List<R> group = takeGroup(queue, minGroupSize(queue));
+    if (!queue.waiting.isEmpty()) {
+      timer.arm();
     }
-    return false;
+    return group;
   }
 
-  /**
-   * Returns the group to run after one has finished. If it is empty, the in-flight count has been
-   * decremented.
-   */
+  /** Records that a group has finished, and returns the group to run next, which may be empty. */
   private List<R> nextGroup(Object key) {
     List<R> expired = new ArrayList<>();
-    List<R> group = dequeueGroup(key, expired);
+    List<R> group;
+    synchronized (this) {
+      RequestQueue<R> queue = queues.get(key);
+      queue.inFlight--;
+      removeExpired(queue, expired);
+      group = takeGroup(queue, minGroupSize(queue));
+      if (queue.inFlight == 0) {
+        queues.remove(key);
+      }
+    }
     expired.forEach(Request::expire);
     return group;
   }
 
-  private synchronized List<R> dequeueGroup(Object key, List<R> expired) {
-    RequestQueue<R> queue = queues.get(key);
-    removeExpired(queue, expired);
+  private int minGroupSize(RequestQueue<R> queue) {
+    return queue.inFlight == 0 ? 1 : Math.min(EFFICIENT_GROUP_SIZE, (int) averageGroupSize);
+  }
+
+  /**
+   * Removes a group from the queue and counts it as in flight, or returns an empty list if none may
+   * start.
+   */
+  private List<R> takeGroup(RequestQueue<R> queue, int minQueued) {
+    if (queue.inFlight == maxInFlight || queue.waiting.size() < minQueued) {
+      return List.of();
+    }
     List<R> group = new ArrayList<>();
     Set<Object> conflictKeys = new HashSet<>();
     long bytes = 0;
@@ -181,12 +184,8 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
         bytes += request.bytes();
       }
     }
-    if (group.isEmpty()) {
-      queue.inFlight--;
-      if (queue.inFlight == 0) {
-        queues.remove(key);
-      }
-    }
+    queue.inFlight++;
+    averageGroupSize += (group.size() - averageGroupSize) * AVERAGE_WEIGHT;
     return group;
   }
 
@@ -194,38 +193,24 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
     queue.waiting.removeIf(request -> request.deadline().hasPassed() && expired.add(request));
   }
 
-  private void scheduleExpiry() {
-    CompletableFuture.delayedExecutor(
-            EXPIRY_INTERVAL_MILLIS, TimeUnit.MILLISECONDS, this::executeOrRunInline)
-        .execute(this::expireWaiting);
-  }
-
   /**
-   * Runs the expiry check, on the JDK's timer thread if necessary. A dropped check would never be
-   * rescheduled.
+   * Expires overdue requests and starts small groups that wait behind a slow one. Returns whether
+   * any request is still queued.
    */
-  private void executeOrRunInline(Runnable task) {
-    try {
-      executor.execute(task);
-    } catch (RuntimeException | Error e) {
-      task.run();
-    }
-  }
-
-  /** Expires overdue requests, and schedules another check if any request is still queued. */
-  private void expireWaiting() {
+  private boolean checkQueues() {
     List<R> expired = new ArrayList<>();
+    List<List<R>> groups = new ArrayList<>();
+    boolean queued = false;
     synchronized (this) {
-      expiryScheduled = false;
       for (RequestQueue<R> queue : queues.values()) {
         removeExpired(queue, expired);
-        expiryScheduled |= !queue.waiting.isEmpty();
-      }
-      if (expiryScheduled) {
-        scheduleExpiry();
+        groups.add(takeGroup(queue, 1));
+        queued |= !queue.waiting.isEmpty();
       }
     }
+    groups.forEach(this::drainAsync);
     expired.forEach(Request::expire);
+    return queued;
   }
 
   /** Returns the earliest deadline in a non-empty group. */
