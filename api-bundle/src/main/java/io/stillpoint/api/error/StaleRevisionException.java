@@ -8,8 +8,7 @@ public final class StaleRevisionException extends StorageException {
   private final long currentRevision;
 
   public StaleRevisionException(String message, long currentRevision) {
-    // This outcome is routine, so it has no stack trace. The JVM can retain an idle thread's last
-    // exception, whose trace would keep an updated backend's classes in memory.
+    // This outcome is routine, so it has no stack trace.
     super(message);
     this.currentRevision = currentRevision;
   }

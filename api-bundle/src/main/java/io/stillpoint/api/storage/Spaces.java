@@ -16,7 +16,10 @@ public final class Spaces {
   /** Keys written during a swap that have yet to be replicated. */
   public static final int DIRTY = 2;
 
-  /** Change records that await sequencing. */
+  /**
+   * Change records that await sequencing. Each key is put only once, so a backend may store an
+   * entry according to the server that wrote it.
+   */
   public static final int PENDING = 3;
 
   /** Client request tokens of TransactWriteItems. */

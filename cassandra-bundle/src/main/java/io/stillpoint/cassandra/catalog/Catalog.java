@@ -91,7 +91,7 @@ public final class Catalog {
     }
     TablePool.Assignment assignment = pool.assign(table, Map.of(), deadline);
     TableRecord record =
-        new TableRecord(table, random.nextLong(), assignment.placements(), false, 0, 0);
+        new TableRecord(table, random.nextLong(), assignment.placements(), false, 0, 0, true);
     List<Update> updates = new ArrayList<>();
     updates.add(new Update(RowName.table(table.id()), null, record.encode()));
     updates.add(new Update(RowName.reservation(table), null, id));
@@ -157,7 +157,8 @@ public final class Catalog {
             assignment.placements(),
             true,
             System.currentTimeMillis() + dropDelay.toMillis(),
-            random.nextLong());
+            random.nextLong(),
+            old.spreadsDirtyKeys());
     List<Update> updates = new ArrayList<>(List.of(Update.of(old, pending)));
     updates.addAll(assignment.updates());
     if (!rows.apply(updates, deadline)) {

@@ -36,6 +36,7 @@ public final class CatalogRows {
   record RowName(String kind, String name) {
     static final RowName CLUSTER = new RowName("instance", "cluster");
     static final RowName POOL = new RowName("instance", "pool");
+    static final RowName LANES = new RowName("instance", "lanes");
 
     static RowName table(TableId id) {
       return new RowName(TABLE, id.toString());

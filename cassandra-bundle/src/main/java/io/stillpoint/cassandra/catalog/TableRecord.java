@@ -2,6 +2,7 @@ package io.stillpoint.cassandra.catalog;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  *     usable meanwhile
  * @param dropAt when removed data may be dropped, in milliseconds since the Unix epoch
  * @param changeId a random number by which a server recognizes its own change after a lost reply
+ * @param spreadsDirtyKeys false for a table from before dirty keys were placed by their whole key
  */
 public record TableRecord(
     StoredTable table,
@@ -35,7 +37,8 @@ public record TableRecord(
     Map<Integer, String> placements,
     boolean pending,
     long dropAt,
-    long changeId) {
+    long changeId,
+    boolean spreadsDirtyKeys) {
   /**
    * Locates a space.
    *
@@ -49,8 +52,15 @@ public record TableRecord(
   }
 
   private Space locate(int number) {
+    // The partition key of a token, and so of its dirty key, is the account, which all servers
+    // share.
+    boolean hashesWholeKey =
+        number == Spaces.TOKENS || (number == Spaces.DIRTY && spreadsDirtyKeys);
     return new Space(
-        placements.getOrDefault(number, Schema.fixedTable(number)), baseId + number, number);
+        placements.getOrDefault(number, Schema.fixedTable(number)),
+        baseId + number,
+        number,
+        hashesWholeKey);
   }
 
   /** Returns whether a row may belong to this table. */
@@ -74,31 +84,32 @@ public record TableRecord(
   TableRecord withoutRemovedSpaces() {
     Map<Integer, String> kept = new HashMap<>(placements);
     kept.keySet().retainAll(table.spaces());
-    return new TableRecord(table, baseId, kept, pending, dropAt, changeId);
+    return new TableRecord(table, baseId, kept, pending, dropAt, changeId, spreadsDirtyKeys);
   }
 
   TableRecord promoted() {
-    return new TableRecord(table, baseId, placements, false, dropAt, changeId);
+    return new TableRecord(table, baseId, placements, false, dropAt, changeId, spreadsDirtyKeys);
   }
 
   /** Encodes equal records as equal bytes, which conditional updates rely on. */
   Bytes encode() {
-    return new BlobWriter()
-        .text(table.id().toString())
-        .text(table.account())
-        .text(table.name())
-        .number(table.revision())
-        .text(table.state().name())
-        .list(new TreeSet<>(table.spaces()), (space, out) -> out.number(space))
-        .bytes(table.document())
-        .list(
-            new TreeSet<>(placements.keySet()),
-            (space, out) -> out.number(space).text(placements.get(space)))
-        .number(baseId)
-        .flag(pending)
-        .number(dropAt)
-        .number(changeId)
-        .finish();
+    BlobWriter blob =
+        new BlobWriter()
+            .text(table.id().toString())
+            .text(table.account())
+            .text(table.name())
+            .number(table.revision())
+            .text(table.state().name())
+            .list(new TreeSet<>(table.spaces()), (space, out) -> out.number(space))
+            .bytes(table.document())
+            .list(
+                new TreeSet<>(placements.keySet()),
+                (space, out) -> out.number(space).text(placements.get(space)))
+            .number(baseId)
+            .flag(pending)
+            .number(dropAt)
+            .number(changeId);
+    return (spreadsDirtyKeys ? blob.flag(true) : blob).finish();
   }
 
   /** Decodes a record, or returns null for null. */
@@ -119,6 +130,13 @@ public record TableRecord(
     Map<Integer, String> placements =
         in.list(each -> Map.entry((int) each.number(), each.text())).stream()
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-    return new TableRecord(table, in.number(), placements, in.flag(), in.number(), in.number());
+    return new TableRecord(
+        table,
+        in.number(),
+        placements,
+        in.flag(),
+        in.number(),
+        in.number(),
+        in.hasMore() && in.flag());
   }
 }

@@ -155,6 +155,14 @@ public final class CommitProtocol implements AutoCloseable {
     recovery.runPass(deadline);
   }
 
+  /**
+   * Returns the number of older servers that the last {@link #recover} found. Call from the same
+   * thread.
+   */
+  public int rank() {
+    return recovery.rank();
+  }
+
   @Override
   public void close() {
     decider.close();

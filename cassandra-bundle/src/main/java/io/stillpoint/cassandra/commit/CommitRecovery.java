@@ -30,6 +30,11 @@ final class CommitRecovery {
     this.decider = decider;
   }
 
+  /** Counts the rows of the last pass that were registered before this server's. */
+  int rank() {
+    return (int) previous.keySet().stream().filter(decider::isYoungerThan).count();
+  }
+
   /** Finishes each batch that the previous pass also found listed. */
   void runPass(Deadline deadline) {
     List<CommitRow> rows = commits.list(deadline);

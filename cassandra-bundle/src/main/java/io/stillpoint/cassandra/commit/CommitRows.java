@@ -53,9 +53,11 @@ record CommitRows(Database database) {
             .one());
   }
 
-  /** Adds a row with epoch 0 and returns its new server ID. */
+  /**
+   * Adds a row with epoch 0 and returns its new server ID. IDs sort by the time of registration.
+   */
   UUID register(Deadline deadline) {
-    UUID server = UUID.randomUUID();
+    UUID server = new UUID(System.currentTimeMillis(), UUID.randomUUID().getLeastSignificantBits());
     database.execute(REGISTER.on(Schema.COMMITS, server), deadline);
     return server;
   }

@@ -130,6 +130,12 @@ final class Decider implements AutoCloseable {
     }
   }
 
+  /** Returns whether this server registered after another one, according to their clocks. */
+  boolean isYoungerThan(UUID server) {
+    Epoch current = epoch;
+    return current == null || current.server.compareTo(server) > 0;
+  }
+
   private CompletableFuture<Boolean> submit(BatchId batch, Bytes encoded, Deadline deadline) {
     Decision decision = new Decision(batch, encoded, deadline, new CompletableFuture<>());
     batcher.submit(decision);

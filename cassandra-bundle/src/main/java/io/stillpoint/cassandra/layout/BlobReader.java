@@ -26,6 +26,10 @@ public final class BlobReader {
     }
   }
 
+  public boolean hasMore() {
+    return buffer.hasRemaining();
+  }
+
   public long number() {
     return buffer.getLong();
   }

@@ -1,6 +1,8 @@
 package io.stillpoint.cassandra.layout;
 
+import com.datastax.oss.driver.api.core.cql.Row;
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.cassandra.cql.Cql;
@@ -23,8 +25,28 @@ public sealed interface RowRange {
   /** Returns two halves in reading order, or nothing if the range cannot be split. */
   List<? extends RowRange> halves();
 
-  /** Returns the ranges that cover a scan, in reading order. */
-  static List<RowRange> ofScan(Space space, KeyRange.OfSpace scan) {
+  /** Decodes a row that {@link #SELECT} returned. */
+  static StoredRow decode(Space space, Row row) {
+    return StoredRow.of(
+        new RowKey(
+            space.partition(row.getLong(StoredRow.NEXT_COLUMN)),
+            Cql.blob(row, StoredRow.NEXT_COLUMN + 1)),
+        row);
+  }
+
+  /** Returns the ranges that cover a scan or a query, in reading order. */
+  static List<RowRange> of(Space space, KeyRange range) {
+    if (range instanceof KeyRange.OfSpace scan) {
+      return ofScan(space, scan);
+    }
+    if (space.hashesWholeKey()) {
+      throw new UnsupportedException(
+          "The cassandra backend cannot read space " + space.number() + " by partition. Scan it.");
+    }
+    return slices(List.of(space.row(range.first()).partition()), range);
+  }
+
+  private static List<RowRange> ofScan(Space space, KeyRange.OfSpace scan) {
     RowKey first = space.row(scan.first());
     Tokens tokens = Tokens.of(space, scan.segment());
     return scan.first().equals(EntryKey.LEAST)
@@ -32,15 +54,14 @@ public sealed interface RowRange {
         : tokens.from(first.partition(), first.key());
   }
 
-  /** Returns the ranges that cover a query. If there are several, their keys interleave. */
-  static List<RowRange> ofQuery(Space space, KeyRange.OfPartition query) {
-    return query.isEmpty()
+  /** Returns the part of each CQL partition that lies between the bounds of a range. */
+  static List<RowRange> slices(List<Partition> partitions, KeyRange range) {
+    Bytes end = range.end() == null ? null : range.end().joined();
+    return range.isEmpty()
         ? List.of()
-        : space.partitionsOf(query.first()).stream()
+        : partitions.stream()
             .<RowRange>map(
-                partition ->
-                    new Slice(
-                        partition, query.first().joined(), query.end().joined(), query.backwards()))
+                partition -> new Slice(partition, range.first().joined(), end, range.backwards()))
             .toList();
   }
 

@@ -1,7 +1,6 @@
 package io.stillpoint.cassandra.layout;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Spaces;
 import java.nio.ByteBuffer;
@@ -13,12 +12,11 @@ import java.util.stream.IntStream;
  *
  * @param id unique to this space and part of every row's key, so that spaces can share a CQL table
  * @param number one of the {@link Spaces}
+ * @param hashesWholeKey whether each entry has a CQL partition of its own, which rules out queries
  */
-public record Space(String cqlTable, long id, int number) {
-  /**
-   * Every write to a table adds to one partition of its outbox, so that is spread over this many.
-   */
-  private static final int OUTBOX_BUCKETS = 8;
+public record Space(String cqlTable, long id, int number, boolean hashesWholeKey) {
+  /** The number of outbox lanes until more servers run at once. Part of the stored format. */
+  public static final int INITIAL_LANES = 8;
 
   /**
    * Limits a change log to 16,384 CQL partitions. It uses a partition key for each deleted item,
@@ -26,40 +24,36 @@ public record Space(String cqlTable, long id, int number) {
    */
   private static final long CHANGE_LOG_HASH_MASK = -1L << 50;
 
-  /** Returns the address of an entry. */
+  /** Returns the address of an entry. For the outbox, that is its address in the first lane. */
   public RowKey row(EntryKey key) {
     Bytes joined = key.joined();
     long hash =
         switch (number) {
-          // The partition key of a token is the account, which every transaction would contend on.
-          case Spaces.TOKENS -> hashOfWholeKey(joined);
-          case Spaces.PENDING ->
-              hashOfBucket(Math.floorMod(hashOfWholeKey(joined), OUTBOX_BUCKETS));
+          case Spaces.PENDING -> hashOfLane(0);
           case Spaces.STREAM -> hash(key.partition()) & CHANGE_LOG_HASH_MASK;
-          default -> hash(key.partition());
+          default -> hashesWholeKey ? hashOfWholeKey(joined) : hash(key.partition());
         };
     return new RowKey(partition(token(hash)), joined);
   }
 
-  /**
-   * Returns the CQL partitions that can hold entries with the same partition key as the given one.
-   */
-  List<Partition> partitionsOf(EntryKey key) {
-    return switch (number) {
-      case Spaces.TOKENS ->
-          throw new UnsupportedException(
-              "The cassandra backend cannot read request tokens by partition.");
-      case Spaces.PENDING ->
-          IntStream.range(0, OUTBOX_BUCKETS)
-              .mapToObj(bucket -> partition(token(hashOfBucket(bucket))))
-              .toList();
-      default -> List.of(row(key).partition());
-    };
+  /** Returns the CQL partition of an outbox lane. */
+  public Partition lane(int lane) {
+    return partition(token(hashOfLane(lane)));
   }
 
-  /** Spaces the buckets evenly around the ring, from a different start for each table. */
-  private long hashOfBucket(int bucket) {
-    return id + bucket * Long.divideUnsigned(-1, OUTBOX_BUCKETS);
+  /** Returns the CQL partitions of the first outbox lanes. */
+  public List<Partition> lanes(int count) {
+    return IntStream.range(0, count).mapToObj(this::lane).toList();
+  }
+
+  /**
+   * Spaces the initial lanes evenly around the ring, from a different start for each table. Further
+   * lanes halve the gaps.
+   */
+  private long hashOfLane(int lane) {
+    return id
+        + (lane % INITIAL_LANES) * Long.divideUnsigned(-1, INITIAL_LANES)
+        + Long.divideUnsigned(Long.reverse(lane / INITIAL_LANES), INITIAL_LANES);
   }
 
   /** Ignores trailing zeros, so that a scan from {@link EntryKey#next} resumes where the key is. */

@@ -13,6 +13,7 @@ import io.stillpoint.api.storage.LoadedItem;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.cassandra.catalog.OutboxLanes;
 import io.stillpoint.cassandra.commit.CommitProtocol;
 import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.StoredRow;
@@ -26,7 +27,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Commits batches and bulk loads through the {@link CommitProtocol}. Thread-safe. */
-record BatchWriter(PointReader points, CommitProtocol protocol) {
+record BatchWriter(PointReader points, CommitProtocol protocol, OutboxLanes lanes) {
   private static final int LOAD_ITEMS = 100;
   private static final long LOAD_BYTES = 1 << 20;
 
@@ -62,7 +63,7 @@ record BatchWriter(PointReader points, CommitProtocol protocol) {
    * revisions.
    */
   CommitOutcome commit(Tables tables, Batch batch, Deadline deadline) {
-    IntentBuilder intents = new IntentBuilder(tables);
+    IntentBuilder intents = new IntentBuilder(tables, lanes.own());
     Map<Role, List<Change>> changes =
         batch.changes().stream().collect(Collectors.groupingBy(Role::of));
     for (Role role : List.of(Role.LOCKED, Role.DERIVED)) {
@@ -119,7 +120,7 @@ record BatchWriter(PointReader points, CommitProtocol protocol) {
     Iterator<LoadedItem> sorted =
         items.stream().sorted(Comparator.comparing(item -> item.item().key())).iterator();
     for (boolean first = true; sorted.hasNext(); first = false) {
-      IntentBuilder intents = new IntentBuilder(tables);
+      IntentBuilder intents = new IntentBuilder(tables, lanes.own());
       long bytes = 0;
       for (int count = 0; count < LOAD_ITEMS && bytes < LOAD_BYTES && sorted.hasNext(); count++) {
         LoadedItem item = sorted.next();

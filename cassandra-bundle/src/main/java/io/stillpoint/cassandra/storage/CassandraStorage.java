@@ -24,6 +24,7 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.cassandra.catalog.Catalog;
 import io.stillpoint.cassandra.catalog.CatalogRows;
 import io.stillpoint.cassandra.catalog.Definitions;
+import io.stillpoint.cassandra.catalog.OutboxLanes;
 import io.stillpoint.cassandra.catalog.PendingDrops;
 import io.stillpoint.cassandra.catalog.StaleTableException;
 import io.stillpoint.cassandra.catalog.TablePool;
@@ -72,6 +73,7 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
   private final CommitProtocol protocol;
   private final Catalog catalog;
   private final PendingDrops drops;
+  private final OutboxLanes lanes;
   private final BatchWriter writer;
   private final PointReader points;
   private final RangeReader ranges;
@@ -90,14 +92,17 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
     protocol = new CommitProtocol(database, definitions, pool);
     catalog = new Catalog(database, rows, pool, protocol::fence);
     drops = new PendingDrops(database, rows, catalog, pool);
-    points = new PointReader(database, protocol);
-    writer = new BatchWriter(points, protocol);
-    ranges = new RangeReader(database, protocol);
+    lanes = new OutboxLanes(rows);
+    OutboxReader outbox = new OutboxReader(database, lanes);
+    points = new PointReader(database, protocol, outbox);
+    writer = new BatchWriter(points, protocol, lanes);
+    ranges = new RangeReader(database, protocol, outbox);
   }
 
-  /** Registers this server and starts the drop poller. */
+  /** Registers this server, chooses its outbox lane and starts the drop poller. */
   public void start(Deadline deadline) {
     protocol.heartbeat(deadline);
+    poll();
     poller.start(drops);
   }
 
@@ -112,6 +117,7 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
       protocol.heartbeat(Deadline.after(POLL_TIMEOUT));
       alive = true;
       protocol.recover(Deadline.after(POLL_TIMEOUT));
+      lanes.use(protocol.rank(), Deadline.after(POLL_TIMEOUT));
     } catch (TransientException e) {
       if (!alive && !CqlErrors.isRetryable(e)) {
         throw e;
@@ -197,7 +203,10 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
       List<TableRevision> revisions, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     // Only an eventually consistent read of one key never has to resolve a lock, which blocks.
     TableRecord table =
-        consistent || keys.size() != 1 || revisions.size() != 1
+        consistent
+                || keys.size() != 1
+                || revisions.size() != 1
+                || keys.get(0).space() == Spaces.PENDING
             ? null
             : definitions.cached(revisions.get(0));
     if (table == null) {

@@ -24,17 +24,24 @@ final class IntentBuilder {
   private record Owner(TableId table, EntryKey key) {}
 
   private final Tables tables;
+  private final int outboxLane;
   private final Map<RowKey, Intent> intents = new TreeMap<>();
   private final Map<Owner, Intent> owners = new HashMap<>();
   private final Map<TableId, Intent> firstOfTable = new HashMap<>();
 
-  IntentBuilder(Tables tables) {
+  IntentBuilder(Tables tables, int outboxLane) {
     this.tables = tables;
+    this.outboxLane = outboxLane;
   }
 
   /** Adds a change. An owner must be added before the changes that derive from it. */
   void add(Change change, WriteId writeId) {
-    RowKey row = tables.row(change);
+    RowKey row =
+        change.space() == Spaces.PENDING
+            ? new RowKey(
+                tables.space(change.table(), Spaces.PENDING).lane(outboxLane),
+                change.key().joined())
+            : tables.row(change);
     Bytes cell = change.value() == null ? Bytes.EMPTY : StoredRow.encode(writeId, change.value());
     if (!Spaces.isDerived(change.space())) {
       Intent intent = new Intent(row, change.kind(), cell, new ArrayList<>());

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Reads entries by key. The caller checks the revisions afterward. Thread-safe. */
-record PointReader(Database database, CommitProtocol protocol) {
+record PointReader(Database database, CommitProtocol protocol, OutboxReader outbox) {
   /** Reads each entry as of its own instant. */
   List<Entry> readEach(Tables tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     List<RowKey> rows = keys.stream().map(tables::row).toList();
@@ -69,12 +69,20 @@ record PointReader(Database database, CommitProtocol protocol) {
       Tables tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     Map<Boolean, List<RowKey>> heedsLocks =
         keys.stream()
+            .filter(key -> key.space() != Spaces.PENDING)
             .collect(
                 Collectors.partitioningBy(
                     key -> consistent && !Spaces.isDerived(key.space()),
                     Collectors.mapping(tables::row, Collectors.toList())));
     Map<RowKey, StoredRow> found = protocol.read(heedsLocks.get(true), deadline);
     found.putAll(StoredRow.readAll(database, heedsLocks.get(false), consistent, deadline));
+    keys.stream()
+        .filter(key -> key.space() == Spaces.PENDING)
+        .collect(
+            Collectors.groupingBy(
+                key -> tables.space(key.table(), key.space()),
+                Collectors.mapping(ReadKey::key, Collectors.toList())))
+        .forEach((space, queued) -> found.putAll(outbox.find(space, queued, consistent, deadline)));
     return found;
   }
 

@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.cassandra.commit.CommitProtocol;
 import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.layout.Partition;
@@ -22,7 +23,7 @@ import java.util.List;
  * Reads pages of committed entries, which need not be from one instant. The caller checks the
  * revision afterward. Thread-safe.
  */
-record RangeReader(Database database, CommitProtocol protocol) {
+record RangeReader(Database database, CommitProtocol protocol, OutboxReader outbox) {
   // A space is measured exactly unless its sample reaches the partition count and one of the other
   // limits.
   private static final int SAMPLE_PARTITIONS = 500;
@@ -34,7 +35,9 @@ record RangeReader(Database database, CommitProtocol protocol) {
    */
   Page read(Space space, RangeRequest request, Deadline deadline) {
     RowSource scanner =
-        RowScanner.open(database, space, request.range(), request.consistent(), deadline);
+        space.number() == Spaces.PENDING
+            ? outbox.open(space, request.range(), request.consistent(), deadline)
+            : RowScanner.open(database, space, request.range(), request.consistent(), deadline);
     List<Entry> entries = new ArrayList<>();
     long bytes = 0;
     long skipped = 0;

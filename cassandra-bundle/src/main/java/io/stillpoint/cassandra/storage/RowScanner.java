@@ -5,10 +5,8 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.KeyRange;
-import io.stillpoint.cassandra.cql.Cql;
 import io.stillpoint.cassandra.cql.CqlErrors;
 import io.stillpoint.cassandra.cql.Database;
-import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.RowRange;
 import io.stillpoint.cassandra.layout.Space;
 import io.stillpoint.cassandra.layout.StoredRow;
@@ -62,16 +60,23 @@ final class RowScanner implements RowSource {
     this.consistent = consistent;
     this.deadline = deadline;
     remaining = new ArrayList<>(ranges);
-    fetchRows = FIRST_FETCH_ROWS / scanners;
+    fetchRows = Math.max(1, FIRST_FETCH_ROWS / scanners);
   }
 
-  /** Opens a key range. If that takes several scanners, they share the limits of one. */
+  /** Opens a key range. */
   static RowSource open(
       Database database, Space space, KeyRange range, boolean consistent, Deadline deadline) {
-    if (range instanceof KeyRange.OfSpace scan) {
-      return new RowScanner(database, space, RowRange.ofScan(space, scan), 1, consistent, deadline);
-    }
-    List<RowRange> slices = RowRange.ofQuery(space, (KeyRange.OfPartition) range);
+    return new RowScanner(database, space, RowRange.of(space, range), 1, consistent, deadline);
+  }
+
+  /** Opens slices whose keys interleave. Their scanners share the memory limit of one. */
+  static RowSource merging(
+      Database database,
+      Space space,
+      List<RowRange> slices,
+      boolean backwards,
+      boolean consistent,
+      Deadline deadline) {
     List<RowScanner> all =
         slices.stream()
             .map(
@@ -79,7 +84,7 @@ final class RowScanner implements RowSource {
                     new RowScanner(
                         database, space, List.of(slice), slices.size(), consistent, deadline))
             .toList();
-    return all.size() == 1 ? all.get(0) : new MergedRows(all, range.backwards());
+    return new MergedRows(all, backwards);
   }
 
   @Override
@@ -141,11 +146,7 @@ final class RowScanner implements RowSource {
     int largest = 0;
     long bytes = 0;
     for (Row row : reply.currentPage()) {
-      RowKey key =
-          new RowKey(
-              space.partition(row.getLong(StoredRow.NEXT_COLUMN)),
-              Cql.blob(row, StoredRow.NEXT_COLUMN + 1));
-      StoredRow stored = StoredRow.of(key, row);
+      StoredRow stored = RowRange.decode(space, row);
       fetched.add(stored);
       int size = stored.cell() == null ? 0 : stored.cell().length();
       largest = Math.max(largest, size);
@@ -155,7 +156,7 @@ final class RowScanner implements RowSource {
       }
     }
     if (largest > 0) {
-      fetchRows = Math.min(MAX_FETCH_ROWS / scanners, 1 + FETCH_BYTES / scanners / largest);
+      fetchRows = Math.min(MAX_FETCH_ROWS, 1 + FETCH_BYTES / scanners / largest);
     }
   }
 }

@@ -48,10 +48,6 @@ public final class CassandraCluster implements AutoCloseable {
           new CassandraNode(new InetSocketAddress("127.0.0." + i, cqlPort), jvmOptions, settings);
       nodes.add(node);
       node.launch();
-      if (i == 1) {
-        // The other nodes exit if they cannot reach the seed.
-        node.awaitListening();
-      }
     }
     nodes.forEach(CassandraNode::awaitListening);
     if (size > 1) {

@@ -9,8 +9,12 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
@@ -20,9 +24,12 @@ import io.stillpoint.bench.server.CassandraServer;
 import io.stillpoint.cassandra.CassandraInstance;
 import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.cassandra.cql.Request;
+import io.stillpoint.format.entry.OutboxKey;
+import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -102,17 +109,7 @@ final class CassandraScalingBenchmark {
         "put with two indexes",
         servers,
         (storage, key) -> {
-          // The engine reads the old item to find its index entries.
-          Entry old = read(storage, table, key, true);
-          List<Change> changes =
-              new ArrayList<>(
-                  List.of(
-                      Change.put(
-                          table.table(),
-                          Spaces.ITEMS,
-                          key,
-                          Expectation.writtenBy(old.writeId()),
-                          VALUE)));
+          List<Change> changes = new ArrayList<>(List.of(replace(storage, table, key)));
           INDEXES.forEach(index -> changes.add(put(table, index, key).ownedBy(key)));
           commit(storage, table, changes);
         });
@@ -123,12 +120,32 @@ final class CassandraScalingBenchmark {
             commit(
                 storage,
                 table,
+                List.of(put(table, Spaces.ITEMS, key), put(table, Spaces.TOKENS, token(key)))));
+    measure(
+        "the same during a swap",
+        servers,
+        (storage, key) ->
+            commit(
+                storage,
+                table,
                 List.of(
                     put(table, Spaces.ITEMS, key),
-                    put(
-                        table,
-                        Spaces.TOKENS,
-                        new EntryKey(Bytes.utf8("account"), key.partition())))));
+                    put(table, Spaces.TOKENS, token(key)),
+                    put(table, Spaces.DIRTY, key),
+                    put(table, Spaces.DIRTY, token(key)))));
+    measure(
+        "put with a stream",
+        servers,
+        (storage, key) -> {
+          EntryKey record =
+              new OutboxKey(WriteTimes.freshId(WriteTimes.of(Instant.now())), 0, 1).encode();
+          commit(
+              storage,
+              table,
+              List.of(
+                  replace(storage, table, key), put(table, Spaces.PENDING, record).ownedBy(key)));
+        });
+    servers.forEach(storage -> requireWholeOutbox(storage, table));
     measure("consistent get", servers, (storage, key) -> read(storage, table, key, true));
     measure("eventual get", servers, (storage, key) -> read(storage, table, key, false));
   }
@@ -171,6 +188,36 @@ final class CassandraScalingBenchmark {
             .filter(each -> each.getValue() >= 0.01)
             .map(each -> String.format(Locale.ROOT, "%s %.2f", each.getKey(), each.getValue()))
             .collect(Collectors.joining(", ")));
+  }
+
+  private static void requireWholeOutbox(StorageEngine storage, TableRevision table) {
+    KeyRange outbox = new KeyRange.OfPartition(OutboxKey.PARTITION, SortRange.ALL, false);
+    int records =
+        storage
+            .range(
+                new RangeRequest(
+                    table, Spaces.PENDING, outbox, 2 * OPERATIONS, 1 << 20, Fetch.KEYS, true),
+                deadline())
+            .entries()
+            .size();
+    if (records != OPERATIONS) {
+      throw new IllegalStateException(
+          "The outbox has " + records + " of " + OPERATIONS + " records");
+    }
+  }
+
+  private static EntryKey token(EntryKey item) {
+    return new EntryKey(Bytes.utf8("account"), item.partition());
+  }
+
+  /** Reads the old item first, as the engine does for a table with indexes or a stream. */
+  private static Change replace(StorageEngine storage, TableRevision table, EntryKey key) {
+    return Change.put(
+        table.table(),
+        Spaces.ITEMS,
+        key,
+        Expectation.unchanged(read(storage, table, key, true)),
+        VALUE);
   }
 
   private static Change put(TableRevision table, int space, EntryKey key) {

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import io.stillpoint.cassandra.testing.CassandraCluster;
 import io.stillpoint.cassandra.testing.CassandraNode;
 import io.stillpoint.postgres.TestServer;
@@ -14,6 +17,7 @@ import io.stillpoint.tck.history.Image;
 import io.stillpoint.tck.history.Key;
 import io.stillpoint.tck.history.Operation.Write;
 import io.stillpoint.tck.history.Outcome;
+import io.stillpoint.tck.history.check.Dump;
 import io.stillpoint.tck.history.check.HistoryChecker;
 import io.stillpoint.tck.history.check.Report;
 import io.stillpoint.tck.history.check.TableModel;
@@ -23,10 +27,15 @@ import io.stillpoint.tck.history.load.SdkTable;
 import io.stillpoint.tck.history.load.Workload;
 import io.stillpoint.tck.history.load.WorkloadSchema;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +43,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
+import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
+import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /**
  * Runs transfers and a mixed workload through two servers on three Cassandra nodes, with
@@ -47,6 +60,14 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 class CassandraFaultsIT {
   private static final int ROUNDS = Integer.getInteger("stillpoint.ringRounds", 10);
   private static final int TRANSFERS_PER_STEP = 10;
+  private static final String ADDED_INDEX = "added";
+
+  /** Generous, because seven processes may share two busy cores. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  /** Has ten times the default step limit, because each unknown outcome widens the search. */
+  private static final HistoryChecker CHECKER =
+      new HistoryChecker(200_000_000, 16, Duration.ofSeconds(10));
 
   private final long seed = Workloads.seed("CassandraFaultsIT");
   private final String home = TestServer.createDatabase();
@@ -63,8 +84,7 @@ class CassandraFaultsIT {
     try (CassandraCluster cluster = CassandraCluster.start(3);
         ServerProcess first = startServer(data.resolve("first"), cluster);
         ServerProcess second = startServer(data.resolve("second"), cluster)) {
-      first.awaitServing("ring");
-      second.awaitServing("ring");
+
       List<ServerProcess> servers = List.of(first, second);
       for (int round = 1; round <= ROUNDS; round++) {
         runRound(round, cluster, servers.get(round % 2), servers.get(1 - round % 2));
@@ -122,7 +142,7 @@ class CassandraFaultsIT {
 
       // The frozen server's writes in flight do not maintain the new index.
       victim.signal("STOP");
-      table = OnlineIndex.addAndAwait(survivor, table, "added", WorkloadSchema.GLOBAL_HASH);
+      table = addIndex(survivor, table);
       awaitProgress("server frozen across UpdateTable", onSurvivor);
       // Stop first: later writes would repair the index entries that a stale write missed.
       onSurvivor.finishAndCheck();
@@ -130,8 +150,7 @@ class CassandraFaultsIT {
       victim.signal("CONT");
       onVictim.finishAndCheck();
     }
-    Report report =
-        new HistoryChecker().check(history.entries(), List.of(Workloads.dump(survivor, table)));
+    Report report = CHECKER.check(history.entries(), List.of(stableDump(cluster, survivor, table)));
     report.assertAccepted();
     assertEquals(List.of(), report.weaklyChecked());
     log(
@@ -144,13 +163,90 @@ class CassandraFaultsIT {
                         Collectors.counting())));
   }
 
-  private static TableModel createAccounts(ServerProcess server, String name, History history)
+  private TableModel createAccounts(ServerProcess server, String name, History history)
       throws Exception {
+    TableModel table = WorkloadSchema.model(name);
     try (DynamoDbClient sdk = Workloads.connect(server)) {
-      TableModel table = SdkTable.create(sdk, name, Workloads.TIMEOUT);
+      retryUntil(
+          "the table is active",
+          () -> {
+            try {
+              return sdk.describeTable(request -> request.tableName(name)).table().tableStatus()
+                  == TableStatus.ACTIVE;
+            } catch (ResourceNotFoundException absent) {
+              SdkTable.create(sdk, name, TIMEOUT);
+              return true;
+            }
+          });
       new Transfers(new SdkClient(sdk, table), name, history).openAccounts();
       return table;
     }
+  }
+
+  private TableModel addIndex(ServerProcess server, TableModel table) throws Exception {
+    try (DynamoDbClient sdk = Workloads.connect(server)) {
+      retryUntil(
+          "the index is active",
+          () -> {
+            IndexStatus status =
+                OnlineIndex.status(
+                    sdk.describeTable(request -> request.tableName(table.name())).table(),
+                    ADDED_INDEX);
+            if (status == null) {
+              OnlineIndex.add(server, table, ADDED_INDEX);
+            }
+            return status == IndexStatus.ACTIVE;
+          });
+    }
+    return OnlineIndex.with(table, ADDED_INDEX);
+  }
+
+  /**
+   * Dumps a table until two dumps agree, because a request whose client has timed out may still be
+   * running.
+   */
+  private Dump stableDump(CassandraCluster cluster, ServerProcess server, TableModel table)
+      throws Exception {
+    // An index scan asks one replica, which may have missed writes. Reading all replicas repairs
+    // it.
+    SimpleStatement repair =
+        SimpleStatement.newInstance("SELECT * FROM faults.entries_0")
+            .setConsistencyLevel(ConsistencyLevel.ALL)
+            .setPageSize(200);
+    AtomicReference<Dump> latest = new AtomicReference<>();
+    retryUntil(
+        "the table stops changing",
+        () -> {
+          cluster.session().execute(repair).all();
+          Dump dump = Workloads.dump(server, table);
+          Dump previous = latest.getAndSet(dump);
+          return previous != null
+              && previous.items().equals(dump.items())
+              && previous.indexes().equals(dump.indexes());
+        });
+    return latest.get();
+  }
+
+  /**
+   * Repeats a step that is not part of the history. Any request can time out while the cluster
+   * recovers.
+   */
+  private void retryUntil(String state, Callable<Boolean> step) throws Exception {
+    Set<String> errors = new HashSet<>();
+    Workloads.await(
+        state,
+        TIMEOUT,
+        () -> {
+          try {
+            return step.call();
+          } catch (SdkException | DriverException e) {
+            String error = e.toString().replaceAll("Request ID: [^)]*", "");
+            if (errors.add(error)) {
+              log("retrying until " + state + ": " + error);
+            }
+            return false;
+          }
+        });
   }
 
   /**
@@ -159,7 +255,7 @@ class CassandraFaultsIT {
   private static void restart(Executable start, Clients... all) throws Exception {
     for (Clients clients : all) {
       clients.transfers.throttle(true);
-      clients.load.pause(Workloads.TIMEOUT);
+      clients.load.pause(TIMEOUT);
     }
     assertDoesNotThrow(start);
     for (Clients clients : all) {
@@ -175,7 +271,9 @@ class CassandraFaultsIT {
     }
     for (Map.Entry<Transfers, Long> target : targets.entrySet()) {
       Workloads.await(
-          "transfers continue: " + state, () -> target.getKey().committed() >= target.getValue());
+          "transfers continue: " + state,
+          TIMEOUT,
+          () -> target.getKey().committed() >= target.getValue());
     }
     log(state);
   }
@@ -226,7 +324,7 @@ class CassandraFaultsIT {
 
     void finishAndCheck() throws Exception {
       stop();
-      load.await(Workloads.TIMEOUT);
+      load.await(TIMEOUT);
       transfers.finishAndCheck();
     }
 

@@ -96,10 +96,14 @@ public final class Workloads {
 
   /** Polls until the condition holds, and fails on timeout. */
   public static void await(String what, Callable<Boolean> state) throws Exception {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
+    await(what, TIMEOUT, state);
+  }
+
+  static void await(String what, Duration timeout, Callable<Boolean> state) throws Exception {
+    long end = System.nanoTime() + timeout.toNanos();
     while (!state.call()) {
       if (System.nanoTime() - end > 0) {
-        throw new AssertionError("waited " + TIMEOUT + " for: " + what);
+        throw new AssertionError("waited " + timeout + " for: " + what);
       }
       LockSupport.parkNanos(POLL_NANOS);
     }

@@ -1,9 +1,8 @@
 package io.stillpoint.tck.cassandra;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-
+import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
@@ -15,16 +14,24 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.cassandra.cql.Interceptor;
+import io.stillpoint.cassandra.layout.Space;
 import io.stillpoint.support.concurrent.Stages;
+import io.stillpoint.tck.harness.Commits;
 import io.stillpoint.tck.harness.ContractTest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 /**
  * Checks range reads where the layout is irregular: spread partitions, deleted rows and reused CQL
@@ -53,10 +60,39 @@ abstract class LayoutCases extends ContractTest {
   }
 
   @Test
-  void spreadsOutboxAndReadsItInOrder() {
+  void givesEachServerAnOutboxLaneAndMergesThemInOrder() {
+    CassandraUnderTest cassandra = (CassandraUnderTest) backendUnderTest();
     StoredTable table = createTable("Outbox");
     List<EntryKey> keys = keys(1_000, 1_400);
-    putAll(table, Spaces.PENDING, keys);
+    putAll(table, Spaces.PENDING, IntStream.range(0, 200).mapToObj(i -> keys.get(2 * i)).toList());
+    // With this many older servers, the next one needs a lane that the reader has not seen.
+    for (int i = 0; i < Space.INITIAL_LANES; i++) {
+      cassandra.query(
+          "INSERT INTO KS.commits (server, epoch, version) VALUES (?, 0, 0)",
+          new UUID(System.currentTimeMillis(), i));
+    }
+    try (CassandraUnderTest.OpenInstance peer = cassandra.open(Interceptor.NONE)) {
+      List<Change> puts =
+          IntStream.range(0, 200)
+              .mapToObj(
+                  i ->
+                      Change.put(
+                              table.id(),
+                              Spaces.PENDING,
+                              keys.get(2 * i + 1),
+                              Expectation.any(),
+                              text("x"))
+                          .ownedBy(key("owner", "")))
+              .toList();
+      assertInstanceOf(
+          CommitOutcome.Applied.class,
+          Commits.commit(
+              peer.storage(),
+              new Batch(WriteId.fresh(), List.of(table.at()), puts),
+              Deadline.after(TIMEOUT)));
+    }
+
+    assertEquals(keys, readKeys(table, Spaces.PENDING, ALL, 500), "[DDB-3/lanes]");
     assertEquals(keys, readKeys(table, Spaces.PENDING, partition(SortRange.ALL, false), 500));
     assertEquals(
         keys.subList(8, 58),
@@ -66,13 +102,18 @@ abstract class LayoutCases extends ContractTest {
         List.of(keys.get(399), keys.get(398)),
         readKeys(table, Spaces.PENDING, partition(SortRange.ALL, true), 2));
     assertEquals(
-        8,
-        ((CassandraUnderTest) backendUnderTest())
+        2,
+        cassandra
             .query(
                 "SELECT k FROM KS.queues WHERE key >= ? AND key <= ? PER PARTITION LIMIT 1 ALLOW FILTERING",
                 ByteBuffer.wrap(keys.get(0).joined().array()),
                 ByteBuffer.wrap(keys.get(399).joined().array()))
             .size());
+
+    assertEquals(text("x"), read(table.at(), Spaces.PENDING, keys.get(1)).value());
+    deleteAll(table, Spaces.PENDING, keys.subList(0, 398));
+    assertEquals(keys.subList(398, 400), readKeys(table, Spaces.PENDING, ALL, 500));
+    assertNull(read(table.at(), Spaces.PENDING, keys.get(1)));
   }
 
   @Test
@@ -105,6 +146,8 @@ abstract class LayoutCases extends ContractTest {
         List.of(partition(SortRange.ALL, false), partition(SortRange.ALL, true), ALL)) {
       assertEquals(last, readKeys(table, Spaces.TTL, range, 2));
     }
+    // Other tests scan this CQL table directly.
+    ((CassandraUnderTest) backendUnderTest()).query("TRUNCATE KS.auxiliary");
   }
 
   @Test

@@ -47,7 +47,13 @@ public final class Threads {
    * canceled or the scheduler shuts down. The caller must shut it down.
    */
   public static ScheduledThreadPoolExecutor scheduler(String prefix, int threads) {
-    var executor = new ScheduledThreadPoolExecutor(threads, numberedFactory(prefix));
+    var executor =
+        new ScheduledThreadPoolExecutor(threads, numberedFactory(prefix)) {
+          @Override
+          protected void afterExecute(Runnable task, Throwable failure) {
+            LastException.release();
+          }
+        };
     executor.setRemoveOnCancelPolicy(true);
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     return executor;

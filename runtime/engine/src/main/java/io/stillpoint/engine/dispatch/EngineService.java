@@ -21,7 +21,6 @@ import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -52,8 +51,7 @@ public final class EngineService implements RequestHandler, RequestStatistics {
   private final RequestRecorder recorder;
   private final ReadinessMonitor readiness;
   private final Authenticator authenticator;
-  private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(Threads.factory("stillpoint-token-sweep"));
+  private final ScheduledExecutorService scheduler = Threads.scheduler("stillpoint-token-sweep", 1);
 
   private final Future<?> sweeps;
 

@@ -2,6 +2,7 @@ package io.stillpoint.engine.dispatch;
 
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.support.concurrent.LastException;
 import io.stillpoint.support.concurrent.Threads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -53,7 +54,11 @@ final class WorkerPool implements Executor, AutoCloseable {
   @Override
   public void execute(Runnable task) {
     try {
-      threads.execute(task);
+      threads.execute(
+          () -> {
+            task.run();
+            LastException.release();
+          });
     } catch (RejectedExecutionException e) {
       throw threads.isShutdown()
           ? shutdownError()

@@ -14,7 +14,6 @@ import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -50,8 +49,7 @@ public final class PluginManager implements Plugins {
   private final BundleInstaller installer;
   private final ReentrantLock changeLock = new ReentrantLock();
   private final DeployWatcher watcher;
-  private final ScheduledExecutorService poller =
-      Executors.newSingleThreadScheduledExecutor(Threads.factory("stillpoint-deploy"));
+  private final ScheduledExecutorService poller = Threads.scheduler("stillpoint-deploy", 1);
 
   @Activate
   public PluginManager(
