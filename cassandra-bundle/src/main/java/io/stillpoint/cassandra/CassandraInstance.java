@@ -103,7 +103,11 @@ public final class CassandraInstance extends RemoteInstance<CassandraStorage> {
   private void serve(Database database, Deadline deadline) {
     try (CassandraStorage session =
         new CassandraStorage(
-            database, settings.cqlTables(), settings.controlPlaneDelay(), poller)) {
+            database,
+            settings.cqlTables(),
+            settings.concurrency(),
+            settings.controlPlaneDelay(),
+            poller)) {
       session.start(deadline);
       setSession(session);
       report(InstanceStatus.SERVING, null);

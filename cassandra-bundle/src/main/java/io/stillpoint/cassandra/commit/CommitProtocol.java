@@ -10,15 +10,18 @@ import io.stillpoint.cassandra.cql.KeyedLocks;
 import io.stillpoint.cassandra.layout.Partition;
 import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.StoredRow;
+import io.stillpoint.support.concurrent.BlockingCalls;
+import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * Provides atomic writes across partitions, committed reads and the revision fence. Methods block.
- * Thread-safe.
+ * Provides atomic writes across partitions, committed reads and the revision fence. Methods block
+ * unless they return a stage. Thread-safe.
  */
 public final class CommitProtocol implements AutoCloseable {
   private final Database database;
@@ -110,6 +113,27 @@ public final class CommitProtocol implements AutoCloseable {
             true,
             deadline));
     return rows;
+  }
+
+  /**
+   * Like {@link #read} for one row, but does not block. A locked row is read again on one of the
+   * given threads.
+   */
+  public CompletionStage<StoredRow> beginRead(RowKey key, BlockingCalls calls, Deadline deadline) {
+    return select(key, deadline)
+        .thenCompose(
+            row -> {
+              if (row.lock() != null) {
+                return calls.submit(deadline, () -> read(List.of(key), deadline).get(key));
+              }
+              return row.justPublished() ? Stages.completed(row) : select(key, deadline);
+            });
+  }
+
+  private CompletionStage<StoredRow> select(RowKey key, Deadline deadline) {
+    return database
+        .send(key.bind(StoredRow.SELECT), deadline)
+        .thenApply(reply -> StoredRow.of(key, reply.one()));
   }
 
   /**

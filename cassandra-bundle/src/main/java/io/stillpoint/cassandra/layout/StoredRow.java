@@ -73,10 +73,15 @@ public record StoredRow(RowKey key, Bytes cell, Bytes lock, long writeTime, bool
 
   /** Returns the published entry, or null if there is none. */
   public Entry entry() {
+    return decode(EntryKey.split(key.key()), cell);
+  }
+
+  /** Decodes the result of {@link #encode}, or returns null for null. */
+  public static Entry decode(EntryKey key, Bytes cell) {
     return cell == null
         ? null
         : new Entry(
-            EntryKey.split(key.key()),
+            key,
             WriteId.of(cell.slice(0, WriteId.LENGTH).array()),
             cell.slice(WriteId.LENGTH, cell.length()));
   }

@@ -32,18 +32,15 @@ import io.stillpoint.cassandra.catalog.TableRecord;
 import io.stillpoint.cassandra.commit.CommitProtocol;
 import io.stillpoint.cassandra.cql.CqlErrors;
 import io.stillpoint.cassandra.cql.Database;
-import io.stillpoint.cassandra.layout.RowKey;
-import io.stillpoint.cassandra.layout.StoredRow;
 import io.stillpoint.support.concurrent.BlockingCalls;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.drop.DropPoller;
 import io.stillpoint.support.drop.WakeReason;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -76,14 +73,20 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
   private final OutboxLanes lanes;
   private final BatchWriter writer;
   private final PointReader points;
+  private final AsyncPointReader asyncPoints;
   private final RangeReader ranges;
-  private final BlockingCalls calls = new BlockingCalls("stillpoint-cassandra-call", 64);
+  private final BlockingCalls calls;
 
   /** Creates the storage. The caller must close it before the database. */
   public CassandraStorage(
-      Database database, int cqlTables, Duration controlPlaneDelay, DropPoller poller) {
+      Database database,
+      int cqlTables,
+      int concurrency,
+      Duration controlPlaneDelay,
+      DropPoller poller) {
     this.database = database;
     this.poller = poller;
+    calls = new BlockingCalls(database.threadName() + "-call", concurrency);
     dropDelay =
         controlPlaneDelay.compareTo(SYNCHRONOUS_DROP) < 0 ? Duration.ZERO : controlPlaneDelay;
     CatalogRows rows = new CatalogRows(database);
@@ -95,6 +98,7 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
     lanes = new OutboxLanes(rows);
     OutboxReader outbox = new OutboxReader(database, lanes);
     points = new PointReader(database, protocol, outbox);
+    asyncPoints = new AsyncPointReader(database, definitions, protocol, calls);
     writer = new BatchWriter(points, protocol, lanes);
     ranges = new RangeReader(database, protocol, outbox);
   }
@@ -201,12 +205,8 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
   @Override
   public CompletionStage<List<Entry>> readEach(
       List<TableRevision> revisions, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    // Only an eventually consistent read of one key never has to resolve a lock, which blocks.
     TableRecord table =
-        consistent
-                || keys.size() != 1
-                || revisions.size() != 1
-                || keys.get(0).space() == Spaces.PENDING
+        keys.size() != 1 || revisions.size() != 1 || Spaces.isDerived(keys.get(0).space())
             ? null
             : definitions.cached(revisions.get(0));
     if (table == null) {
@@ -218,22 +218,11 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
                   deadline,
                   tables -> points.readEach(tables, keys, consistent, deadline)));
     }
-    RowKey key = table.space(keys.get(0).space()).row(keys.get(0).key());
-    CompletableFuture<List<Entry>> read =
-        database
-            .send(key.bind(StoredRow.SELECT).consistent(false), deadline)
-            .thenApply(reply -> Collections.singletonList(StoredRow.of(key, reply.one()).entry()));
-    // An absent entry or a failure may be due to the table's deletion, so both need a fresh check.
-    return read.handle(
-            (entries, failure) ->
-                failure == null && entries.get(0) != null && definitions.isRecent(revisions.get(0)))
-        .thenCompose(
-            trusted ->
-                trusted
-                    ? read
-                    : definitions
-                        .beginVerify(revisions.get(0), deadline)
-                        .thenCompose(unused -> read));
+    ReadKey key = keys.get(0);
+    return Stages.call(
+        () ->
+            asyncPoints.read(
+                revisions.get(0), table.space(key.space()), key.key(), consistent, deadline));
   }
 
   @Override

@@ -193,11 +193,11 @@ final class CassandraScalingBenchmark {
   private static void requireWholeOutbox(StorageEngine storage, TableRevision table) {
     KeyRange outbox = new KeyRange.OfPartition(OutboxKey.PARTITION, SortRange.ALL, false);
     int records =
-        storage
-            .range(
-                new RangeRequest(
-                    table, Spaces.PENDING, outbox, 2 * OPERATIONS, 1 << 20, Fetch.KEYS, true),
-                deadline())
+        Stages.await(
+                storage.range(
+                    new RangeRequest(
+                        table, Spaces.PENDING, outbox, 2 * OPERATIONS, 1 << 20, Fetch.KEYS, true),
+                    deadline()))
             .entries()
             .size();
     if (records != OPERATIONS) {

@@ -2,6 +2,7 @@ package io.stillpoint.bench;
 
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.bench.load.BulkLoader;
+import io.stillpoint.bench.load.CassandraLoader;
 import io.stillpoint.bench.measure.Goal;
 import io.stillpoint.bench.server.CassandraServer;
 import io.stillpoint.bench.server.HeapProbe;
@@ -10,6 +11,7 @@ import io.stillpoint.bench.server.PostgresServer;
 import io.stillpoint.bench.server.Scratch;
 import io.stillpoint.bench.server.ServerProcess;
 import io.stillpoint.cassandra.CassandraInstance;
+import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.mongodb.MongoInstance;
@@ -95,13 +97,10 @@ record ExportMemoryBenchmark(Report report, TableLoader loader, boolean logical)
           (folder, items, order) -> {
             cassandra.configureAsDefault(folder);
             BulkLoader.createTable(folder);
-            try (CassandraInstance instance = cassandra.open(Interceptor.NONE)) {
-              // In key order, the items of a partition share their lightweight transactions.
-              BulkLoader.load(
-                  instance.storage(),
-                  BulkLoader.table(instance.storage()),
-                  items,
-                  BulkLoader.inOrder(order.size()));
+            try (CassandraInstance instance = cassandra.open(Interceptor.NONE);
+                Database database = cassandra.connect()) {
+              CassandraLoader.load(
+                  database, BulkLoader.table(instance.storage()), items, order.size());
             }
           };
       new ExportMemoryBenchmark(report, loader, /* logical= */ true).run();

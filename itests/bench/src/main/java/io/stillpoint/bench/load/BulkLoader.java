@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
@@ -88,6 +89,19 @@ public final class BulkLoader {
       StoredTable table,
       IntFunction<Map<String, AttributeValue>> items,
       List<Integer> order) {
+    inBatches(
+        table,
+        items,
+        order,
+        batch -> storage.loadItems(table.at(), batch, Deadline.after(TIMEOUT)));
+  }
+
+  /** Like {@link #load}, but passes each batch to a writer, which must not keep the list. */
+  public static void inBatches(
+      StoredTable table,
+      IntFunction<Map<String, AttributeValue>> items,
+      List<Integer> order,
+      Consumer<List<LoadedItem>> writer) {
     TableDefinition definition = TableDocument.decode(table.document());
     List<LoadedItem> batch = new ArrayList<>();
     long bytes = 0;
@@ -96,12 +110,12 @@ public final class BulkLoader {
       batch.add(item);
       bytes += item.item().value().length();
       if (bytes > BATCH_BYTES) {
-        storage.loadItems(table.at(), batch, Deadline.after(TIMEOUT));
+        writer.accept(batch);
         batch.clear();
         bytes = 0;
       }
     }
-    storage.loadItems(table.at(), batch, Deadline.after(TIMEOUT));
+    writer.accept(batch);
   }
 
   private static LoadedItem encode(TableDefinition table, Map<String, AttributeValue> item) {

@@ -3,6 +3,7 @@ package io.stillpoint.bench.server;
 import com.datastax.oss.driver.api.core.CqlSession;
 import io.stillpoint.cassandra.CassandraInstance;
 import io.stillpoint.cassandra.Settings;
+import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.cassandra.testing.CassandraCluster;
 import io.stillpoint.support.config.InstanceConfiguration;
@@ -39,12 +40,20 @@ public final class CassandraServer implements AutoCloseable {
 
   /** Opens the keyspace as a backend instance in this JVM. The caller must close it. */
   public CassandraInstance open(Interceptor interceptor) throws Exception {
+    return Instances.open(listener -> CassandraInstance.start(settings(), listener, interceptor));
+  }
+
+  /** Connects to the keyspace without the commit protocol. The caller must close the connection. */
+  public Database connect() throws IOException {
+    return new Database("loader", settings().address(), Interceptor.NONE);
+  }
+
+  private Settings settings() {
     Map<String, String> values =
         configuration().stream()
             .map(line -> line.split("=", 2))
             .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
-    Settings settings = Settings.parse(new InstanceConfiguration(values));
-    return Instances.open(listener -> CassandraInstance.start(settings, listener, interceptor));
+    return Settings.parse(new InstanceConfiguration(values));
   }
 
   @Override
