@@ -15,7 +15,7 @@ import java.util.Set;
 public record ReferencedAttributes(List<String> mentioned, Set<String> nested) {
   public ReferencedAttributes {
     mentioned = List.copyOf(mentioned);
-    nested = Set.copyOf(nested);
+    nested = nested.isEmpty() ? Set.of() : Set.copyOf(nested);
   }
 
   /** Returns the distinct top-level names, in expression order. */

@@ -4,11 +4,11 @@ import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.expression.UpdateAction.Effect;
 import io.stillpoint.format.item.AttributeValue;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Applies an UpdateExpression whose placeholders have been resolved. Immutable and thread-safe.
@@ -43,7 +43,7 @@ public final class UpdateProgram {
    * attributes.
    */
   public Set<String> touchedTopLevel() {
-    return targets.stream().map(DocumentPath::topLevel).collect(Collectors.toUnmodifiableSet());
+    return Collections.unmodifiableSet(tree.attributes().keySet());
   }
 
   /**

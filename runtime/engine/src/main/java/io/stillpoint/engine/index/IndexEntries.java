@@ -9,6 +9,7 @@ import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.ItemSize;
+import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.Projection;
@@ -46,13 +47,14 @@ public final class IndexEntries {
       WriteId writeId,
       Consumer<Change> out) {
     List<IndexDefinition> indexes = table.indexes();
+    Bytes digest = indexes.isEmpty() ? null : KeyCodec.digest(baseKey);
     for (int i = 0; i < indexes.size(); i++) {
       IndexDefinition index = indexes.get(i);
       if (!index.isMaintained()) {
         continue;
       }
-      EntryKey before = old == null ? null : key(index, baseKey, old);
-      EntryKey after = item == null ? null : key(index, baseKey, item.attributes());
+      EntryKey before = old == null ? null : key(index, digest, old);
+      EntryKey after = item == null ? null : key(index, digest, item.attributes());
       if (before != null && !before.equals(after)) {
         out.accept(Change.delete(table.id(), index.space(), before, Expectation.any()));
       }
@@ -71,7 +73,12 @@ public final class IndexEntries {
   /** Returns the key of an item's index entry, or null if the item is not in the index. */
   public static EntryKey key(
       IndexDefinition index, EntryKey baseKey, Map<String, AttributeValue> item) {
-    return IndexKeys.isIndexed(index, item) ? IndexEntry.key(index, baseKey, item) : null;
+    return key(index, KeyCodec.digest(baseKey), item);
+  }
+
+  private static EntryKey key(
+      IndexDefinition index, Bytes baseDigest, Map<String, AttributeValue> item) {
+    return IndexKeys.isIndexed(index, item) ? IndexEntry.key(index, baseDigest, item) : null;
   }
 
   /**

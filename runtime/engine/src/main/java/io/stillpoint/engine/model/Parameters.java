@@ -27,9 +27,12 @@ final class Parameters {
    * @param legacy the legacy parameters that the expressions replace
    */
   static void checkExpressions(Input input, List<String> expressions, List<String> legacy) {
+    // The common valid cases: no placeholders without an expression, and no legacy parameters with
+    // one.
+    boolean values = input.has("ExpressionAttributeValues");
     if (hasNone(input, expressions)
-        && !input.has("ExpressionAttributeNames")
-        && !input.has("ExpressionAttributeValues")) {
+        ? !values && !input.has("ExpressionAttributeNames")
+        : hasNone(input, legacy) && !(values && input.has("ProjectionExpression"))) {
       return;
     }
     List<String> given = expressions.stream().filter(input::has).toList();

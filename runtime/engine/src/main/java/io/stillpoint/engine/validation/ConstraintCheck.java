@@ -51,14 +51,14 @@ public final class ConstraintCheck {
   private void checkMembers(String prefix, Json.Obj object, Shape.Struct shape) {
     for (Shape.Member member : shape.members()) {
       Json value = object.get(member.name());
-      String path = prefix.isEmpty() ? member.path() : prefix + member.path();
+
       for (Constraint constraint : member.constraints()) {
         if (!satisfied(value, constraint)) {
-          addViolation(path, value, member.shape(), constraint);
+          addViolation(prefix + member.path(), value, member.shape(), constraint);
         }
       }
       if (value != null && member.shape().hasConstraints()) {
-        checkChildren(path, value, member.shape());
+        checkChildren(prefix + member.path(), value, member.shape());
       }
     }
   }

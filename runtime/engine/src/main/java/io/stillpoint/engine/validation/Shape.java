@@ -129,8 +129,12 @@ public sealed interface Shape {
   /** Returns whether any member nested in this shape has a constraint. */
   default boolean hasConstraints() {
     if (this instanceof Struct struct) {
-      return struct.members().stream()
-          .anyMatch(m -> !m.constraints().isEmpty() || m.shape().hasConstraints());
+      for (Member member : struct.members()) {
+        if (!member.constraints().isEmpty() || member.shape().hasConstraints()) {
+          return true;
+        }
+      }
+      return false;
     }
     if (this instanceof ListOf list) {
       return list.element().hasConstraints();

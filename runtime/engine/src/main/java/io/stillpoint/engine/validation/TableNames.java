@@ -14,7 +14,7 @@ public final class TableNames {
 
   /** Returns whether a string is a table ARN. */
   public static boolean isArn(String text) {
-    return text.startsWith("arn:") && ARN.matcher(text).matches();
+    return arn(text) != null;
   }
 
   /**
@@ -24,6 +24,9 @@ public final class TableNames {
    *     string is not a table ARN
    */
   public static Matcher arn(String text) {
+    if (!text.startsWith("arn:")) {
+      return null;
+    }
     Matcher matcher = ARN.matcher(text);
     return matcher.matches() ? matcher : null;
   }

@@ -43,10 +43,16 @@ public record IndexEntry(EntryKey baseKey, WriteId baseWriteId, Bytes json) {
    */
   public static EntryKey key(
       IndexDefinition index, EntryKey baseKey, Map<String, AttributeValue> item) {
+    return key(index, KeyCodec.digest(baseKey), item);
+  }
+
+  /** Returns the same key from the {@link KeyCodec#digest} of the item's primary key. */
+  public static EntryKey key(
+      IndexDefinition index, Bytes baseDigest, Map<String, AttributeValue> item) {
     KeySchema schema = index.key();
     return new EntryKey(
         KeyCodec.partition(schema, values(schema.partition(), item)),
-        KeyCodec.terminated(values(schema.sort(), item)).concat(KeyCodec.digest(baseKey)));
+        KeyCodec.terminated(values(schema.sort(), item)).concat(baseDigest));
   }
 
   private static List<AttributeValue> values(

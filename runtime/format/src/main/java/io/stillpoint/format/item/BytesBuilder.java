@@ -60,6 +60,26 @@ public final class BytesBuilder {
     return this;
   }
 
+  /**
+   * Appends text up to the first character that is not ASCII or that JSON must escape, and returns
+   * the number appended.
+   */
+  int appendPlainPrefix(String text) {
+    ensureCapacity(text.length());
+    byte[] target = array;
+    int start = length;
+    int count = 0;
+    for (; count < text.length(); count++) {
+      char c = text.charAt(count);
+      if (c < 0x20 || c >= 0x80 || c == '"' || c == '\\') {
+        break;
+      }
+      target[start + count] = (byte) c;
+    }
+    length = start + count;
+    return count;
+  }
+
   public int length() {
     return length;
   }

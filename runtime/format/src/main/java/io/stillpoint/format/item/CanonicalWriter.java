@@ -173,7 +173,7 @@ final class CanonicalWriter {
   void writeString(String text) {
     out.append('"');
     int length = text.length();
-    for (int i = 0; i < length; i++) {
+    for (int i = out.appendPlainPrefix(text); i < length; i++) {
       char c = text.charAt(i);
       if (c < 0x80) {
         if (c >= 0x20 && c != '"' && c != '\\') {

@@ -99,9 +99,12 @@ public record TableDefinition(
 
   /** Returns the indexes that writes must update. */
   public List<IndexDefinition> maintainedIndexes() {
-    return indexes.isEmpty()
-        ? indexes
-        : indexes.stream().filter(IndexDefinition::isMaintained).toList();
+    for (IndexDefinition index : indexes) {
+      if (!index.isMaintained()) {
+        return indexes.stream().filter(IndexDefinition::isMaintained).toList();
+      }
+    }
+    return indexes;
   }
 
   /** Returns the fixed spaces and the space of each index, including the expiry index. */
