@@ -160,6 +160,9 @@ class IndexBackfillTest {
           Map.of(
               BackendProperties.INSTANCE,
               "local",
+              // Keeps the calls on the threads that the scheduler controls.
+              BackendProperties.NON_BLOCKING,
+              true,
               BackendProperties.CONTRACT,
               BackendProperties.CONTRACT_VERSION);
       backends.services().addStorage(storage, properties);

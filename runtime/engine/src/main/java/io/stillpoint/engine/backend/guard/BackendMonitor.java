@@ -3,6 +3,7 @@ package io.stillpoint.engine.backend.guard;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.ExpiryTimer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -81,7 +82,7 @@ public final class BackendMonitor {
   }
 
   void cancelOverdueCalls(Duration grace) {
-    for (RunningCall call : running) {
+    for (RunningCall call : List.copyOf(running)) {
       if (call.cancelIfOverdue(grace.toNanos())) {
         running.remove(call);
         reportViolation(
