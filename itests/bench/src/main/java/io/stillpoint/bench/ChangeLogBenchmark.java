@@ -57,12 +57,12 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
   private void measure() throws Exception {
     report.evaluate(
         Goal.atLeast("UpdateItem with a stream on " + backend, "without", 0.5),
-        Contender.timed("stream", LONG_RUN, RUN, time -> updates(true, time)),
-        Contender.timed("no stream", RUN, RUN, time -> updates(false, time)));
+        Contender.timed("stream", LONG_RUN.multipliedBy(2), RUN, time -> updates(true, time)),
+        Contender.timed("no stream", LONG_RUN, RUN, time -> updates(false, time)));
     int rate = (int) (updates(true, RUN).value() / 2);
     try (PacedPuts puts =
         new PacedPuts(client.endpoint(), CONNECTIONS, rate, ChangeLogBenchmark::timedPut)) {
-      readLatencyMillis(RUN); // Warm up.
+      readLatencyMillis(LONG_RUN); // Warm up.
       report.evaluate(
           Goal.atMost("Request to GetRecords p99 on " + backend, "ms", 250),
           readLatencyMillis(LONG_RUN));
