@@ -33,7 +33,8 @@ record WorkloadBenchmark(WorkloadOptions options, Report report) {
         measure(backend, deployment.start(), results);
       } catch (IOException e) {
         // The remaining backends are still worth measuring.
-        report.record(backend + " did not complete: " + e, false);
+        report.line("failed: %s", e);
+        report.record(backend + " did not complete", false);
       }
     }
     report.heading("%s", new ResultTables(results).format());

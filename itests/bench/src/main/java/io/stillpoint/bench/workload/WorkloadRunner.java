@@ -1,12 +1,17 @@
 package io.stillpoint.bench.workload;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.bench.load.Wrk;
 import io.stillpoint.bench.server.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /** Runs workloads against one loaded server. */
 public record WorkloadRunner(ServerProcess server, WorkloadOptions options) {
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(2);
+  private static final long POLL_MILLIS = 100;
+
   /**
    * Alternates between the workloads every second, so that the JIT compiler sees all of them early
    * and need not recompile during a measurement.
@@ -27,6 +32,7 @@ public record WorkloadRunner(ServerProcess server, WorkloadOptions options) {
       throws IOException, InterruptedException {
     String runId = Wrk.newRunId();
     WorkloadVerifier verifier = new WorkloadVerifier(server.client(), workload, runId);
+    awaitIdle();
     verifier.prepare();
     Duration cpuBefore = server.cpuTime();
     Wrk.Result run = wrk(workload).run(Duration.ofSeconds(options.seconds), connections, runId);
@@ -37,8 +43,18 @@ public record WorkloadRunner(ServerProcess server, WorkloadOptions options) {
         run.medianMillis(),
         run.p99Millis(),
         run.failed(),
-        cpu.toNanos() / 1e3 / run.succeeded(),
+        cpu.toNanos() / 1e3 / Math.max(1, run.succeeded()),
         server.residentMegabytes());
+  }
+
+  /** Waits briefly for the requests and compilations that the previous run left behind. */
+  private void awaitIdle() throws InterruptedException {
+    Deadline deadline = Deadline.after(IDLE_TIMEOUT);
+    Duration before;
+    do {
+      before = server.cpuTime();
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    } while (server.cpuTime().minus(before).toMillis() > POLL_MILLIS / 10 && !deadline.hasPassed());
   }
 
   private Wrk wrk(Workload workload) {
