@@ -24,6 +24,8 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "itests/bench/run",
+    description = "Runs a benchmark and checks its goals. See docs/performance.md.",
+    abbreviateSynopsis = true,
     sortOptions = false,
     optionListHeading = "%nOptions of 'workloads':%n")
 public final class Main implements Callable<Integer> {
@@ -36,7 +38,7 @@ public final class Main implements Callable<Integer> {
   @Parameters(paramLabel = "BENCHMARK", description = "A benchmark name, or 'all'.")
   private String name;
 
-  @Option(names = "--help", usageHelp = true, description = "Show this help.")
+  @Option(names = "--help", usageHelp = true, hidden = true)
   boolean help;
 
   @Mixin final WorkloadOptions workloadOptions = new WorkloadOptions();
@@ -80,7 +82,10 @@ public final class Main implements Callable<Integer> {
     command
         .getCommandSpec()
         .usageMessage()
-        .footer("%nBenchmarks: " + String.join(", ", main.benchmarks.keySet()));
+        .footer(
+            "%nBenchmarks: " + String.join(", ", main.benchmarks.keySet()),
+            "%nExample:",
+            "  itests/bench/run workloads --backends sqlite,dynoxide --workloads put,get");
     System.exit(command.execute(args));
   }
 
