@@ -29,6 +29,8 @@ import java.util.TreeMap;
  * Holds the result after it has run.
  */
 final class EntryQuery {
+  private static final String NO_FENCE = "NULL::bigint, NULL::text, NULL::boolean";
+
   private record Lookup(int index, StoredKey key, WriteId known) {}
 
   private final List<TableRevision> tables;
@@ -111,11 +113,28 @@ final class EntryQuery {
           .bind(spaces.get(table).stream().mapToInt(Integer::intValue).toArray())
           .bind(table.value());
     }
+    return keys.size() == 1 ? appendOnlyLookup(sql) : appendLookups(sql);
+  }
+
+  /** Avoids the arrays, whose setup is a large part of the latency of a lone read. */
+  private Sql appendOnlyLookup(Sql sql) {
+    Lookup lookup = lookups.get(lookups.firstKey()).get(0);
+    return sql.append(" UNION ALL SELECT 0, " + NO_FENCE + ", w, CASE WHEN w <> ? THEN v END FROM ")
+        .append(lookups.firstKey())
+        .append(" WHERE p = ? AND d = ?")
+        .bind(RowStatements.encode(lookup.known()))
+        .bind(lookup.key().prefix())
+        .bind(lookup.key().digest());
+  }
+
+  private Sql appendLookups(Sql sql) {
     // OFFSET 0 forces one index lookup per key, whatever the relation's statistics.
     lookups.forEach(
         (relation, group) ->
             sql.append(
-                    " UNION ALL SELECT k.i, NULL::bigint, NULL::text, NULL::boolean, e.w,"
+                    " UNION ALL SELECT k.i, "
+                        + NO_FENCE
+                        + ", e.w,"
                         + " CASE WHEN e.w <> k.x THEN e.v END FROM (SELECT unnest(?::integer[]) AS i,"
                         + " unnest(?::bytea[]) AS p, unnest(?::bytea[]) AS d,"
                         + " unnest(?::bytea[]) AS x) k, LATERAL (SELECT w, v FROM ")

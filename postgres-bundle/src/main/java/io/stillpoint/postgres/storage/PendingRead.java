@@ -23,7 +23,7 @@ record PendingRead<Q, R>(
   /** Returns a unique object, because reads never conflict. */
   @Override
   public Object conflictKey() {
-    return result;
+    return new Object();
   }
 
   @Override

@@ -36,12 +36,12 @@ final class VendorMutants {
                 "if (bytes > 16 << 20) { break; } if (entries.size() == request.maxEntries()"),
         withoutLock(
             "check of an absent key",
-            "change.kind() == Change.Kind.CHECK && change.expectation() == Expectation.absent()",
+            "change.kind() == Change.Kind.CHECK && row.expectedWriteId() == null",
             "preventsWriteSkewOnAbsentKeys",
             "DDB-11/check-absent"),
         withoutLock(
             "check of a present key",
-            "change.kind() == Change.Kind.CHECK && change.expectation() != Expectation.absent()",
+            "change.kind() == Change.Kind.CHECK && row.expectedWriteId() != null",
             "preventsWriteSkewOnPresentKeys",
             "DDB-11/check-present"),
         withoutLock(
