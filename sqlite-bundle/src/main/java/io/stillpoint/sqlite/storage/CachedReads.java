@@ -7,7 +7,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.sqlite.database.Database;
-import io.stillpoint.sqlite.storage.EntryRing.Key;
+import io.stillpoint.sqlite.storage.EntryRing.CacheKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +20,7 @@ record CachedReads(Database database, Catalog catalog, ItemCache cache, PointRea
   CompletionStage<List<Entry>> read(
       List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
     Map<TableId, TableRow> rows = catalog.committed();
-    List<Key> cacheKeys = cacheKeys(rows, keys);
+    List<CacheKey> cacheKeys = cacheKeys(rows, keys);
     List<Entry> cached = cacheKeys.isEmpty() ? null : cache.getAll(cacheKeys);
     // Check the tables last, so that no entry comes from a later revision.
     if (cached != null && areCurrent(rows, tables) && !database.isStopped()) {
@@ -40,14 +40,14 @@ record CachedReads(Database database, Catalog catalog, ItemCache cache, PointRea
   }
 
   /** Returns an empty list unless every key is an item of a known table. */
-  private static List<Key> cacheKeys(Map<TableId, TableRow> rows, List<ReadKey> keys) {
-    List<Key> cacheKeys = new ArrayList<>(keys.size());
+  private static List<CacheKey> cacheKeys(Map<TableId, TableRow> rows, List<ReadKey> keys) {
+    List<CacheKey> cacheKeys = new ArrayList<>(keys.size());
     for (ReadKey key : keys) {
       TableRow row = rows.get(key.table());
       if (row == null || key.space() != Spaces.ITEMS) {
         return List.of();
       }
-      cacheKeys.add(Key.of(row.number(), key.key()));
+      cacheKeys.add(CacheKey.of(row.number(), key.key()));
     }
     return cacheKeys;
   }

@@ -117,7 +117,7 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
     Relation relation = relation(change);
     if (change.space() == Spaces.ITEMS && change.kind() != Change.Kind.CHECK) {
       cache.recordWrite(
-          EntryRing.Key.of(catalog.current(change.table()).number(), change.key()),
+          EntryRing.CacheKey.of(catalog.current(change.table()).number(), change.key()),
           change.kind() == Change.Kind.PUT
               ? new Entry(change.key(), batch.writeId(), change.value())
               : null);

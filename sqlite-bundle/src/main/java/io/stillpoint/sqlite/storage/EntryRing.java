@@ -18,8 +18,8 @@ import java.util.zip.CRC32C;
  */
 final class EntryRing {
   /** An entry's key, with its serialized form and a non-negative hash. */
-  record Key(EntryKey entryKey, Bytes bytes, int hash) {
-    static Key of(long tableNumber, EntryKey key) {
+  record CacheKey(EntryKey entryKey, Bytes bytes, int hash) {
+    static CacheKey of(long tableNumber, EntryKey key) {
       byte[] partition = key.partition().array();
       byte[] sort = key.sort().array();
       ByteBuffer bytes =
@@ -27,7 +27,7 @@ final class EntryRing {
       bytes.putLong(tableNumber).putInt(partition.length).put(partition).put(sort);
       CRC32C hash = new CRC32C();
       hash.update(bytes.array());
-      return new Key(key, Bytes.wrap(bytes.array()), (int) (hash.getValue() >>> 1));
+      return new CacheKey(key, Bytes.wrap(bytes.array()), (int) (hash.getValue() >>> 1));
     }
   }
 
@@ -57,7 +57,7 @@ final class EntryRing {
   }
 
   /** Returns a copy of the entry, or null if the ring does not hold it. */
-  Entry get(Key key) {
+  Entry get(CacheKey key) {
     ByteBuffer record = find(key);
     if (record == null) {
       return null;
@@ -68,12 +68,12 @@ final class EntryRing {
     return new Entry(key.entryKey(), writeId, Bytes.wrap(value));
   }
 
-  boolean contains(Key key) {
+  boolean contains(CacheKey key) {
     return find(key) != null;
   }
 
   /** Stores an entry. If it is null or too large, removes the key instead. */
-  void put(Key key, Entry entry) {
+  void put(CacheKey key, Entry entry) {
     ByteBuffer record = find(key);
     if (entry == null || recordBytes(key, entry) > MAX_RECORD_BYTES) {
       if (record != null) {
@@ -89,12 +89,12 @@ final class EntryRing {
     record.put(entry.value().array());
   }
 
-  private static int recordBytes(Key key, Entry entry) {
+  private static int recordBytes(CacheKey key, Entry entry) {
     return RECORD_OVERHEAD + key.bytes().length() + entry.value().length();
   }
 
   /** Starts a record, and returns its segment positioned after the key. */
-  private ByteBuffer append(Key key, int length) {
+  private ByteBuffer append(CacheKey key, int length) {
     long free = SEGMENT_BYTES - head % SEGMENT_BYTES;
     long position = length > free ? head + free : head;
     head = position + length;
@@ -103,17 +103,17 @@ final class EntryRing {
   }
 
   /** Returns the segment with the key's record, positioned after the key, or null. */
-  private ByteBuffer find(Key key) {
+  private ByteBuffer find(CacheKey key) {
     long position = slots[key.hash() % slots.length];
     if (head - position > capacity) {
       return null;
     }
     ByteBuffer record = seek(position);
     int keyLength = record.getInt();
-    int start = record.position();
+    int start = record.arrayOffset() + record.position();
     byte[] wanted = key.bytes().array();
     return Arrays.equals(record.array(), start, start + keyLength, wanted, 0, wanted.length)
-        ? record.position(start + keyLength)
+        ? record.position(record.position() + keyLength)
         : null;
   }
 

@@ -3,7 +3,7 @@ package io.stillpoint.sqlite.storage;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
-import io.stillpoint.sqlite.storage.EntryRing.Key;
+import io.stillpoint.sqlite.storage.EntryRing.CacheKey;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,7 +16,7 @@ final class ItemCache implements Database.TransactionListener {
   /** Writes are tracked by key hash, so a write also hides the other keys of its stripe. */
   private static final int STRIPES = 8191;
 
-  private record Write(Key key, Entry entry) {}
+  private record Write(CacheKey key, Entry entry) {}
 
   private final EntryRing entries;
 
@@ -36,9 +36,9 @@ final class ItemCache implements Database.TransactionListener {
   }
 
   /** Returns the entries as of one instant, or null unless all of them are cached. */
-  synchronized List<Entry> getAll(List<Key> keys) {
+  synchronized List<Entry> getAll(List<CacheKey> keys) {
     List<Entry> found = new ArrayList<>(keys.size());
-    for (Key key : keys) {
+    for (CacheKey key : keys) {
       Entry entry = isWrittenSince(key, endedTransactions) ? null : entries.get(key);
       if (entry == null) {
         return null;
@@ -54,7 +54,7 @@ final class ItemCache implements Database.TransactionListener {
   }
 
   /** Caches the results of a query, except absent entries and those written since the stamp. */
-  synchronized void fill(List<Key> keys, List<Entry> read, long stamp) {
+  synchronized void fill(List<CacheKey> keys, List<Entry> read, long stamp) {
     for (int i = 0; i < keys.size(); i++) {
       if (!isWrittenSince(keys.get(i), stamp)) {
         entries.put(keys.get(i), read.get(i));
@@ -62,7 +62,7 @@ final class ItemCache implements Database.TransactionListener {
     }
   }
 
-  private boolean isWrittenSince(Key key, long stamp) {
+  private boolean isWrittenSince(CacheKey key, long stamp) {
     return lastWritten[key.hash() % STRIPES] > stamp;
   }
 
@@ -71,7 +71,7 @@ final class ItemCache implements Database.TransactionListener {
    *
    * @param entry null for a delete
    */
-  synchronized void recordWrite(Key key, Entry entry) {
+  synchronized void recordWrite(CacheKey key, Entry entry) {
     lastWritten[key.hash() % STRIPES] = endedTransactions + 1;
     if (entries.contains(key)) {
       pending.add(new Write(key, entry));

@@ -245,7 +245,7 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
     Relation relation = row.relation(space);
     for (Entry entry : entries) {
       if (space == Spaces.ITEMS) {
-        cache.recordWrite(EntryRing.Key.of(row.number(), entry.key()), entry);
+        cache.recordWrite(EntryRing.CacheKey.of(row.number(), entry.key()), entry);
       }
       Rows.put(connection, relation, entry.key(), entry.writeId(), entry.value());
     }

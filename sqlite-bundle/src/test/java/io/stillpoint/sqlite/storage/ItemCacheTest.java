@@ -8,7 +8,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.SqliteFixture;
-import io.stillpoint.sqlite.storage.EntryRing.Key;
+import io.stillpoint.sqlite.storage.EntryRing.CacheKey;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 /** Tests that the cache returns only current, committed entries. */
 @Tag("DDB-11")
 class ItemCacheTest {
-  private static final Key KEY = Key.of(1, SqliteFixture.key("a"));
-  private static final List<Key> KEYS = List.of(KEY);
+  private static final CacheKey KEY = CacheKey.of(1, SqliteFixture.key("a"));
+  private static final List<CacheKey> KEYS = List.of(KEY);
 
   private final ItemCache cache = new ItemCache(256 << 10);
   private final Entry older = new Entry(KEY.entryKey(), WriteId.fresh(), Bytes.utf8("older"));
@@ -67,10 +67,10 @@ class ItemCacheTest {
   void matchesModelAcrossEvictionsAndResizes() {
     long seed = Long.getLong("stillpoint.seed", System.nanoTime());
     Random random = new Random(seed);
-    Map<Key, Entry> stored = new HashMap<>();
+    Map<CacheKey, Entry> stored = new HashMap<>();
     int hits = 0;
     for (int i = 0; i < 30_000; i++) {
-      Key key = Key.of(random.nextInt(2), SqliteFixture.key("k" + random.nextInt(500)));
+      CacheKey key = CacheKey.of(random.nextInt(2), SqliteFixture.key("k" + random.nextInt(500)));
       List<Entry> expected = Collections.singletonList(stored.get(key));
       List<Entry> cached = cache.getAll(List.of(key));
       if (cached == null) {
