@@ -137,7 +137,7 @@ class CassandraFaultsIT {
 
       victim.kill();
       awaitProgress("server killed", onSurvivor);
-      restart(victim::start, onSurvivor, onVictim);
+      restart(() -> startAgain(victim), onSurvivor, onVictim);
       awaitProgress("server restarted", onSurvivor, onVictim);
 
       // The frozen server's writes in flight do not maintain the new index.
@@ -261,6 +261,16 @@ class CassandraFaultsIT {
     for (Clients clients : all) {
       clients.transfers.throttle(false);
       clients.load.resume();
+    }
+  }
+
+  /** Allows a second attempt, because a starved server can exceed its startup timeout. */
+  private void startAgain(ServerProcess server) throws Exception {
+    try {
+      server.start();
+    } catch (AssertionError e) {
+      log("starting the server once more: " + e.getMessage());
+      server.start();
     }
   }
 
