@@ -2,12 +2,18 @@ package io.stillpoint.system.dynamics;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.stillpoint.system.FelixServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -95,11 +101,25 @@ final class BundleControl {
             "[class loaders] still reachable "
                 + TIMEOUT_SECONDS
                 + " s after a refresh: "
-                + reachableLoaders());
+                + reachableLoaders()
+                + "; heap dump: "
+                + dumpHeap());
       }
       System.gc();
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
     }
+  }
+
+  /** Saves the live objects, because a leak that depends on timing is hard to reproduce. */
+  private static Path dumpHeap() {
+    Path file = Path.of("target", "loader-leak-" + UUID.randomUUID() + ".hprof").toAbsolutePath();
+    try {
+      ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+          .dumpHeap(file.toString(), true);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return file;
   }
 
   private List<String> reachableLoaders() {
