@@ -105,6 +105,7 @@ final class BundleControl {
                 + "; heap dump: "
                 + dumpHeap());
       }
+      RecordMethodCaches.evict();
       System.gc();
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
     }
