@@ -29,7 +29,7 @@ public final class BackendProperties {
   public static final String CONCURRENCY = "stillpoint.concurrency";
 
   /**
-   * Boolean: whether the engine may trust the storage methods that return a stage never to block.
+   * Boolean: true if {@code read}, {@code readEach}, {@code range} and {@code commit} never block.
    * If absent or false, the engine starts each call on a separate thread, which costs a handoff but
    * protects other instances from a defect.
    */

@@ -23,13 +23,13 @@ import org.osgi.annotation.versioning.ProviderType;
  * io.stillpoint.api.backend.BackendProperties}. It must be thread-safe. Methods may block unless
  * stated otherwise, but must return by their deadline and within one second of {@link #abort}.
  *
- * <p>The methods that return a stage must never block. If the service declares {@link
- * io.stillpoint.api.backend.BackendProperties#NON_BLOCKING}, the engine calls them on network
- * threads and from the dependent actions of earlier stages, so complete a stage only after
- * releasing locks and connections. A stage must complete no later than shortly after its deadline,
- * and within one second of {@link #abort}. It reports every failure as a {@code StorageException},
- * optionally wrapped in a {@code CompletionException}. Dependent actions must not block either.
- * {@code BlockingCalls} in backend-support adapts a blocking driver.
+ * <p>The methods that return a stage must never block. The engine continues on the thread that
+ * completes a stage, so release locks and connections first. If the service declares {@link
+ * io.stillpoint.api.backend.BackendProperties#NON_BLOCKING}, the engine also calls these methods on
+ * that thread and on network threads. A stage must complete no later than shortly after its
+ * deadline, and within one second of {@link #abort}. It reports every failure as a {@code
+ * StorageException}, optionally wrapped in a {@code CompletionException}. Dependent actions must
+ * not block either. {@code BlockingCalls} in backend-support adapts a blocking driver.
  *
  * <p>Any method may fail with {@code TransientException}, including while the instance is
  * connecting, or with {@code InternalException}. Other errors are listed per method.
@@ -196,8 +196,9 @@ public interface StorageEngine {
 
   /**
    * Takes the instance out of service. Called once; must not block. Within one second, blocked
-   * calls must throw {@code TransientException}, and pending commits must complete as transient or,
-   * if they may have been applied, as unknown. Open snapshots end, and later calls are rejected.
+   * calls and pending reads must fail with {@code TransientException}, and pending commits must
+   * complete as transient or, if they may have been applied, as unknown. Open snapshots end, and
+   * later calls are rejected.
    */
   void abort();
 }

@@ -64,8 +64,8 @@ final class GroupStatement {
   }
 
   /**
-   * Returns whether a batch writes one item, does not request the old entry and has not been
-   * skipped.
+   * Returns whether a batch consists of one put or delete of an item, does not request the old
+   * entry and has not been skipped.
    */
   static boolean accepts(PendingBatch pending) {
     Batch batch = pending.batch();

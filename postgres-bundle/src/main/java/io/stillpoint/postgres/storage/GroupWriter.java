@@ -57,14 +57,18 @@ final class GroupWriter {
         var written =
             database.submitOne(failOnLockTimeout(new GroupStatement(group)::run), deadline);
         return outcomes(
-            group, written, reason -> new OutcomeResolver(database, group, reason).ofStatement());
+            group,
+            written,
+            reason -> new OutcomeResolver(database, group, reason).resolveStatement());
       }
       GroupTransaction transaction = new GroupTransaction(group, mode);
       var written = database.submit(failOnLockTimeout(transaction::run), deadline);
       return outcomes(
           group,
           written,
-          reason -> new OutcomeResolver(database, group, reason).of(transaction, deadline));
+          reason ->
+              new OutcomeResolver(database, group, reason)
+                  .resolveTransaction(transaction, deadline));
     } catch (UndefinedRelationException e) {
       return forAll(group, explainMissingRelation(group.get(0).batch(), e, deadline));
     }
@@ -84,7 +88,8 @@ final class GroupWriter {
             group,
             written,
             reason ->
-                new OutcomeResolver(database, group, reason).of(transaction, pending.deadline()))
+                new OutcomeResolver(database, group, reason)
+                    .resolveTransaction(transaction, pending.deadline()))
         .get(pending);
   }
 
@@ -94,8 +99,7 @@ final class GroupWriter {
       try {
         return work.run(session);
       } catch (SQLException e) {
-        // PostgreSQL can report a lock timeout as a cancellation if the lock is granted at that
-        // moment.
+        // A lock timeout can surface as a cancellation if the lock is granted just then.
         if (SqlErrors.isLockTimeout(e)
             || (SqlErrors.isLockWaitFailure(e) && !session.isCanceled())) {
           throw new LockTimeoutException(e);
@@ -126,10 +130,7 @@ final class GroupWriter {
     return outcomes;
   }
 
-  /**
-   * Reads the fences to find which table was deleted or lost an index, and reports the batch as
-   * stale.
-   */
+  /** Returns a stale outcome for the table that was deleted or lost an index. */
   private CommitOutcome explainMissingRelation(
       Batch batch, UndefinedRelationException e, Deadline deadline) {
     for (TableRevision table : batch.tables()) {
@@ -138,6 +139,7 @@ final class GroupWriter {
         return fence.staleOutcome();
       }
     }
-    throw new InternalException("a table has no such space: " + e.getMessage(), e);
+    throw new InternalException(
+        "one of the tables " + batch.tables() + " has no such space: " + e.getMessage(), e);
   }
 }

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Determines what it can about a group after the response to its commit was lost. Without evidence,
- * an outcome remains unknown.
+ * Resolves a group's outcomes after the response to its commit was lost. Without evidence, an
+ * outcome remains unknown.
  */
 final class OutcomeResolver {
   /** The time allowed for each search for evidence, even after the group's deadline. */
@@ -40,7 +40,7 @@ final class OutcomeResolver {
   /**
    * Resolves a {@link GroupStatement}. It may have skipped any batch, so each needs its own proof.
    */
-  Map<PendingBatch, CommitOutcome> ofStatement() {
+  Map<PendingBatch, CommitOutcome> resolveStatement() {
     var outcomes = GroupWriter.forAll(group, new CommitOutcome.Unknown(reason));
     findDurablyApplied()
         .forEach(pending -> outcomes.put(pending, CommitOutcome.Applied.WITHOUT_OLD));
@@ -48,7 +48,8 @@ final class OutcomeResolver {
   }
 
   /** Resolves a transaction. Proof of one batch confirms the outcomes of all. */
-  Map<PendingBatch, CommitOutcome> of(GroupTransaction transaction, Deadline deadline) {
+  Map<PendingBatch, CommitOutcome> resolveTransaction(
+      GroupTransaction transaction, Deadline deadline) {
     if (isAborted(transaction.transactionId(), deadline)) {
       return GroupWriter.forAll(group, new CommitOutcome.Transient(reason));
     }

@@ -16,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** A batch that awaits its outcome. One thread at a time works on it. */
 final class PendingBatch implements RequestBatcher.Request {
-  /** The weight of a stripe, which limits a group to about as many locks as one batch may take. */
+  /**
+   * Bytes charged per stripe, so that a group takes about {@link LockStripes#MAX_STRIPES} locks at
+   * most.
+   */
   private static final long STRIPE_BYTES = RequestBatcher.MAX_GROUP_BYTES / LockStripes.MAX_STRIPES;
 
   private final Batch batch;

@@ -34,7 +34,7 @@ public final class BlockingCalls implements AutoCloseable {
   /**
    * Creates an adapter whose threads start on demand. The caller must close it.
    *
-   * @param threads the most calls that run at once, usually the number of connections
+   * @param threads the maximum number of concurrent calls, usually the number of connections
    */
   public BlockingCalls(String threadName, int threads) {
     pool =

@@ -16,7 +16,7 @@ public final class LastException {
    * after each task.
    */
   public static void release() {
-    // The interpreter and both compilers ask the runtime for an array of this shape.
+    // Allocating a multidimensional array always calls the runtime, which overwrites the reference.
     var unused = new byte[0][0];
   }
 }

@@ -9,6 +9,9 @@ import org.osgi.framework.BundleContext;
 /**
  * Base class for a backend's Declarative Services component, which runs one instance for each
  * configuration file. A subclass adds the component annotations and an activation constructor.
+ *
+ * <p>The services declare {@link BackendProperties#NON_BLOCKING}, so the instance's reads and
+ * commits must never block the caller.
  */
 public abstract class BackendComponent {
   private final InstanceRegistration registration;

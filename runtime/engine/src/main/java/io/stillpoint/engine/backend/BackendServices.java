@@ -41,7 +41,7 @@ public final class BackendServices {
    * Starts the calls of backends that might block (RT-6). The bulkheads and the quarantine bound
    * its threads, which exit when idle.
    */
-  private final Executor starters =
+  private final Executor handoffPool =
       new ThreadPoolExecutor(
           0,
           Integer.MAX_VALUE,
@@ -66,7 +66,7 @@ public final class BackendServices {
                 storage,
                 declared.scanOrder(),
                 monitor(declared.name()),
-                declared.nonBlocking() ? Runnable::run : starters),
+                declared.nonBlocking() ? Runnable::run : handoffPool),
         properties,
         "StorageEngine",
         InstanceServices::storage,

@@ -50,7 +50,7 @@ public final class Bulkhead {
   }
 
   /**
-   * Enters, after the requests that are already waiting.
+   * Acquires a permit, in arrival order.
    *
    * @return completes once the caller holds a permit, possibly on the thread of an {@link #exit};
    *     fails with SERVICE_UNAVAILABLE if the queue is full, the wait is too long or the instance
@@ -71,7 +71,7 @@ public final class Bulkhead {
 
   /**
    * Enters for one step of a background job, without waiting. While requests are queued, one job at
-   * a time may take the next permit in advance, because it would otherwise never get one.
+   * a time may exceed the limit by one, so that the queue cannot starve it.
    *
    * @return whether the caller holds a permit
    */
@@ -136,9 +136,18 @@ public final class Bulkhead {
         ErrorType.SERVICE_UNAVAILABLE,
         "The backend instance '"
             + instance
-            + "' is running "
-            + limit()
-            + " requests, its limit. The request was not applied; send it again.");
+            + "' is overloaded: "
+            + overloadReason()
+            + ". The request was not applied; send it again.");
+  }
+
+  private synchronized String overloadReason() {
+    if (isStalled()) {
+      return "none of its running requests has finished for " + STALL_TIMEOUT.toSeconds() + " s";
+    }
+    return waiting.size() >= MAX_WAITING
+        ? MAX_WAITING + " requests are already waiting"
+        : "the request waited " + MAX_WAIT.toSeconds() + " s to start";
   }
 
   public synchronized int inFlight() {

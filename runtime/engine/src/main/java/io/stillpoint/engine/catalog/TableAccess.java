@@ -156,7 +156,7 @@ public final class TableAccess {
       TableRef ref,
       Deadline deadline,
       Function<TableHandle, CompletionStage<T>> attempt) {
-    return new RetryLoop<>(
+    return new TableReloadLoop<>(
             workers,
             attempt,
             TableAccess::needsReload,
@@ -228,7 +228,7 @@ public final class TableAccess {
       String account, List<TableRef> refs, Deadline deadline, MultiTableCallback<T> call) {
     Map<String, TableHandle> cached = byName(refs, ref -> cached(account, ref));
     boolean usable = !cached.containsValue(null) && isColocated(cached);
-    return new RetryLoop<Map<String, TableHandle>, T>(
+    return new TableReloadLoop<Map<String, TableHandle>, T>(
             workers,
             opened ->
                 leased(opened.values().iterator().next(), storage -> call.apply(opened, storage)),

@@ -56,7 +56,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
   private final MemoryBudget requestBudget;
   private final MemoryBudget responseBudget;
   private final Executor workers;
-  private final WorkerPool starters =
+  private final WorkerPool admissionPool =
       WorkerPool.withQueue("stillpoint-admit", Runtime.getRuntime().availableProcessors());
   private final WorkerPool parsers =
       WorkerPool.withQueue("stillpoint-parse", Runtime.getRuntime().availableProcessors());
@@ -80,7 +80,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
     this.authenticator = authenticator;
     this.recorder = recorder;
     this.operations = operations;
-    admission = new AdmissionController(backends, access, home, starters);
+    admission = new AdmissionController(backends, access, home, admissionPool);
     workers = access.workers();
     this.timeout = timeout;
     this.requestBudget = requestBudget;
@@ -235,7 +235,7 @@ final class Dispatcher implements RequestHandler, AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      starters.close();
+      admissionPool.close();
       parsers.close();
     }
   }

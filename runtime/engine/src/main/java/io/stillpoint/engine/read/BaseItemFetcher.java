@@ -23,7 +23,7 @@ record BaseItemFetcher(
     ReadSource source,
     boolean consistent,
     StorageEngine storage,
-    SlowSteps slow,
+    ReadOffloader offloader,
     Deadline deadline) {
 
   /**
@@ -42,7 +42,7 @@ record BaseItemFetcher(
             parsed.stream().map(this::itemKey).toList(),
             consistent,
             deadline)
-        .thenCompose(items -> slow.process(items, () -> match(entries, parsed, items)));
+        .thenCompose(items -> offloader.process(items, () -> match(entries, parsed, items)));
   }
 
   private List<StoredItem> match(List<Entry> entries, List<IndexEntry> parsed, List<Entry> items) {

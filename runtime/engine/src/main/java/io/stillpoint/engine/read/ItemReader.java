@@ -44,11 +44,11 @@ public final class ItemReader {
   private static final int SMALL_ITEM_BYTES = 16 * 1024;
 
   private final TableAccess access;
-  private final SlowSteps slow;
+  private final ReadOffloader offloader;
 
   public ItemReader(TableAccess access) {
     this.access = access;
-    slow = new SlowSteps(access.workers());
+    offloader = new ReadOffloader(access.workers());
   }
 
   /** Returns one result per key, in order. Reserves no memory, so it suits only a few keys. */
@@ -59,7 +59,7 @@ public final class ItemReader {
                 List.of(table.at()), lookup.encode(table), lookup.consistent(), deadline);
     return access
         .withTable(account, lookup.table(), deadline, read)
-        .thenCompose(entries -> slow.process(entries, () -> lookup.project(entries)));
+        .thenCompose(entries -> offloader.process(entries, () -> lookup.project(entries)));
   }
 
   /**
@@ -110,7 +110,8 @@ public final class ItemReader {
       }
       boolean small = keysRead > 0 && itemBytes / keysRead <= SMALL_ITEM_BYTES;
       int wanted = Math.min(remaining, small ? SMALL_ITEMS_PER_READ : LARGE_ITEMS_PER_READ);
-      return slow.growForItems(memory, wanted, deadline)
+      return offloader
+          .growForItems(memory, wanted, deadline)
           .thenCompose(
               count -> {
                 outOfMemory = count == 0;
@@ -175,7 +176,7 @@ public final class ItemReader {
               memory.tryReserveWorstCase(keys.size() * MemoryBudget.MAX_ITEM_BYTES)
                   ? Stages.completed(memory)
                   : Stages.offload(
-                      slow.workers(),
+                      offloader.workers(),
                       () ->
                           memory.reserve(
                               measure(revisions, keys, storage, memory, deadline), deadline));
@@ -185,9 +186,9 @@ public final class ItemReader {
         .withTables(account, refs, deadline, read)
         .thenCompose(
             entries -> {
-              memory.resize(SlowSteps.storedBytes(entries));
+              memory.resize(ReadOffloader.storedBytes(entries));
               addItemSizes(0, entries);
-              return slow.process(entries, () -> project(lookups, entries));
+              return offloader.process(entries, () -> project(lookups, entries));
             });
   }
 
@@ -231,7 +232,7 @@ public final class ItemReader {
       }
       List<Entry> entries =
           Stages.await(storage.readEach(tables, keys.subList(from, from + count), false, deadline));
-      storedBytes += SlowSteps.storedBytes(entries);
+      storedBytes += ReadOffloader.storedBytes(entries);
       itemBytes = addItemSizes(itemBytes, entries);
       memory.close();
       from += count;

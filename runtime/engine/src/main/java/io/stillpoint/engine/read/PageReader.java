@@ -35,7 +35,7 @@ final class PageReader {
   private final Set<String> filterAttributes;
   private final PageSpec spec;
   private final StorageEngine storage;
-  private final SlowSteps slow;
+  private final ReadOffloader offloader;
   private final List<ReadItem> items = new ArrayList<>();
   private final List<Long> fetchedSizes = new ArrayList<>();
   private PageBounds bounds;
@@ -47,13 +47,13 @@ final class PageReader {
   private KeyRange remaining;
 
   /** Creates a reader, validating the projection and filter against the source. */
-  PageReader(ReadSource source, PageSpec spec, StorageEngine storage, SlowSteps slow) {
+  PageReader(ReadSource source, PageSpec spec, StorageEngine storage, ReadOffloader offloader) {
     this.source = source;
     this.selection = ResultSelection.of(source, spec.select(), spec.filter(), spec.projection());
     this.filterAttributes = spec.filter() == null ? Set.of() : spec.filter().attributes().all();
     this.spec = spec;
     this.storage = storage;
-    this.slow = slow;
+    this.offloader = offloader;
   }
 
   /** Reads from the start of a range until the page is full. A null range yields an empty page. */
@@ -64,7 +64,7 @@ final class PageReader {
     remaining = range;
     KeyRange.Segment segment = range == null ? null : range.segment();
     CompletionStage<Void> reserved =
-        readsValues ? slow.reservePage(memory, deadline) : Stages.completed(null);
+        readsValues ? offloader.reservePage(memory, deadline) : Stages.completed(null);
     return reserved
         .thenCompose(held -> segment == null ? fill(deadline) : fillSegment(range, deadline))
         .thenApply(filled -> toPage(segment));
@@ -148,10 +148,10 @@ final class PageReader {
                           .filter(entry -> only.contains(entry.key()))
                           .toList();
               return selection.fetchesItems()
-                  ? new BaseItemFetcher(source, spec.consistent(), storage, slow, deadline)
+                  ? new BaseItemFetcher(source, spec.consistent(), storage, offloader, deadline)
                       .fetch(kept)
                       .thenApply(fetched -> advance(page, kept, fetched))
-                  : slow.process(kept, () -> advance(page, kept, null));
+                  : offloader.process(kept, () -> advance(page, kept, null));
             });
   }
 

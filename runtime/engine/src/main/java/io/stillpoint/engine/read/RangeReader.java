@@ -32,11 +32,11 @@ import java.util.concurrent.CompletionStage;
  */
 public final class RangeReader {
   private final TableAccess access;
-  private final SlowSteps slow;
+  private final ReadOffloader offloader;
 
   public RangeReader(TableAccess access) {
     this.access = access;
-    slow = new SlowSteps(access.workers());
+    offloader = new ReadOffloader(access.workers());
   }
 
   /** Reads a page of one partition, in ascending or descending sort key order. */
@@ -57,7 +57,7 @@ public final class RangeReader {
           EntryKey start = PaginationKeys.toEntryKey(source, spec.startKey(), true);
           KeyRange range = queryRange(source, condition, start, descending);
           requireNonKeyFilter(source, spec.filter());
-          PageReader reader = new PageReader(source, spec, storage, slow);
+          PageReader reader = new PageReader(source, spec, storage, offloader);
           requireProjectedFilter(source, spec.filter());
           return reader.read(range, memory, deadline);
         });
@@ -84,7 +84,7 @@ public final class RangeReader {
               new ScanOrderMarker(
                   table.definition().lineage().scanOrderSince(), System.currentTimeMillis());
           KeyRange range = scanRange(source, marker.strip(spec.startKey()), segment);
-          return new PageReader(source, spec, storage, slow)
+          return new PageReader(source, spec, storage, offloader)
               .read(range, memory, deadline)
               .thenApply(marker::mark);
         });

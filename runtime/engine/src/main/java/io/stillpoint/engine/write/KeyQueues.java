@@ -24,8 +24,8 @@ final class KeyQueues {
   private static final int MAX_COMBINED = 100;
 
   /**
-   * A busy item is read again after this many commits, which leaves other servers a gap in which to
-   * write it.
+   * A busy item is read again after this many commits, so that other servers' writes are not
+   * starved.
    */
   private static final int COMMITS_PER_READ = 4;
 
@@ -97,7 +97,7 @@ final class KeyQueues {
           && write.keys.stream().allMatch(key -> isAtFront(queues.get(key), write))) {
         ready.add(takeGroup(queue, write));
       }
-      if (!write.shared) {
+      if (!write.blindMultiItem) {
         return;
       }
     }
@@ -119,7 +119,7 @@ final class KeyQueues {
     for (PendingWrite earlier : queue.writes) {
       if (earlier == write) {
         break;
-      } else if (!write.shared || !earlier.shared) {
+      } else if (!write.blindMultiItem || !earlier.blindMultiItem) {
         return false;
       }
     }

@@ -52,11 +52,8 @@ final class OptimisticCommit {
   private final Deadline deadline;
   private final List<ItemWrite> writes;
 
-  /**
-   * The first write to each item. If it is blind, the item need not be read for later writes
-   * either.
-   */
-  private final List<ItemWrite> items;
+  /** The first write to each item. If that write is blind, the item is not read. */
+  private final List<ItemWrite> firstWrites;
 
   /** The entry of each item; null where it is absent or was not read. */
   private final List<Entry> stored = new ArrayList<>();
@@ -67,7 +64,7 @@ final class OptimisticCommit {
    * Whether {@link #stored} may predate the requests, so that only a commit can confirm their
    * results.
    */
-  private boolean assumed;
+  private boolean storedIsUnverified;
 
   private int conflicts;
 
@@ -77,7 +74,7 @@ final class OptimisticCommit {
     storage = group.first().storage;
     deadline = group.deadline();
     writes = group.writes();
-    items = group.first().writes;
+    firstWrites = group.first().writes;
   }
 
   /**
@@ -89,24 +86,24 @@ final class OptimisticCommit {
    *     StorageException}
    */
   CompletionStage<WritePlan> run() {
-    if (group.lastWritten() == null || items.get(0).isBlind()) {
+    if (group.lastWritten() == null || firstWrites.get(0).isBlind()) {
       return readAndAttempt();
     }
     stored.add(group.lastWritten());
-    assumed = true;
+    storedIsUnverified = true;
     return attempt();
   }
 
   private CompletionStage<WritePlan> readAndAttempt() {
-    List<ItemWrite> reading = new ArrayList<>(items);
+    List<ItemWrite> reading = new ArrayList<>(firstWrites);
     reading.removeIf(ItemWrite::isBlind);
     return read(storage, reading, deadline)
         .thenCompose(
             found -> {
               Iterator<Entry> entries = found.iterator();
               stored.clear();
-              items.forEach(item -> stored.add(item.isBlind() ? null : entries.next()));
-              assumed = false;
+              firstWrites.forEach(item -> stored.add(item.isBlind() ? null : entries.next()));
+              storedIsUnverified = false;
               return attemptOnSuitableThread();
             });
   }
@@ -166,7 +163,7 @@ final class OptimisticCommit {
   private CompletionStage<WritePlan> attempt() {
     WritePlan plan = plan();
     if (!plan.needsCommit()) {
-      return assumed ? readAndAttempt() : Stages.completed(plan);
+      return storedIsUnverified ? readAndAttempt() : Stages.completed(plan);
     }
     KeyLock lock = needsLock() ? tryLock(plan.batch()) : null;
     return lock != null
@@ -196,8 +193,8 @@ final class OptimisticCommit {
     WritePlan plan;
     CommitOutcome outcome;
     try (lock) {
-      for (int i = 0; i < items.size(); i++) {
-        stored.set(i, items.get(i).isBlind() ? null : lock.entries().get(i));
+      for (int i = 0; i < firstWrites.size(); i++) {
+        stored.set(i, firstWrites.get(i).isBlind() ? null : lock.entries().get(i));
       }
       plan = plan();
       if (!plan.needsCommit()) {
@@ -222,7 +219,7 @@ final class OptimisticCommit {
         throw new WriteConflictException(changed);
       }
       conflicts++;
-      assumed = false;
+      storedIsUnverified = false;
       return attemptOnSuitableThread();
     } else if (outcome instanceof CommitOutcome.Unknown unknown) {
       return CommitProof.require(storage, plan.batch(), unknown).thenApply(proved -> plan);

@@ -26,7 +26,7 @@ final class PendingWrite {
   /**
    * Whether this is a blind write to several items. Such writes cannot conflict with each other.
    */
-  final boolean shared;
+  final boolean blindMultiItem;
 
   final CompletableFuture<List<WriteResult>> result = new CompletableFuture<>();
 
@@ -42,7 +42,7 @@ final class PendingWrite {
       keys.add(write.address());
       blind &= write.isBlind();
     }
-    shared = blind && writes.size() > 1;
+    blindMultiItem = blind && writes.size() > 1;
   }
 
   /** Returns whether a later write to the same key can be committed together with this one. */

@@ -123,8 +123,8 @@ public final class WriteCommitter {
       release(group, null);
       group.fail(
           new TransientException(
-              "Other writers kept the item locked until the request timed out. Nothing was"
-                  + " written; send it again."));
+              "Other writers of the same item were still ahead in the queue when the request"
+                  + " timed out. Nothing was written; send it again."));
     }
     return queues.hasWaiting();
   }

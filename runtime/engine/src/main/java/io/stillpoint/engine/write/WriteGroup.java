@@ -63,8 +63,8 @@ record WriteGroup(List<PendingWrite> members, Entry lastWritten) {
   }
 
   /**
-   * Fails every member, including those whose condition was false: it may have seen a write that
-   * was not applied.
+   * Fails every member, including those whose condition was false: the condition may have seen a
+   * write that was not applied.
    */
   void fail(Throwable failure) {
     members.forEach(member -> member.result.completeExceptionally(failure));

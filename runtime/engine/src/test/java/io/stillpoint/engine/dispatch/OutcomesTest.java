@@ -465,8 +465,8 @@ class OutcomesTest {
       Client.Reply rejected = small.send("GetItem", GET);
       assertEquals(503, rejected.status());
       assertEquals(
-          "The backend instance 'local' is running 2 requests, its limit. The request was not"
-              + " applied; send it again.",
+          "The backend instance 'local' is overloaded: none of its running requests has finished"
+              + " for 2 s. The request was not applied; send it again.",
           rejected.message());
       leave.countDown();
       for (CompletableFuture<Integer> each : inFlight) {

@@ -98,7 +98,7 @@ final class WriteMutants {
                 "fails conditions on an item that it has not read",
                 COMBINING + "readsBeforeFailingEveryCondition",
                 "DDB-11/combined-fresh")
-            .edit(COMMIT, "assumed = true;", ""),
+            .edit(COMMIT, "storedIsUnverified = true;", ""),
         Mutant.ofEngine(
                 "rejects writes because their group is too large",
                 COMBINING + "splitsGroupThatExceedsBackendLimit",

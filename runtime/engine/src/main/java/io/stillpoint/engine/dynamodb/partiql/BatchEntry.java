@@ -23,7 +23,7 @@ import io.stillpoint.engine.model.ReturnValues;
 import io.stillpoint.engine.model.StatementRequest;
 import io.stillpoint.engine.partiql.BoundStatement;
 import io.stillpoint.engine.partiql.StatementCache;
-import io.stillpoint.engine.read.SlowSteps;
+import io.stillpoint.engine.read.ReadOffloader;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.concurrent.Stages;
@@ -88,7 +88,7 @@ final class BatchEntry {
 
   CompletionStage<Void> execute(
       DataPlane engine,
-      SlowSteps slow,
+      ReadOffloader offloader,
       String account,
       CapacityReport capacity,
       MemoryBudget.Reservation memory,
@@ -104,7 +104,7 @@ final class BatchEntry {
                   || write.returning() != ReturnValues.NONE
                   || statement.request().returnsItemOnFailure();
           CompletionStage<Integer> reserved =
-              mayReturnItem ? slow.growForItems(memory, 1, deadline) : Stages.completed(1);
+              mayReturnItem ? offloader.growForItems(memory, 1, deadline) : Stages.completed(1);
           return reserved
               .thenCompose(
                   items -> {

@@ -14,7 +14,7 @@ import io.stillpoint.engine.memory.MemoryBudget;
 import io.stillpoint.engine.model.BatchExecuteStatement;
 import io.stillpoint.engine.model.StatementRequest;
 import io.stillpoint.engine.partiql.StatementCache;
-import io.stillpoint.engine.read.SlowSteps;
+import io.stillpoint.engine.read.ReadOffloader;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.validation.KeyValidation;
 import io.stillpoint.support.concurrent.Stages;
@@ -63,12 +63,12 @@ public record BatchExecuteStatementOperation(
         entries.stream().map(BatchEntry::address).filter(Objects::nonNull).toList(),
         KeyValidation.DUPLICATE_KEYS);
     JsonWriter out = new JsonWriter().object().name("Responses").array();
-    SlowSteps slow = new SlowSteps(access.workers());
+    ReadOffloader offloader = new ReadOffloader(access.workers());
     return Stages.inOrder(
             entries,
             entry ->
                 entry
-                    .execute(engine, slow, account, capacity, memory, deadline)
+                    .execute(engine, offloader, account, capacity, memory, deadline)
                     .thenRun(
                         () -> {
                           entry.writeTo(out);

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * Moves the slow steps of a read to a worker: waiting for memory, and processing many bytes.
  * Otherwise a read stays on network and backend threads, which other requests share. Thread-safe.
  */
-public record SlowSteps(Executor workers) {
+public record ReadOffloader(Executor workers) {
   private static final long MAX_INLINE_BYTES = 64 * 1024;
 
   /** Calls {@link MemoryBudget.Reservation#growForItems} without blocking. */

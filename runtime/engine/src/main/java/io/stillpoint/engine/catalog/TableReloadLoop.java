@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param <H> one handle or several
  * @param <T> the result type
  */
-final class RetryLoop<H, T> {
+final class TableReloadLoop<H, T> {
   private final Executor workers;
   private final Function<H, CompletionStage<T>> attempt;
   private final Predicate<RuntimeException> needsReload;
@@ -31,7 +31,7 @@ final class RetryLoop<H, T> {
    *
    * @param reload runs on a worker after a failure; returns new handles, or throws to end the loop
    */
-  RetryLoop(
+  TableReloadLoop(
       Executor workers,
       Function<H, CompletionStage<T>> attempt,
       Predicate<RuntimeException> needsReload,
