@@ -30,8 +30,9 @@ final class CommitTrigger implements CommitHold {
       Connection connection = TestServer.connect(database);
       try (Statement statement = connection.createStatement()) {
         statement.execute("SELECT pg_advisory_lock(" + LOCK + ")");
+        // Otherwise a group's lock timeout would roll the commit back and release its locks.
         statement.execute(
-            "CREATE FUNCTION held_commit() RETURNS trigger LANGUAGE plpgsql AS"
+            "CREATE FUNCTION held_commit() RETURNS trigger LANGUAGE plpgsql SET lock_timeout = 0 AS"
                 + " $$BEGIN PERFORM pg_advisory_xact_lock_shared("
                 + LOCK
                 + "); RETURN NULL; END$$");
