@@ -26,7 +26,7 @@ public final class SqlErrors {
   private static final String INVALID_VALUE = "22023";
 
   /** PostgreSQL terminated the session or is not yet accepting connections. */
-  private static final Set<String> SHUTDOWN = Set.of("57P01", "57P02", "57P03", "57P05");
+  private static final Set<String> SHUTDOWN = Set.of("57P01", "57P02", "57P03", "57P05", "25P03");
 
   /** Serialization failure and deadlock. */
   private static final Set<String> CONFLICT = Set.of("40001", DEADLOCK);

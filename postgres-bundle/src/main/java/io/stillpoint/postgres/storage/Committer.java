@@ -25,6 +25,7 @@ import java.util.function.Supplier;
  * <p>A group skips a batch whose stripe is busy, and the batch joins a later group. If it is
  * skipped again, it waits for its locks on a connection of its own, so that other writers cannot
  * starve it. Only a quarter of the pool may wait like that; further batches keep trying in groups.
+ * Likewise, only a third of the pool may wait for the table-wide locks of large batches.
  * Thread-safe.
  */
 final class Committer {
@@ -39,6 +40,7 @@ final class Committer {
   private final Supplier<Database> database;
   private final Executor executor;
   private final Semaphore lockWaiters;
+  private final Semaphore tableWaiters;
   private final RequestBatcher<PendingBatch> groups;
 
   /** Batches that lock whole tables exclude each other, so they queue here without a connection. */
@@ -55,11 +57,8 @@ final class Committer {
     this.database = database;
     this.executor = executor;
     lockWaiters = new Semaphore(connections / 4);
-    groups =
-        new RequestBatcher<>(
-            Math.min(MAX_IN_FLIGHT, connections / 3),
-            executor,
-            group -> write(group, LockStripes.Mode.SKIP_BUSY));
+    tableWaiters = new Semaphore(connections / 3);
+    groups = new RequestBatcher<>(Math.min(MAX_IN_FLIGHT, connections / 3), executor, this::write);
     largeBatches =
         new RequestBatcher<>(1, executor, group -> write(group, LockStripes.Mode.WHOLE_TABLE));
   }
@@ -73,6 +72,19 @@ final class Committer {
 
   private void enqueue(PendingBatch pending) {
     (pending.waitingMode() == LockStripes.Mode.WHOLE_TABLE ? largeBatches : groups).submit(pending);
+  }
+
+  /** Writes a group, which waits for a large batch on its table only if it gets a permit. */
+  private void write(List<PendingBatch> group) {
+    if (group.get(0).batch().tables().size() == 1 && tableWaiters.tryAcquire()) {
+      try {
+        write(group, LockStripes.Mode.WAIT_FOR_TABLE);
+      } finally {
+        tableWaiters.release();
+      }
+    } else {
+      write(group, LockStripes.Mode.SKIP_BUSY);
+    }
   }
 
   /**

@@ -27,9 +27,9 @@ import java.util.StringJoiner;
  * evaluates each expectation on the row that it writes.
  *
  * <p>PostgreSQL locks the items relation before it takes the statement's snapshot, so the fence
- * that the statement reads is current. The statement skips a batch if the fence has changed, its
- * stripe is busy, its expectation fails or it deletes nothing. A {@link GroupTransaction} must then
- * find out why.
+ * that the statement reads is current. The statement skips a batch if the fence has changed, one of
+ * its locks is busy, its expectation fails or it deletes nothing. A {@link GroupTransaction} must
+ * then find out why.
  */
 final class GroupStatement {
   private enum Operation {
@@ -39,20 +39,18 @@ final class GroupStatement {
     DELETE
   }
 
-  /** Checks the fence, waits for the table-wide lock, and then limits further waits. */
-  private static final String ENTER_TABLE =
-      "(SELECT CASE WHEN pg_advisory_xact_lock_shared(?) IS NOT NULL"
-          + " THEN set_config('lock_timeout', '"
-          + GroupWriter.LOCK_TIMEOUT_MILLIS
-          + "', true) IS NOT NULL END"
-          + " FROM fence f WHERE f.table_id = ? AND f.revision = ? AND f.state = 'LIVE')";
+  private static final String WAIT_FOR_TABLE =
+      enterTable("pg_advisory_xact_lock_shared(?) IS NOT NULL");
+  private static final String TRY_TABLE = enterTable("pg_try_advisory_xact_lock_shared(?)");
 
   private final List<PendingBatch> group;
+  private final LockStripes.Mode mode;
   private final Map<Operation, List<RowChange>> changes = new EnumMap<>(Operation.class);
 
   /** Creates a statement for {@linkplain #accepts accepted} batches with distinct keys. */
-  GroupStatement(List<PendingBatch> group) {
+  GroupStatement(List<PendingBatch> group, LockStripes.Mode mode) {
     this.group = group;
+    this.mode = mode;
     for (PendingBatch batch : group) {
       RowChange change = batch.changes().get(0);
       changes
@@ -78,6 +76,18 @@ final class GroupStatement {
         && (change.kind() == Change.Kind.PUT
             || (change.kind() == Change.Kind.DELETE
                 && change.expectation() != Expectation.absent()));
+  }
+
+  /**
+   * Returns a subquery that checks the fence, takes the table-wide lock and limits further waits.
+   */
+  private static String enterTable(String lock) {
+    return "(SELECT CASE WHEN "
+        + lock
+        + " THEN set_config('lock_timeout', '"
+        + GroupWriter.LOCK_TIMEOUT_MILLIS
+        + "', true) IS NOT NULL END"
+        + " FROM fence f WHERE f.table_id = ? AND f.revision = ? AND f.state = 'LIVE')";
   }
 
   private static Operation operation(Change change) {
@@ -151,7 +161,8 @@ final class GroupStatement {
   private Sql appendRows(Sql sql, List<RowChange> rows, String columns) {
     TableRevision table = group.get(0).batch().tables().get(0);
     return RowStatements.select(sql, rows.stream().map(RowChange::row).toList(), columns)
-        .append(", unnest(?::bigint[]) AS s) k WHERE CASE WHEN " + ENTER_TABLE)
+        .append(", unnest(?::bigint[]) AS s) k WHERE CASE WHEN ")
+        .append(mode == LockStripes.Mode.WAIT_FOR_TABLE ? WAIT_FOR_TABLE : TRY_TABLE)
         .append(
             rows.get(0).needsExclusiveLock()
                 ? " THEN pg_try_advisory_xact_lock(k.s) END"

@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.catalog.Fence;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.postgres.database.Sql;
+import io.stillpoint.support.concurrent.RequestBatcher;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -52,7 +53,7 @@ final class GroupTransaction {
     }
     if (outcomes.values().stream().anyMatch(CommitOutcome.Applied.class::isInstance)) {
       Sql sql = new Sql();
-      if (mode == LockStripes.Mode.SKIP_BUSY) {
+      if (mode.skipsStripes()) {
         sql.append("SET LOCAL lock_timeout = " + GroupWriter.LOCK_TIMEOUT_MILLIS + ";");
       }
       session.executeLast(writes.appendTo(sql));
@@ -87,7 +88,7 @@ final class GroupTransaction {
         }
       }
     }
-    return stripes.lockAndRead(session, mode, query);
+    return stripes.lockAndRead(session, mode, query, RequestBatcher.earliestDeadline(group));
   }
 
   /** Returns the outcome of all batches if a table has changed, and otherwise null. */

@@ -53,9 +53,9 @@ final class GroupWriter {
   Map<PendingBatch, CommitOutcome> write(
       List<PendingBatch> group, LockStripes.Mode mode, Deadline deadline) {
     try {
-      if (mode == LockStripes.Mode.SKIP_BUSY && group.stream().allMatch(GroupStatement::accepts)) {
+      if (mode.skipsStripes() && group.stream().allMatch(GroupStatement::accepts)) {
         var written =
-            database.submitOne(failOnLockTimeout(new GroupStatement(group)::run), deadline);
+            database.submitOne(failOnLockTimeout(new GroupStatement(group, mode)::run), deadline);
         return outcomes(
             group,
             written,

@@ -1,5 +1,6 @@
 package io.stillpoint.postgres.storage;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.catalog.Relation;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -27,12 +29,10 @@ import java.util.stream.Collectors;
 final class LockStripes {
   /** How a transaction takes its locks. */
   enum Mode {
-    /**
-     * Skips the locks that other sessions hold. A transaction on one table does wait for the
-     * table-wide lock, which all its batches need. One on several tables does not, because each
-     * combination of tables would occupy connections.
-     */
+    /** Skips the locks that other sessions hold. */
     SKIP_BUSY,
+    /** Waits for the table-wide lock of its only table, and skips busy stripes. */
+    WAIT_FOR_TABLE,
     /** Waits for every lock. */
     WAIT,
     /**
@@ -40,6 +40,10 @@ final class LockStripes {
      * would wait for any vacuum, with all writers queued behind it.
      */
     WHOLE_TABLE;
+
+    boolean skipsStripes() {
+      return this == SKIP_BUSY || this == WAIT_FOR_TABLE;
+    }
 
     /** Returns the mode in which to wait for the given number of stripes. */
     static Mode waitingFor(int stripes) {
@@ -49,11 +53,16 @@ final class LockStripes {
 
   private static final String ACQUIRE =
       "SELECT s.id FROM (SELECT unnest(?::bigint[]) AS id, unnest(?::boolean[]) AS exclusive,"
-          + " unnest(?::boolean[]) AS waits) s WHERE CASE"
+          + " unnest(?::boolean[]) AS waits) s"
+          + " WHERE (SELECT set_config('idle_in_transaction_session_timeout', ?, true)) IS NOT NULL"
+          + " AND CASE"
           + " WHEN s.waits AND s.exclusive THEN pg_advisory_xact_lock(s.id) IS NULL"
           + " WHEN s.waits THEN pg_advisory_xact_lock_shared(s.id) IS NULL"
           + " WHEN s.exclusive THEN NOT pg_try_advisory_xact_lock(s.id)"
           + " ELSE NOT pg_try_advisory_xact_lock_shared(s.id) END;";
+
+  /** How long after its deadline an idle transaction keeps its locks. */
+  private static final long IDLE_GRACE_MILLIS = 1_000;
 
   /** The number of stripes per table. Stripe 0 is the table-wide lock, which every writer takes. */
   private static final int COUNT = 1 << 12;
@@ -96,11 +105,16 @@ final class LockStripes {
    * runs a query, all in one round trip. The query takes its snapshot after the locks, so its
    * result stays valid until the transaction ends.
    *
+   * @param deadline if this server pauses, PostgreSQL ends the transaction soon after this time
    * @return the IDs of the locks that were not granted
    */
-  Set<Long> lockAndRead(Session session, Mode mode, EntryQuery query) throws SQLException {
+  Set<Long> lockAndRead(Session session, Mode mode, EntryQuery query, Deadline deadline)
+      throws SQLException {
     Sql sql = new Sql().append(lockRelations(query.tables()));
     appendAdvisoryLocks(sql, mode, query.tables());
+    long idleMillis =
+        TimeUnit.NANOSECONDS.toMillis(Math.max(0, deadline.remainingNanos())) + IDLE_GRACE_MILLIS;
+    sql.bind(Long.toString(Math.min(Integer.MAX_VALUE, idleMillis)));
     try (PreparedStatement statements = session.preparePipeline(query.appendTo(sql))) {
       statements.execute();
       Set<Long> busy = new HashSet<>();
@@ -137,7 +151,7 @@ final class LockStripes {
     for (Map.Entry<Long, Boolean> lock : locks.entrySet()) {
       ids[i] = lock.getKey();
       exclusive[i] = lock.getValue();
-      waits[i] = mode != Mode.SKIP_BUSY || (i == 0 && tables.size() == 1);
+      waits[i] = !mode.skipsStripes() || (i == 0 && mode == Mode.WAIT_FOR_TABLE);
       i++;
     }
     sql.append(ACQUIRE).bind(ids).bind(exclusive).bind(waits);

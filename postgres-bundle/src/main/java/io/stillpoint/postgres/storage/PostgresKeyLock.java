@@ -41,7 +41,7 @@ final class PostgresKeyLock implements KeyLock {
     PinnedConnection connection = database.pin(deadline);
     PostgresKeyLock locked = null;
     try {
-      List<Entry> entries = lockAndRead(connection.session(), tables, keys);
+      List<Entry> entries = lockAndRead(connection.session(), tables, keys, deadline);
       locked = new PostgresKeyLock(database, deadline, connection, entries);
       return locked;
     } catch (SQLException e) {
@@ -60,7 +60,8 @@ final class PostgresKeyLock implements KeyLock {
   }
 
   private static List<Entry> lockAndRead(
-      Session session, List<TableRevision> tables, List<ReadKey> keys) throws SQLException {
+      Session session, List<TableRevision> tables, List<ReadKey> keys, Deadline deadline)
+      throws SQLException {
     session.begin();
     LockStripes stripes = new LockStripes();
     for (ReadKey key : keys) {
@@ -68,7 +69,7 @@ final class PostgresKeyLock implements KeyLock {
       stripes.add(LockStripes.keyLock(key.table(), relation, relation.key(key.key())), true);
     }
     EntryQuery query = EntryQuery.of(tables, keys);
-    stripes.lockAndRead(session, LockStripes.Mode.waitingFor(keys.size()), query);
+    stripes.lockAndRead(session, LockStripes.Mode.waitingFor(keys.size()), query, deadline);
     return query.requireFences().entries();
   }
 

@@ -267,6 +267,38 @@ class CommitterTest {
     assertAllApplied("the batch is applied after its wait");
   }
 
+  @Test
+  void largeBatchOnManyTablesSparesThePool() throws Exception {
+    try (Connection large = fixture.begin()) {
+      List<StoredTable> locked = new ArrayList<>();
+      for (int i = 0; i < MANY; i++) {
+        NewTable created = new NewTable(TableId.random(), "0", "T" + i, Spaces.FIXED, VALUE);
+        locked.add(fixture.storage().create(created, TestTable.defaultDeadline()));
+        queryLong(
+            large,
+            "SELECT count(pg_advisory_xact_lock("
+                + LockStripes.tableLock(created.id())
+                + ")::text)");
+      }
+      for (StoredTable each : locked) {
+        Change put = Change.put(each.id(), Spaces.ITEMS, key("a"), Expectation.any(), VALUE);
+        Batch batch = new Batch(WriteId.fresh(), List.of(each.at()), List.of(put));
+        succeeding.add(
+            fixture.storage().commit(batch, TestTable.defaultDeadline()).toCompletableFuture());
+      }
+      // Several writes, so that the blocked groups have time to take their connections.
+      for (int i = 0; i < MANY; i++) {
+        assertApplied(
+            startIndexedInsert("k" + i),
+            "[DDB-11/table-waiters] another table still gets a connection");
+      }
+      assertFalse(
+          succeeding.stream().anyMatch(CompletableFuture::isDone),
+          "[DDB-11/evaluated] the batches wait");
+    }
+    assertAllApplied("the batches are applied after their wait");
+  }
+
   private static void signalWaiters(Connection holder, String function) throws SQLException {
     queryLong(
         holder,

@@ -129,12 +129,30 @@ final class PostgresBatchMutants {
                 "group waits for a row without limit",
                 GROUPS + "errorAndRowLockAffectOnlyTheirOwnBatches",
                 "DDB-11/group-row")
-            .edit("storage/GroupTransaction.java", "mode == LockStripes.Mode.SKIP_BUSY", "false"),
+            .edit("storage/GroupTransaction.java", "mode.skipsStripes()", "false"),
         Mutant.ofPostgres(
                 "every skipped batch takes a connection",
                 GROUPS + "lockedKeyBlocksNeitherOtherKeysNorThePool",
                 "DDB-11/group-key")
             .edit("storage/Committer.java", "lockWaiters.tryAcquire()", "true"),
+        Mutant.ofPostgres(
+                "every group waits for its table",
+                GROUPS + "largeBatchOnManyTablesSparesThePool",
+                "DDB-11/table-waiters")
+            .edit("storage/Committer.java", "tableWaiters.tryAcquire()", "true"),
+        Mutant.ofPostgres(
+                "group without a permit skips the table-wide lock",
+                GROUPS + "largeBatchOnManyTablesSparesThePool",
+                "DDB-11/evaluated")
+            .edit(
+                "storage/GroupStatement.java",
+                "pg_try_advisory_xact_lock_shared(?)",
+                "?::bigint IS NOT NULL"),
+        Mutant.ofPostgres(
+                "paused server keeps its locks",
+                LOCKS + "pausedServerLosesItsLocks",
+                "DDB-11/paused")
+            .edit("storage/LockStripes.java", "Math.min(Integer.MAX_VALUE, idleMillis)", "0"),
         Mutant.ofPostgres(
                 "sequencer batch locks each outbox entry",
                 GROUPS + "sequencerPassDoesNotWaitForWriters",
