@@ -14,8 +14,10 @@ import java.time.Duration;
 
 /** Compares GetItem and PutItem on Cassandra with driver loops on the same node. */
 final class CassandraRequestBenchmark {
+  /** Long, because the JIT compilers of two JVMs compete with the load. */
   private static final Duration WARM_UP =
-      Duration.ofSeconds(Integer.getInteger("stillpoint.warmUp", 20));
+      Duration.ofSeconds(Integer.getInteger("stillpoint.warmUp", 45));
+
   private static final Duration RUN = Duration.ofSeconds(Integer.getInteger("stillpoint.run", 3));
   private static final int READ_PARTITIONS = 20;
 

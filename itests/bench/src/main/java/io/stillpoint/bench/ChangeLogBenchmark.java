@@ -15,6 +15,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
@@ -93,27 +97,43 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
     return Contender.Measurement.rate((long) count, start);
   }
 
+  /** Polls each shard on its own thread, as the Kinesis Client Library does. */
   private double readLatencyMillis(Duration time) throws Exception {
-    List<String> iterators = latestIterators();
+    List<Callable<List<Long>>> consumers = new ArrayList<>();
+    for (String iterator : latestIterators()) {
+      consumers.add(() -> pollShard(iterator, time));
+    }
+    List<Long> nanos = new ArrayList<>();
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      for (Future<List<Long>> consumer : threads.invokeAll(consumers)) {
+        nanos.addAll(consumer.get());
+      }
+    } finally {
+      threads.shutdownNow();
+    }
+    Collections.sort(nanos);
+    return nanos.get(nanos.size() * 99 / 100) / 1e6;
+  }
+
+  /** Returns the latency, in nanoseconds, of each put that was sent after the call. */
+  private List<Long> pollShard(String firstIterator, Duration time) throws Exception {
+    String iterator = firstIterator;
     List<Long> nanos = new ArrayList<>();
     long start = System.nanoTime();
     while (System.nanoTime() - start < time.toNanos()) {
       long next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS);
-      for (int i = 0; i < iterators.size(); i++) {
-        String page =
-            client.call(STREAMS + "GetRecords", json("{'ShardIterator':'%s'}", iterators.get(i)));
-        long received = System.nanoTime();
-        SENT.matcher(page)
-            .results()
-            .map(match -> Long.valueOf(match.group(1)))
-            .filter(sent -> sent - start > 0)
-            .forEach(sent -> nanos.add(received - sent));
-        iterators.set(i, values("NextShardIterator", page).get(0));
-      }
+      String page = client.call(STREAMS + "GetRecords", json("{'ShardIterator':'%s'}", iterator));
+      long received = System.nanoTime();
+      SENT.matcher(page)
+          .results()
+          .map(match -> Long.valueOf(match.group(1)))
+          .filter(sent -> sent - start > 0)
+          .forEach(sent -> nanos.add(received - sent));
+      iterator = values("NextShardIterator", page).get(0);
       TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
     }
-    Collections.sort(nanos);
-    return nanos.get(nanos.size() * 99 / 100) / 1e6;
+    return nanos;
   }
 
   private double restorableLagSeconds() throws Exception {

@@ -30,7 +30,7 @@ record WorkloadBenchmark(WorkloadOptions options, Report report) {
     for (Backend backend : options.backends) {
       try (Deployment deployment = new Deployment(backend, options)) {
         report.heading("workloads: starting and loading %s", backend);
-        measure(backend, deployment.start(), results);
+        measure(backend, deployment, results);
       } catch (IOException e) {
         // The remaining backends are still worth measuring.
         report.line("failed: %s", e);
@@ -45,8 +45,8 @@ record WorkloadBenchmark(WorkloadOptions options, Report report) {
     }
   }
 
-  private void measure(Backend backend, ServerProcess server, Results results)
-      throws IOException, InterruptedException {
+  private void measure(Backend backend, Deployment deployment, Results results) throws Exception {
+    ServerProcess server = deployment.start();
     if (backend == Backend.SQLITE || backend == Backend.DYNOXIDE) {
       report.line(
           "%s",
@@ -57,6 +57,8 @@ record WorkloadBenchmark(WorkloadOptions options, Report report) {
     if (backend != Backend.DYNOXIDE) { // A native program, whose caches the load has filled.
       report.line("warming up process %d at %s", server.pid(), server.client().endpoint());
       runner.warmUp();
+      // After a checkpoint PostgreSQL reuses its WAL files. Creating one stalls all commits.
+      deployment.settle();
     }
     for (int connections : options.connections) {
       Scenario scenario = options.scenario(backend, connections);

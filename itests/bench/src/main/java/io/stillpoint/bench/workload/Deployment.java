@@ -16,6 +16,7 @@ import io.stillpoint.postgres.snapshot.StepListener;
 import io.stillpoint.support.lifecycle.BackendInstance;
 import java.io.Closeable;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -68,10 +69,15 @@ public final class Deployment implements Closeable {
       }
       server = startServer(folder);
     }
+    settle();
+    return server;
+  }
+
+  /** Lets the database do the maintenance that earlier writes have made due. */
+  public void settle() throws SQLException {
     if (postgres != null) {
       postgres.settle();
     }
-    return server;
   }
 
   private Map<String, IntFunction<Map<String, AttributeValue>>> tables() {

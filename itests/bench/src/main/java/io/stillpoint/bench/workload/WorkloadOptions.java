@@ -54,7 +54,7 @@ public final class WorkloadOptions {
       paramLabel = "SECONDS",
       description =
           "Warm-up per Stillpoint server, shared by the workloads. Default: ${DEFAULT-VALUE}.")
-  int warmUpSeconds = 36;
+  int warmUpSeconds = 63;
 
   @Option(
       names = "--postgres-delay",
