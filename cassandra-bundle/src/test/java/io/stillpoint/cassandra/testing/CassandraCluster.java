@@ -7,6 +7,7 @@ import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
+import io.stillpoint.api.storage.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
@@ -155,12 +157,27 @@ public final class CassandraCluster implements AutoCloseable {
         .build();
   }
 
-  /** Waits until every node can read from all the others. */
+  /**
+   * Waits until every node can read from all the others. If they cannot within a minute, prints why
+   * and restarts them one at a time, as an operator would.
+   */
   public void awaitAllUp() {
-    CassandraNode.await("all nodes are up", this::isAllUp);
+    Deadline deadline = Deadline.after(TIMEOUT);
+    CassandraNode.await("all nodes are up", () -> findOutage().isEmpty() || deadline.hasPassed());
+    Optional<String> outage = deadline.hasPassed() ? findOutage() : Optional.empty();
+    if (outage.isPresent()) {
+      System.out.println("Restarting the Cassandra nodes: " + outage.get());
+      closeSession();
+      for (CassandraNode node : nodes) {
+        System.out.println(node.describe());
+        node.kill();
+        node.start();
+      }
+      CassandraNode.await("all nodes are up after a restart", () -> findOutage().isEmpty());
+    }
   }
 
-  private boolean isAllUp() {
+  private Optional<String> findOutage() {
     // Cassandra keeps three replicas of this keyspace.
     SimpleStatement read =
         SimpleStatement.newInstance("SELECT * FROM system_distributed.view_build_status LIMIT 1")
@@ -171,18 +188,25 @@ public final class CassandraCluster implements AutoCloseable {
     try {
       Collection<Node> known = session().getMetadata().getNodes().values();
       known.forEach(node -> session().execute(read.setNode(node)));
-      return known.size() == nodes.size();
+      return known.size() == nodes.size()
+          ? Optional.empty()
+          : Optional.of("the driver knows only " + known);
     } catch (DriverException notYet) {
-      return false;
+      return Optional.of(notYet.toString());
+    }
+  }
+
+  private synchronized void closeSession() {
+    if (session != null) {
+      session.close();
+      session = null;
     }
   }
 
   /** Kills the nodes and deletes their files. */
   @Override
   public synchronized void close() {
-    if (session != null) {
-      session.close();
-    }
+    closeSession();
     nodes.forEach(CassandraNode::close);
   }
 }

@@ -120,6 +120,20 @@ public final class CassandraNode implements AutoCloseable {
     return folder.resolve("server.log");
   }
 
+  /** Returns the state of the process and the end of its log. */
+  String describe() {
+    try {
+      List<String> lines = Files.readAllLines(log());
+      return contactPoint()
+          + " "
+          + process
+          + "\n"
+          + String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   static void await(String description, BooleanSupplier condition) {
     Deadline deadline = Deadline.after(TIMEOUT);
     while (!condition.getAsBoolean()) {
