@@ -78,11 +78,13 @@ class ShellIT {
 
   @Test
   void preservesQuotedArguments() throws Exception {
+    // In the POSIX locale, Java can pass only ASCII arguments to a process.
+    boolean utf8 = "UTF-8".equals(System.getProperty("native.encoding"));
+    String argument = "two words; $HOME \"x\" " + (utf8 ? "ü" : "u");
     // The error echoes the surplus argument, which shows what the server received.
-    StillpointProcess spaces =
-        runExpecting(2, "table:list", "two words; $HOME \"x\" ü", "--data", "d");
+    StillpointProcess spaces = runExpecting(2, "table:list", argument, "--data", "d");
 
-    assertEquals("Unmatched argument at index 0: 'two words; $HOME \"x\" ü'", spaces.err().get(0));
+    assertEquals("Unmatched argument at index 0: '" + argument + "'", spaces.err().get(0));
   }
 
   @Test
