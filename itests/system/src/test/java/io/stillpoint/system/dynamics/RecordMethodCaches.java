@@ -19,7 +19,7 @@ final class RecordMethodCaches {
   /** Links the three methods for a placeholder class. */
   static void evict() {
     // Since Java 18, classes from the built-in loaders have a separate cache.
-    Class<?> type =
+    Class<?> placeholder =
         Proxy.newProxyInstance(new ClassLoader() {}, new Class<?>[0], (proxy, method, args) -> null)
             .getClass();
     for (String method : List.of("equals", "hashCode", "toString")) {
@@ -28,9 +28,9 @@ final class RecordMethodCaches {
             MethodHandles.lookup(),
             method,
             MethodHandle.class,
-            type,
+            placeholder,
             "self",
-            MethodHandles.identity(type));
+            MethodHandles.identity(placeholder));
       } catch (Throwable e) {
         throw new IllegalStateException("Cannot link the record method " + method, e);
       }
