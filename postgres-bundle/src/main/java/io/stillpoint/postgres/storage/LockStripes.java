@@ -111,10 +111,7 @@ final class LockStripes {
   Set<Long> lockAndRead(Session session, Mode mode, EntryQuery query, Deadline deadline)
       throws SQLException {
     Sql sql = new Sql().append(lockRelations(query.tables()));
-    appendAdvisoryLocks(sql, mode, query.tables());
-    long idleMillis =
-        TimeUnit.NANOSECONDS.toMillis(Math.max(0, deadline.remainingNanos())) + IDLE_GRACE_MILLIS;
-    sql.bind(Long.toString(Math.min(Integer.MAX_VALUE, idleMillis)));
+    appendAdvisoryLocks(sql, mode, query.tables(), deadline);
     try (PreparedStatement statements = session.preparePipeline(query.appendTo(sql))) {
       statements.execute();
       Set<Long> busy = new HashSet<>();
@@ -139,7 +136,8 @@ final class LockStripes {
         .collect(Collectors.joining(", ", "LOCK TABLE ", " IN ROW EXCLUSIVE MODE;"));
   }
 
-  private void appendAdvisoryLocks(Sql sql, Mode mode, List<TableRevision> tables) {
+  private void appendAdvisoryLocks(
+      Sql sql, Mode mode, List<TableRevision> tables, Deadline deadline) {
     if (mode == Mode.WHOLE_TABLE) {
       locks.clear();
     }
@@ -154,6 +152,12 @@ final class LockStripes {
       waits[i] = !mode.skipsStripes() || (i == 0 && mode == Mode.WAIT_FOR_TABLE);
       i++;
     }
-    sql.append(ACQUIRE).bind(ids).bind(exclusive).bind(waits);
+    long idleMillis =
+        TimeUnit.NANOSECONDS.toMillis(Math.max(0, deadline.remainingNanos())) + IDLE_GRACE_MILLIS;
+    sql.append(ACQUIRE)
+        .bind(ids)
+        .bind(exclusive)
+        .bind(waits)
+        .bind(Long.toString(Math.min(Integer.MAX_VALUE, idleMillis)));
   }
 }

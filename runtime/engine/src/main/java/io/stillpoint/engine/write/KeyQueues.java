@@ -1,6 +1,5 @@
 package io.stillpoint.engine.write;
 
-import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.ReadKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,20 +22,9 @@ final class KeyQueues {
   /** The sequencer takes at most this many change records from one batch. */
   private static final int MAX_COMBINED = 100;
 
-  /**
-   * A busy item is read again after this many commits, so that other servers' writes are not
-   * starved.
-   */
-  private static final int COMMITS_PER_READ = 4;
+  /** The running and waiting writes of each key, in arrival order. No queue is empty. */
+  private final Map<ReadKey, Deque<PendingWrite>> queues = new HashMap<>();
 
-  /** The running and waiting writes of one key, in arrival order. Never empty. */
-  private static final class KeyQueue {
-    final Deque<PendingWrite> writes = new ArrayDeque<>(2);
-    int commits;
-    Entry lastWritten;
-  }
-
-  private final Map<ReadKey, KeyQueue> queues = new HashMap<>();
   private final Set<PendingWrite> waiting = new HashSet<>();
 
   /**
@@ -46,8 +34,8 @@ final class KeyQueues {
   synchronized boolean add(PendingWrite write) {
     boolean ready = true;
     for (ReadKey key : write.keys) {
-      KeyQueue queue = queues.computeIfAbsent(key, absent -> new KeyQueue());
-      queue.writes.add(write);
+      Deque<PendingWrite> queue = queues.computeIfAbsent(key, absent -> new ArrayDeque<>(2));
+      queue.add(write);
       ready = ready && isAtFront(queue, write);
     }
     if (!ready) {
@@ -57,19 +45,31 @@ final class KeyQueues {
   }
 
   /**
-   * Removes a finished group, and returns the groups that the caller must start.
+   * Adds to a running group the waiting writes directly behind it that it combines with.
    *
-   * @param written the entry that the group committed for its only item, or null
+   * @return whether the group has grown
    */
-  synchronized List<WriteGroup> remove(WriteGroup group, Entry written) {
+  synchronized boolean extend(WriteGroup group) {
+    PendingWrite first = group.first();
+    List<PendingWrite> joining =
+        queues.get(first.keys.get(0)).stream()
+            .limit(MAX_COMBINED)
+            .skip(group.members().size())
+            .takeWhile(later -> waiting.contains(later) && first.combinesWith(later))
+            .toList();
+    joining.forEach(waiting::remove);
+    return group.members().addAll(joining);
+  }
+
+  /** Removes a finished group, and returns the groups that the caller must start. */
+  synchronized List<WriteGroup> remove(WriteGroup group) {
     List<WriteGroup> ready = new ArrayList<>();
     for (ReadKey key : group.first().keys) {
-      KeyQueue queue = queues.get(key);
-      group.members().forEach(queue.writes::remove);
-      if (queue.writes.isEmpty()) {
+      Deque<PendingWrite> queue = queues.get(key);
+      group.members().forEach(queue::remove);
+      if (queue.isEmpty()) {
         queues.remove(key);
       } else {
-        queue.lastWritten = ++queue.commits % COMMITS_PER_READ == 0 ? null : written;
         collectReady(queue, ready);
       }
     }
@@ -91,11 +91,14 @@ final class KeyQueues {
     return !waiting.isEmpty();
   }
 
-  private void collectReady(KeyQueue queue, List<WriteGroup> ready) {
-    for (PendingWrite write : queue.writes) {
+  private void collectReady(Deque<PendingWrite> queue, List<WriteGroup> ready) {
+    for (PendingWrite write : queue) {
       if (waiting.contains(write)
           && write.keys.stream().allMatch(key -> isAtFront(queues.get(key), write))) {
-        ready.add(takeGroup(queue, write));
+        waiting.remove(write);
+        WriteGroup group = new WriteGroup(write);
+        extend(group);
+        ready.add(group);
       }
       if (!write.blindMultiItem) {
         return;
@@ -103,20 +106,8 @@ final class KeyQueues {
     }
   }
 
-  /** Takes a ready write together with the writes directly behind it that it combines with. */
-  private WriteGroup takeGroup(KeyQueue queue, PendingWrite first) {
-    List<PendingWrite> members = new ArrayList<>(List.of(first));
-    queue.writes.stream()
-        .skip(1)
-        .limit(MAX_COMBINED - 1)
-        .takeWhile(later -> waiting.contains(later) && first.combinesWith(later))
-        .forEach(members::add);
-    members.forEach(waiting::remove);
-    return new WriteGroup(members, members.size() > 1 ? queue.lastWritten : null);
-  }
-
-  private static boolean isAtFront(KeyQueue queue, PendingWrite write) {
-    for (PendingWrite earlier : queue.writes) {
+  private static boolean isAtFront(Deque<PendingWrite> queue, PendingWrite write) {
+    for (PendingWrite earlier : queue) {
       if (earlier == write) {
         break;
       } else if (!write.blindMultiItem || !earlier.blindMultiItem) {

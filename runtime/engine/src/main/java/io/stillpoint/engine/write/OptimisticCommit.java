@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /**
  * Commits a {@link WriteGroup} with optimistic concurrency control: reads the items, plans a
@@ -49,8 +50,6 @@ final class OptimisticCommit {
   private final WriteGroup group;
   private final Executor workers;
   private final StorageEngine storage;
-  private final Deadline deadline;
-  private final List<ItemWrite> writes;
 
   /** The first write to each item. If that write is blind, the item is not read. */
   private final List<ItemWrite> firstWrites;
@@ -61,8 +60,8 @@ final class OptimisticCommit {
   private final Map<ReadKey, Entry> tombstones = new HashMap<>();
 
   /**
-   * Whether {@link #stored} may predate the requests, so that only a commit can confirm their
-   * results.
+   * Whether {@link #stored} may predate some of the requests, so that only a commit can confirm
+   * their results.
    */
   private boolean storedIsUnverified;
 
@@ -72,38 +71,29 @@ final class OptimisticCommit {
     this.group = group;
     this.workers = workers;
     storage = group.first().storage;
-    deadline = group.deadline();
-    writes = group.writes();
     firstWrites = group.first().writes;
   }
 
   /**
    * Starts the first attempt.
    *
+   * @param extend adds the writes that arrived during the first read to the group, and returns
+   *     whether there were any
    * @return the plan that was committed or needed no commit. Fails with {@link
    *     WriteConflictException} if conflicts continue until the deadline, {@link
    *     OutcomeUnknownException} if the batch may have been applied, or another {@link
    *     StorageException}
    */
-  CompletionStage<WritePlan> run() {
-    if (group.lastWritten() == null || firstWrites.get(0).isBlind()) {
-      return readAndAttempt();
-    }
-    stored.add(group.lastWritten());
-    storedIsUnverified = true;
-    return attempt();
-  }
-
-  private CompletionStage<WritePlan> readAndAttempt() {
+  CompletionStage<WritePlan> run(BooleanSupplier extend) {
     List<ItemWrite> reading = new ArrayList<>(firstWrites);
     reading.removeIf(ItemWrite::isBlind);
-    return read(storage, reading, deadline)
+    return read(storage, reading, group.deadline())
         .thenCompose(
             found -> {
               Iterator<Entry> entries = found.iterator();
               stored.clear();
               firstWrites.forEach(item -> stored.add(item.isBlind() ? null : entries.next()));
-              storedIsUnverified = false;
+              storedIsUnverified = extend.getAsBoolean();
               return attemptOnSuitableThread();
             });
   }
@@ -148,13 +138,14 @@ final class OptimisticCommit {
     for (Entry entry : stored) {
       bytes += entry == null ? 0 : (long) entry.value().length() * group.members().size();
     }
-    for (ItemWrite write : writes) {
+    for (ItemWrite write : group.writes()) {
       bytes += write.action() instanceof PutAction put ? put.item().size() : 0;
     }
     return bytes;
   }
 
   private WritePlan plan() {
+    List<ItemWrite> writes = group.writes();
     // A single write cannot be split, so its size is left to the backend to check.
     long maxBytes = writes.size() == 1 ? Long.MAX_VALUE : storage.limits().maxBatchBytes();
     return WritePlan.of(writes, stored, tombstones, group.first().token, maxBytes);
@@ -163,12 +154,14 @@ final class OptimisticCommit {
   private CompletionStage<WritePlan> attempt() {
     WritePlan plan = plan();
     if (!plan.needsCommit()) {
-      return storedIsUnverified ? readAndAttempt() : Stages.completed(plan);
+      return storedIsUnverified ? run(() -> false) : Stages.completed(plan);
     }
     KeyLock lock = needsLock() ? tryLock(plan.batch()) : null;
     return lock != null
         ? attemptLocked(lock)
-        : storage.commit(plan.batch(), deadline).thenCompose(outcome -> conclude(plan, outcome));
+        : storage
+            .commit(plan.batch(), group.deadline())
+            .thenCompose(outcome -> conclude(plan, outcome));
   }
 
   /**
@@ -179,7 +172,7 @@ final class OptimisticCommit {
    */
   private KeyLock tryLock(Batch batch) {
     List<ReadKey> keys = batch.changes().stream().map(WritePlan::address).toList();
-    long nanos = Math.min(MAX_LOCK_NANOS, deadline.remainingNanos());
+    long nanos = Math.min(MAX_LOCK_NANOS, group.deadline().remainingNanos());
     try {
       return storage
           .lock(batch.tables(), keys, new Deadline(System.nanoTime() + nanos))
@@ -204,7 +197,7 @@ final class OptimisticCommit {
     }
     // Only a transient failure under locks is retried: the commit may have yielded to a writer
     // that holds other keys of the batch.
-    return outcome instanceof CommitOutcome.Transient && !deadline.hasPassed()
+    return outcome instanceof CommitOutcome.Transient && !group.deadline().hasPassed()
         ? attemptOnSuitableThread()
         : conclude(plan, outcome);
   }
@@ -215,7 +208,7 @@ final class OptimisticCommit {
       return Stages.completed(plan);
     } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
       Set<Integer> changed = refresh(plan, mismatch);
-      if (deadline.hasPassed()) {
+      if (group.deadline().hasPassed()) {
         throw new WriteConflictException(changed);
       }
       conflicts++;

@@ -4,7 +4,6 @@ import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.support.concurrent.ExpiryTimer;
@@ -12,7 +11,7 @@ import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 
 /**
  * Schedules item writes. A write to idle keys starts at once on the calling thread. Other writes
@@ -50,7 +49,7 @@ public final class WriteCommitter {
     requireNotPaused(writes);
     PendingWrite write = new PendingWrite(storage, writes, token, deadline);
     if (queues.add(write)) {
-      run(new WriteGroup(List.of(write), null));
+      run(new WriteGroup(write));
     } else {
       timer.arm();
     }
@@ -73,28 +72,28 @@ public final class WriteCommitter {
   }
 
   private void run(WriteGroup group) {
-    commit(group, written -> release(group, written));
+    commit(group, () -> queues.extend(group), () -> release(group));
   }
 
   /**
    * Commits a group, in parts if it is too large for one batch, and completes its members.
    *
-   * @param next called after the last commit with {@link WritePlan#writtenEntry}, or with null
-   *     after a failure
+   * @param extend see {@link OptimisticCommit#run}
+   * @param next called after the last commit, whether or not it succeeded
    */
-  private void commit(WriteGroup group, Consumer<Entry> next) {
-    Stages.call(() -> new OptimisticCommit(group, workers).run())
+  private void commit(WriteGroup group, BooleanSupplier extend, Runnable next) {
+    Stages.call(() -> new OptimisticCommit(group, workers).run(extend))
         .whenComplete(
             (plan, failure) -> {
               if (failure == null) {
-                next.accept(plan.writtenEntry());
+                next.run();
                 group.complete(plan);
               } else if (group.isCombined()
                   && Stages.unwrap(failure) instanceof LimitExceededException) {
                 List<WriteGroup> halves = group.halves();
-                commit(halves.get(0), written -> commit(halves.get(1), next));
+                commit(halves.get(0), () -> false, () -> commit(halves.get(1), () -> false, next));
               } else {
-                next.accept(null);
+                next.run();
                 group.fail(failure);
               }
             });
@@ -104,14 +103,14 @@ public final class WriteCommitter {
    * Starts the writes that waited for a group. They run on workers, so that a busy key cannot
    * monopolize this thread.
    */
-  private void release(WriteGroup finished, Entry written) {
-    List<WriteGroup> ready = queues.remove(finished, written);
+  private void release(WriteGroup finished) {
+    List<WriteGroup> ready = queues.remove(finished);
     for (int i = 0; i < ready.size(); i++) {
       WriteGroup group = ready.get(i);
       try {
         workers.execute(() -> run(group));
       } catch (RuntimeException | OutOfMemoryError e) {
-        ready.addAll(queues.remove(group, null));
+        ready.addAll(queues.remove(group));
         group.fail(e);
       }
     }
@@ -119,8 +118,8 @@ public final class WriteCommitter {
 
   private boolean failExpired() {
     for (PendingWrite write : queues.takeExpired()) {
-      WriteGroup group = new WriteGroup(List.of(write), null);
-      release(group, null);
+      WriteGroup group = new WriteGroup(write);
+      release(group);
       group.fail(
           new TransientException(
               "Other writers of the same item were still ahead in the queue when the request"

@@ -1,18 +1,20 @@
 package io.stillpoint.engine.write;
 
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.storage.Entry;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * The requests that share one commit: either one request, or several that each write only the same
  * item.
  *
- * @param members in arrival order
- * @param lastWritten the entry that the preceding group committed, or null. Another server may have
- *     replaced it
+ * @param members in arrival order. {@link KeyQueues#extend} appends to it until the first plan
  */
-record WriteGroup(List<PendingWrite> members, Entry lastWritten) {
+record WriteGroup(List<PendingWrite> members) {
+  WriteGroup(PendingWrite first) {
+    this(new ArrayList<>(List.of(first)));
+  }
+
   PendingWrite first() {
     return members.get(0);
   }
@@ -42,8 +44,8 @@ record WriteGroup(List<PendingWrite> members, Entry lastWritten) {
   List<WriteGroup> halves() {
     int middle = members.size() / 2;
     return List.of(
-        new WriteGroup(members.subList(0, middle), null),
-        new WriteGroup(members.subList(middle, members.size()), null));
+        new WriteGroup(members.subList(0, middle)),
+        new WriteGroup(members.subList(middle, members.size())));
   }
 
   /**

@@ -269,15 +269,6 @@ final class WritePlan {
     return !failed && (changes.size() > 1 || change(0).kind() != Change.Kind.CHECK);
   }
 
-  /**
-   * Returns the entry that the plan stores for its only item, or null if there is no such entry.
-   */
-  Entry writtenEntry() {
-    return needsCommit() && items.size() == 1 && change(0).kind() == Change.Kind.PUT
-        ? new Entry(change(0).key(), writeId, change(0).value())
-        : null;
-  }
-
   /** Adds the old images that the backend returned for blind writes to their results. */
   void addOldImages(CommitOutcome.Applied applied) {
     for (int i = 0; i < items.size(); i++) {

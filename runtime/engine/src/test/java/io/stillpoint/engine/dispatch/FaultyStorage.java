@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Wraps real storage so that a test can count, delay, replace or fail commits and reads. */
 final class FaultyStorage implements StorageEngine {
@@ -64,10 +65,21 @@ final class FaultyStorage implements StorageEngine {
   /** The thread that started the latest read or commit. */
   volatile Thread lastCaller;
 
+  private final AtomicReference<CompletableFuture<Void>> heldRead = new AtomicReference<>();
   private final StorageEngine real;
 
   FaultyStorage(StorageEngine real) {
     this.real = real;
+  }
+
+  /**
+   * Makes the next read by key run on its caller's thread, and delays its result until the returned
+   * future is completed.
+   */
+  CompletableFuture<Void> holdNextReadResult() {
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    heldRead.set(release);
+    return release;
   }
 
   @Override
@@ -86,6 +98,11 @@ final class FaultyStorage implements StorageEngine {
   public CompletionStage<List<Entry>> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     lastCaller = Thread.currentThread();
+    CompletableFuture<Void> release = heldRead.getAndSet(null);
+    if (release != null) {
+      List<Entry> entries = Stages.await(real.read(tables, keys, consistent, deadline));
+      return release.thenApply(released -> entries);
+    }
     return CompletableFuture.runAsync(() -> beforeRead.run(real), HOOKS)
         .thenCompose(ran -> real.read(tables, keys, consistent, deadline));
   }

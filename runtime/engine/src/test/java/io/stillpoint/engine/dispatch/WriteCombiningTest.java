@@ -115,7 +115,7 @@ class WriteCombiningTest {
         results(queue(put(0), Commits::commit, ADD, deleteIf(0), ADD, deleteIf(2), ADD)),
         "[DDB-11/combined-order]");
     assertEquals(2, storage.commits.get(), "[DDB-11/combined]");
-    assertEquals(0, reads.get());
+    assertEquals(1, reads.get());
     assertEquals("v=1", stored());
   }
 
@@ -190,23 +190,25 @@ class WriteCombiningTest {
   }
 
   @Test
+  void includesWritesThatArriveDuringRead() {
+    CompletableFuture<Void> read = storage.holdNextReadResult();
+    var responses = List.of(send(server, ADD), send(server, ADD), send(server, deleteIf(2)));
+    read.complete(null);
+    assertEquals(List.of("v=1", "v=2", "v=2"), results(responses));
+    assertEquals(1, storage.commits.get());
+  }
+
+  @Test
   void readsBeforeFailingEveryCondition() {
-    CountDownLatch applied = new CountDownLatch(1);
-    CountDownLatch release = new CountDownLatch(1);
-    storage.onCommit =
-        (real, batch, deadline) -> {
-          CommitOutcome outcome = Commits.commit(real, batch, deadline);
-          applied.countDown();
-          OutcomesTest.await(release);
-          return outcome;
-        };
-    var first = send(server, put(0));
-    OutcomesTest.await(applied);
+    CompletableFuture<Void> read = storage.holdNextReadResult();
+    var first = send(server, deleteIf(4));
     send(other, put(5)).join();
     var responses = List.of(first, send(server, deleteIf(5)), send(server, deleteIf(5)));
-    release.countDown();
+    read.complete(null);
     assertEquals(
-        List.of("200", "v=5", CONDITION_FAILED), results(responses), "[DDB-11/combined-fresh]");
+        List.of(CONDITION_FAILED, "v=5", CONDITION_FAILED),
+        results(responses),
+        "[DDB-11/combined-fresh]");
   }
 
   @Test

@@ -29,7 +29,10 @@ final class WriteMutants {
             .edit(COMMIT, RESOLVE, "if (conflicts++ == 0) { return attempt(); } " + RESOLVE),
         Mutant.ofEngine(
                 "repeats an applied write after an unknown outcome", PROVED, "DDB-12/proved")
-            .edit(COMMIT, RESOLVE, "Commits.commit(storage, plan().batch(), deadline); " + RESOLVE),
+            .edit(
+                COMMIT,
+                RESOLVE,
+                "Commits.commit(storage, plan().batch(), group.deadline()); " + RESOLVE),
         Mutant.ofEngine("accepts any entry as proof", OTHER_ATTEMPT, "DDB-12/own-id")
             .edit(PROOF, " && entry.writeId().equals(batch.writeId())", ""),
         Mutant.ofEngine("reuses one write ID for all attempts", OTHER_ATTEMPT, "DDB-12/own-id")
@@ -98,7 +101,7 @@ final class WriteMutants {
                 "fails conditions on an item that it has not read",
                 COMBINING + "readsBeforeFailingEveryCondition",
                 "DDB-11/combined-fresh")
-            .edit(COMMIT, "storedIsUnverified = true;", ""),
+            .edit(COMMIT, "storedIsUnverified = extend.getAsBoolean();", "extend.getAsBoolean();"),
         Mutant.ofEngine(
                 "rejects writes because their group is too large",
                 COMBINING + "splitsGroupThatExceedsBackendLimit",
