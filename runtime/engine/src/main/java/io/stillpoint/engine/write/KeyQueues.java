@@ -45,20 +45,18 @@ final class KeyQueues {
   }
 
   /**
-   * Adds to a running group the waiting writes directly behind it that it combines with.
+   * Closes a running group, after adding the writes that can still join it. Does nothing to a
+   * closed group.
    *
    * @return whether the group has grown
    */
-  synchronized boolean extend(WriteGroup group) {
-    PendingWrite first = group.first();
-    List<PendingWrite> joining =
-        queues.get(first.keys.get(0)).stream()
-            .limit(MAX_COMBINED)
-            .skip(group.members().size())
-            .takeWhile(later -> waiting.contains(later) && first.combinesWith(later))
-            .toList();
-    joining.forEach(waiting::remove);
-    return group.members().addAll(joining);
+  synchronized boolean close(WriteGroup group) {
+    int size = group.members().size();
+    if (!group.isClosed()) {
+      extend(group);
+      group.close();
+    }
+    return group.members().size() > size;
   }
 
   /** Removes a finished group, and returns the groups that the caller must start. */
@@ -104,6 +102,23 @@ final class KeyQueues {
         return;
       }
     }
+  }
+
+  /** Adds to a group the waiting writes directly behind it that it combines with. */
+  private void extend(WriteGroup group) {
+    PendingWrite first = group.first();
+    Deque<PendingWrite> queue = queues.get(first.keys.get(0));
+    if (queue.size() == group.members().size()) {
+      return;
+    }
+    List<PendingWrite> joining =
+        queue.stream()
+            .limit(MAX_COMBINED)
+            .skip(group.members().size())
+            .takeWhile(later -> waiting.contains(later) && first.combinesWith(later))
+            .toList();
+    joining.forEach(waiting::remove);
+    joining.forEach(group::add);
   }
 
   private static boolean isAtFront(Deque<PendingWrite> queue, PendingWrite write) {

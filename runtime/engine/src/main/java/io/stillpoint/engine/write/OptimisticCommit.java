@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 
 /**
  * Commits a {@link WriteGroup} with optimistic concurrency control: reads the items, plans a
@@ -48,6 +47,7 @@ final class OptimisticCommit {
   private static final long MAX_INLINE_BYTES = 64 * 1024;
 
   private final WriteGroup group;
+  private final KeyQueues queues;
   private final Executor workers;
   private final StorageEngine storage;
 
@@ -67,24 +67,24 @@ final class OptimisticCommit {
 
   private int conflicts;
 
-  OptimisticCommit(WriteGroup group, Executor workers) {
+  OptimisticCommit(WriteGroup group, KeyQueues queues, Executor workers) {
     this.group = group;
+    this.queues = queues;
     this.workers = workers;
     storage = group.first().storage;
     firstWrites = group.first().writes;
   }
 
   /**
-   * Starts the first attempt.
+   * Starts the first attempt. Writes that arrive during its read join the group, unless the group
+   * is closed.
    *
-   * @param extend adds the writes that arrived during the first read to the group, and returns
-   *     whether there were any
    * @return the plan that was committed or needed no commit. Fails with {@link
    *     WriteConflictException} if conflicts continue until the deadline, {@link
    *     OutcomeUnknownException} if the batch may have been applied, or another {@link
    *     StorageException}
    */
-  CompletionStage<WritePlan> run(BooleanSupplier extend) {
+  CompletionStage<WritePlan> run() {
     List<ItemWrite> reading = new ArrayList<>(firstWrites);
     reading.removeIf(ItemWrite::isBlind);
     return read(storage, reading, group.deadline())
@@ -93,7 +93,7 @@ final class OptimisticCommit {
               Iterator<Entry> entries = found.iterator();
               stored.clear();
               firstWrites.forEach(item -> stored.add(item.isBlind() ? null : entries.next()));
-              storedIsUnverified = extend.getAsBoolean();
+              storedIsUnverified = queues.close(group);
               return attemptOnSuitableThread();
             });
   }
@@ -154,7 +154,7 @@ final class OptimisticCommit {
   private CompletionStage<WritePlan> attempt() {
     WritePlan plan = plan();
     if (!plan.needsCommit()) {
-      return storedIsUnverified ? run(() -> false) : Stages.completed(plan);
+      return storedIsUnverified ? run() : Stages.completed(plan);
     }
     KeyLock lock = needsLock() ? tryLock(plan.batch()) : null;
     return lock != null

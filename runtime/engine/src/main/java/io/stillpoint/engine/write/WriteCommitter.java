@@ -11,7 +11,6 @@ import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 
 /**
  * Schedules item writes. A write to idle keys starts at once on the calling thread. Other writes
@@ -72,17 +71,16 @@ public final class WriteCommitter {
   }
 
   private void run(WriteGroup group) {
-    commit(group, () -> queues.extend(group), () -> release(group));
+    commit(group, () -> release(group));
   }
 
   /**
    * Commits a group, in parts if it is too large for one batch, and completes its members.
    *
-   * @param extend see {@link OptimisticCommit#run}
    * @param next called after the last commit, whether or not it succeeded
    */
-  private void commit(WriteGroup group, BooleanSupplier extend, Runnable next) {
-    Stages.call(() -> new OptimisticCommit(group, workers).run(extend))
+  private void commit(WriteGroup group, Runnable next) {
+    Stages.call(() -> new OptimisticCommit(group, queues, workers).run())
         .whenComplete(
             (plan, failure) -> {
               if (failure == null) {
@@ -91,7 +89,7 @@ public final class WriteCommitter {
               } else if (group.isCombined()
                   && Stages.unwrap(failure) instanceof LimitExceededException) {
                 List<WriteGroup> halves = group.halves();
-                commit(halves.get(0), () -> false, () -> commit(halves.get(1), () -> false, next));
+                commit(halves.get(0), () -> commit(halves.get(1), next));
               } else {
                 next.run();
                 group.fail(failure);

@@ -6,13 +6,42 @@ import java.util.List;
 
 /**
  * The requests that share one commit: either one request, or several that each write only the same
- * item.
+ * item. A group accepts more members until it is closed, which happens before its first plan.
  *
- * @param members in arrival order. {@link KeyQueues#extend} appends to it until the first plan
+ * <p>Not thread-safe. The steps of its commit run one after another.
  */
-record WriteGroup(List<PendingWrite> members) {
+final class WriteGroup {
+  private final List<PendingWrite> members = new ArrayList<>(1);
+  private final List<ItemWrite> writes;
+  private Deadline deadline;
+  private boolean closed;
+
   WriteGroup(PendingWrite first) {
-    this(new ArrayList<>(List.of(first)));
+    members.add(first);
+    writes = new ArrayList<>(first.writes);
+    deadline = first.deadline;
+  }
+
+  /** Appends a request that {@link PendingWrite#combinesWith combines with} the first. */
+  void add(PendingWrite member) {
+    members.add(member);
+    writes.addAll(member.writes);
+    if (member.deadline.nanoTime() - deadline.nanoTime() < 0) {
+      deadline = member.deadline;
+    }
+  }
+
+  void close() {
+    closed = true;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Returns the requests in arrival order. */
+  List<PendingWrite> members() {
+    return members;
   }
 
   PendingWrite first() {
@@ -25,27 +54,25 @@ record WriteGroup(List<PendingWrite> members) {
 
   /** Returns the writes of all members, in order. */
   List<ItemWrite> writes() {
-    return isCombined()
-        ? members.stream().map(member -> member.writes.get(0)).toList()
-        : first().writes;
+    return writes;
   }
 
   /** Returns the earliest deadline of any member. */
   Deadline deadline() {
-    Deadline earliest = first().deadline;
-    for (PendingWrite member : members) {
-      if (member.deadline.nanoTime() - earliest.nanoTime() < 0) {
-        earliest = member.deadline;
-      }
-    }
-    return earliest;
+    return deadline;
   }
 
+  /** Splits a combined group into two closed groups. */
   List<WriteGroup> halves() {
     int middle = members.size() / 2;
-    return List.of(
-        new WriteGroup(members.subList(0, middle)),
-        new WriteGroup(members.subList(middle, members.size())));
+    return List.of(part(0, middle), part(middle, members.size()));
+  }
+
+  private WriteGroup part(int from, int to) {
+    WriteGroup part = new WriteGroup(members.get(from));
+    members.subList(from + 1, to).forEach(part::add);
+    part.close();
+    return part;
   }
 
   /**

@@ -195,7 +195,7 @@ class WriteCombiningTest {
     var responses = List.of(send(server, ADD), send(server, ADD), send(server, deleteIf(2)));
     read.complete(null);
     assertEquals(List.of("v=1", "v=2", "v=2"), results(responses));
-    assertEquals(1, storage.commits.get());
+    assertEquals(1, storage.commits.get(), "[DDB-11/combined-late]");
   }
 
   @Test

@@ -101,7 +101,12 @@ final class WriteMutants {
                 "fails conditions on an item that it has not read",
                 COMBINING + "readsBeforeFailingEveryCondition",
                 "DDB-11/combined-fresh")
-            .edit(COMMIT, "storedIsUnverified = extend.getAsBoolean();", "extend.getAsBoolean();"),
+            .edit(COMMIT, "storedIsUnverified = queues.close(group);", "queues.close(group);"),
+        Mutant.ofEngine(
+                "excludes writes that arrive during the read",
+                COMBINING + "includesWritesThatArriveDuringRead",
+                "DDB-11/combined-late")
+            .edit(COMMIT, "storedIsUnverified = queues.close(group);", ""),
         Mutant.ofEngine(
                 "rejects writes because their group is too large",
                 COMBINING + "splitsGroupThatExceedsBackendLimit",
@@ -111,7 +116,7 @@ final class WriteMutants {
                 "commits a group after a member's deadline",
                 COMBINING + "neverAppliesWriteThatExpiredInQueue",
                 "DDB-12/combined-deadline")
-            .edit("write/WriteGroup.java", "earliest = member.deadline;", ""),
+            .edit("write/WriteGroup.java", "deadline = member.deadline;", ""),
         Mutant.ofEngine(
                 "records only the last combined write",
                 COMBINING + "limitsRecordsPerBatch",
