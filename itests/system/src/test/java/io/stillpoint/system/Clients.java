@@ -14,7 +14,8 @@ import java.util.concurrent.TimeoutException;
 
 /** Runs test clients concurrently. */
 final class Clients {
-  private static final long TIMEOUT_SECONDS = 60;
+  /** Detects a hang. The longest workload takes about 30 s on Cassandra with two idle cores. */
+  private static final long TIMEOUT_SECONDS = 240;
 
   private Clients() {}
 
