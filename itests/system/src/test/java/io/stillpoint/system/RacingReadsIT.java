@@ -202,6 +202,7 @@ class RacingReadsIT {
                 return List.of();
               }
               try {
+                Waits.until("the writers have started", () -> writes.get() > 0);
                 return scan(table, number, segments);
               } finally {
                 scanning.countDown();
@@ -212,7 +213,6 @@ class RacingReadsIT {
     assertEquals(all.size(), distinct.size(), "no item is returned twice");
     assertTrue(
         distinct.containsAll(permanentKeys), () -> "not seen: " + without(permanentKeys, distinct));
-    assertTrue(writes.get() > 0, "writes while the segments were scanned");
   }
 
   private static Set<String> without(Set<String> all, Set<String> some) {

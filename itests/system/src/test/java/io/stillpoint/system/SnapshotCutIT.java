@@ -150,7 +150,8 @@ class SnapshotCutIT {
     }
     Path file = folder.resolve(name);
     int before = histories.get(0).size();
-    Predicate<Object> shouldContinue = progress -> true;
+    Predicate<Object> shouldContinue =
+        Exports.pauseUntil("a writer makes progress", () -> histories.get(0).size() > before + 10);
     Exports.export(snapshots, table, file, CITIES / 2L, shouldContinue);
     int during = histories.get(0).size() - before;
     assertTrue(during > 10, during + " writes of one writer during the export");

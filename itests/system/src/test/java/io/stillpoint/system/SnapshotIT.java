@@ -63,8 +63,9 @@ class SnapshotIT {
     CountDownLatch gate = new CountDownLatch(1);
     try {
       Path exported = folder.resolve("cities.jsonl");
-      Predicate<Object> shouldContinue = itemCount -> true;
-      // Throttle the export so that it overlaps the writes.
+      Predicate<Object> shouldContinue =
+          Exports.pauseUntil("the writers make progress", () -> written.get() > 50);
+      // Throttle the export so that it reports progress before it ends.
       long rate = Math.max(1, places.size() / 3);
       Future<?> export =
           threads.submit(() -> Exports.export(snapshots, table, exported, rate, shouldContinue));

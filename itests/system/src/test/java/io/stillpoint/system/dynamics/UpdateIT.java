@@ -41,6 +41,13 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 @Tag("cycles")
 class UpdateIT {
   private static final int UPDATES = Integer.getInteger("stillpoint.cycles", 2);
+
+  /**
+   * Limits the updates that follow {@link #UPDATES} while no update has met a request in flight.
+   * About half of all updates meet none, because a request spends most of its time in the client.
+   */
+  private static final int MAX_EXTRA_UPDATES = 40;
+
   private static final int CONNECTIONS = 32;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -58,6 +65,7 @@ class UpdateIT {
   private FelixServer server;
   private DynamoDbClient sdk;
   private TableModel table;
+  private int updates;
   private int inFlight;
   private int suspended;
 
@@ -122,12 +130,12 @@ class UpdateIT {
     underLoad(
         "more",
         client -> {
-          for (int i = 0; i < UPDATES; i++) {
+          for (int i = 0; i < UPDATES || (inFlight == 0 && i < UPDATES + MAX_EXTRA_UPDATES); i++) {
             updateAndCheck(sqlite, client, i % 2 == 0 ? one : two, i % 2 == 0 ? "0.1.1" : "0.1.2");
           }
         });
-    assertTrue(inFlight > 0, "requests were in flight when an update started");
-    assertTrue(suspended > 0, "requests waited for the new bundle");
+    assertTrue(inFlight > 0, "no request was in flight at any of " + updates + " updates");
+    assertTrue(suspended > 0, "no request waited for the new bundle");
     assertEquals(List.of(), clientErrors(), "[client errors]");
     whileStopped(resources::assertNoLeaks);
     sqlite.assertOldLoadersCollected();
@@ -135,7 +143,7 @@ class UpdateIT {
         .check(history.entries(), List.of(SdkTable.dump(sdk, table)))
         .assertAccepted();
     System.out.println(
-        UPDATES
+        updates
             + " updates: "
             + inFlight
             + " requests were in flight, "
@@ -155,6 +163,7 @@ class UpdateIT {
     assertEquals(version, sqlite.version());
     assertEquals(List.of("local"), change.call("serving"));
     assertEquals(0, change.call("callsAborted"), "calls that the drain did not wait for");
+    updates++;
     inFlight += (int) change.call("callsInFlight");
     suspended += (int) change.call("callsParked");
     awaitAcknowledged(client);
