@@ -2,6 +2,7 @@ package io.stillpoint.system.dynamics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -200,15 +201,17 @@ class FaultyBackendIT {
     changing.inject("hang");
     CompletableFuture<Void> call = CompletableFuture.runAsync(changing::get);
     awaitThreadIn("io.stillpoint.system.faulty.Faults", "call");
-    FutureTask<Object> command =
-        new FutureTask<>(() -> plugins("update", next, false).call("serving"));
+    FutureTask<ServiceHandle> command = new FutureTask<>(() -> plugins("update", next, false));
     Thread shell = new Thread(command, "shell");
     shell.start();
     awaitThreadIn("io.stillpoint.plugins.lifecycle.BundleLifecycle$SuspendedBundle", "drain");
     shell.interrupt();
     changing.inject("");
     call.get(20, TimeUnit.SECONDS);
-    assertEquals(List.of("changing"), command.get(20, TimeUnit.SECONDS));
+    ServiceHandle change = command.get(20, TimeUnit.SECONDS);
+    assertEquals(List.of("changing"), change.call("serving"));
+    assertNotEquals(0, change.call("callsInFlight"), "calls in flight when the update started");
+    assertEquals(0, change.call("callsAborted"), "calls that the drain did not wait for");
     // This proves that the new bundle is serving: it claims durability but has lost the table.
     String error = assertThrows(DynamoDbException.class, changing::get).getMessage();
     assertTrue(error.contains("needs recovery"), error);

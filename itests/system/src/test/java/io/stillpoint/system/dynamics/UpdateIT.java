@@ -33,9 +33,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  * Updates the SQLite bundle while 32 connections send requests. The old bundle must release the
  * database file before the new one can open it.
  *
- * <p>The test detected these manually injected defects: requests that are not suspended, or not
- * rechecked after admission; a stop without a drain; suspended requests that resume too early or
- * twice; and leaked class loaders.
+ * <p>SQLite usually finishes a request before its bundle stops, so this test does not detect a
+ * missing drain. {@link FaultyBackendIT} checks the drain with a call that it holds in the backend.
  */
 @Tag("RT-3")
 @Tag("cycles")
