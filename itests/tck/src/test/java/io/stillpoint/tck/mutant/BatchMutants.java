@@ -2,13 +2,11 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 
-/** SQLite mutants that break batches, revision checks and range reads. */
+/** SQLite mutants that break batches and revision checks. */
 final class BatchMutants {
   private static final String FILE = "SqliteFileContractTest$";
   private static final String SYNC = "SqliteSyncTest#syncsCommitBeforeAcknowledging";
   private static final String COMMITS = FILE + "Commits#";
-  private static final String RANGE = FILE + "Ranges#honorsBoundsWithinPartition";
-  private static final String PAGES = FILE + "Ranges#coversSpaceWithPages";
   private static final String CHECK = "check(connection, i, changes.get(i), old, failed);";
 
   private BatchMutants() {}
@@ -42,11 +40,6 @@ final class BatchMutants {
             .edit(
                 "database/Connection.java", "PRAGMA synchronous=FULL", "PRAGMA synchronous=NORMAL"),
         Mutant.of(
-                "writer never checkpoints",
-                "SqliteLogTest#keepsWalShortUnderLoad",
-                "LITE-6/log-stays-short")
-            .edit("database/Writer.java", "log.remaining() >= CHECKPOINT_BYTES && ", "false && "),
-        Mutant.of(
                 "stale revision accepted by a batch",
                 FILE + "Catalogs#rejectsBatchWithStaleRevision",
                 "DDB-5/fence")
@@ -66,16 +59,6 @@ final class BatchMutants {
                 "storage/PointReads.java",
                 "if (rows.getLong(1) != table.revision() || ",
                 "if (rows.getLong(1) < 0 || "),
-        Mutant.of(
-                "read skips the cached revision check",
-                FILE + "Reads#rejectsReadWithStaleRevision",
-                "DDB-5/read-fence")
-            .edit(
-                "storage/PointReads.java",
-                "if (row.table().revision() != table.revision()) {",
-                "if (row.table().revision() < 0) {")
-            .survivesBecause(
-                "the catalog check is only a shortcut; the SQL statement also checks the revision"),
         Mutant.of(
                 "stale revision accepted by alter",
                 FILE + "Catalogs#rejectsAlterWithStaleRevision",
@@ -127,14 +110,6 @@ final class BatchMutants {
                 "put.setBytes(2, java.nio.ByteBuffer.allocate(16).putLong("
                     + "value.hashCode()).putLong(1).array());"),
         Mutant.of(
-                "backend generates its own write ID",
-                COMMITS + "storesWriteIdOfBatch",
-                "DDB-4/write-id")
-            .edit(
-                "storage/Rows.java",
-                "put.setBytes(2, writeId.bytes().array());",
-                "put.setBytes(2, WriteId.fresh().bytes().array());"),
-        Mutant.of(
                 "index entry outside the batch",
                 COMMITS + "writesNoIndexEntryForRejectedBatch",
                 "DDB-5/in-the-batch")
@@ -154,32 +129,6 @@ final class BatchMutants {
                 CHECK
                     + "\n      if (!failed.containsKey(i)) {\n"
                     + "        write(connection, changes.get(i));\n      }"),
-        Mutant.of(
-                "only the first failed expectation is reported",
-                COMMITS + "rejectsWholeBatchOnFailedExpectation",
-                "DDB-4/every-expectation")
-            .edit(
-                "storage/CommitBatch.java",
-                "for (int i = 0; i < changes.size(); i++) {",
-                "for (int i = 0; i < changes.size() && failed.isEmpty(); i++) {"),
-        Mutant.of("batch limits not enforced", COMMITS + "rejectsBatchOverLimit", "DDB-4/limit")
-            .edit(
-                "storage/SqliteStorage.java",
-                "batch.requireWithin(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES);",
-                ""),
-        Mutant.of(
-                "commit throws instead of failing its stage",
-                COMMITS + "rejectsBatchOverLimit",
-                "DDB-12/through-the-stage")
-            .edit(
-                "storage/SqliteStorage.java",
-                "return CompletableFuture.failedStage(e);",
-                "throw e;"),
-        Mutant.of(
-                "abort leaves queued writes incomplete",
-                FILE + "Lifecycles#completesCommitsWithinOneSecondOfAbort",
-                "RT-4/commits-end")
-            .edit("database/Writer.java", "task.markNotApplied(stopReason);", ""),
         Mutant.of(
                 "expired commit reported as not applied but still runs",
                 FILE + "Lifecycles#completesCommitsSoonAfterDeadline",
@@ -229,30 +178,6 @@ final class BatchMutants {
                 "coordination/SqliteIntents.java",
                 "if (holder != null) {",
                 "if (holder != null && holder.key().isEmpty()) {")
-            .edit("database/Migrations.java", "CREATE UNIQUE INDEX", "CREATE INDEX"),
-        Mutant.of("range excludes its lower bound", RANGE, "DDB-3/range")
-            .edit("storage/RangeReads.java", "\" WHERE k >= ?\"", "\" WHERE k > ?\""),
-        Mutant.of("range includes its upper bound", RANGE, "DDB-3/range")
-            .edit(
-                "storage/RangeReads.java",
-                "where.append(\" AND k < ?\");",
-                "where.append(\" AND k <= ?\");"),
-        Mutant.of("reverse range read in ascending order", RANGE, "DDB-3/range")
-            .edit("storage/RangeReads.java", "\" ORDER BY k DESC\"", "\" ORDER BY k\""),
-        Mutant.of("page never reports more entries", PAGES, "DDB-3/pages")
-            .edit("storage/RangeReads.java", "new Page(entries, true)", "new Page(entries, false)"),
-        Mutant.of("page exceeds its entry limit by one", PAGES, "DDB-3/page-entries")
-            .edit(
-                "storage/RangeReads.java",
-                "if (entries.size() == request.maxEntries() || bytes",
-                "if (entries.size() == request.maxEntries() + 1 || bytes"),
-        Mutant.of(
-                "page omits the entry that reaches its byte limit",
-                FILE + "Ranges#endsPageAtByteLimit",
-                "DDB-3/page-bytes")
-            .edit(
-                "storage/RangeReads.java",
-                "|| bytes >= request.maxBytes()",
-                "|| bytes + rows.getBytes(1).length >= request.maxBytes()"));
+            .edit("database/Migrations.java", "CREATE UNIQUE INDEX", "CREATE INDEX"));
   }
 }

@@ -8,12 +8,7 @@ final class CassandraMutants {
 
   private static Mutant mutant(String name, String test, String id) {
     return new Mutant(
-        MutantModule.CASSANDRA,
-        name,
-        List.of(),
-        "CassandraContractTest$CommitFaults#" + test,
-        id,
-        null);
+        MutantModule.CASSANDRA, name, List.of(), "CassandraContractTest$CommitFaults#" + test, id);
   }
 
   static List<Mutant> all() {

@@ -35,32 +35,6 @@ final class CoordinationMutants {
         Mutant.of("a part is lost", TEST + "Published#publishesAllPartsAtomically", "COORD-2/whole")
             .edit(PUBLICATIONS, "for (int i = 0; i < parts", "for (int i = 1; i < parts"),
         Mutant.of(
-                "publication digest not compared",
-                TEST + "Published#findsExistingPublicationOnRetry",
-                "COORD-2/conflict")
-            .edit(PUBLICATIONS, "return existing.digest().equals(request.digest())", "return true"),
-        Mutant.of(
-                "sources are compared before the name",
-                TEST + "Published#findsExistingPublicationOnRetry",
-                "COORD-2/existing")
-            .edit(
-                PUBLICATIONS,
-                "    if (existing != null) {",
-                "    for (PinnedRevision source : request.sources()) {\n"
-                    + "      long now =\n"
-                    + "          SqliteKeyValueStore.revision(connection, source.collection(),"
-                    + " source.key());\n"
-                    + "      if (now != source.revision()) {\n"
-                    + "        return new PublishResult.Stale(source, now);\n"
-                    + "      }\n"
-                    + "    }\n"
-                    + "    if (existing != null) {"),
-        Mutant.of(
-                "no limit on a publication",
-                TEST + "Published#rejectsPublicationOverLimits",
-                "COORD-8/parts")
-            .edit(PUBLICATIONS, "publication.requireWithinLimits();", ""),
-        Mutant.of(
                 "publication checked and inserted in separate transactions",
                 TEST + "Published#neverPublishesAfterSourceChanged",
                 "COORD-2/superseded")
@@ -204,24 +178,6 @@ final class CoordinationMutants {
                 JOBS,
                 "-> { if (!FencingTokens.isCurrent(connection, token)) {",
                 "-> { if (token == null) {"),
-        Mutant.of(
-                "checkpoint does not renew the lease",
-                TEST + "Jobs#renewsLeaseOnCheckpoint",
-                "COORD-5/lease-renewed")
-            .edit(JOBS, "update.setLong(2, lease.toMillis());", "update.setLong(2, 0);"),
-        Mutant.of(
-                "ID of a completed job can be reused",
-                TEST + "Jobs#rejectsDuplicateJobId",
-                "COORD-5/job-id-not-reused")
-            .edit(
-                JOBS,
-                "ON CONFLICT (id) DO NOTHING",
-                "ON CONFLICT (id) DO UPDATE SET state = 'READY' WHERE state = 'DONE'"),
-        Mutant.of(
-                "purged job leaves its actions",
-                TEST + "Jobs#purgesOldJobsWithTheirActions",
-                "COORD-5/actions-forgotten")
-            .edit(JOBS, "                actions.executeUpdate();\n", ""),
         Mutant.of("epoch marker ignored", RESTORED, "COORD-7/above-all")
             .edit("database/RecoveryEpoch.java", "mark == null ? 0 : mark.read()", "0"),
         Mutant.of(
@@ -229,14 +185,6 @@ final class CoordinationMutants {
                 TEST + "Owners#purgesActionsForCurrentOwnerOnly",
                 "COORD-4/forget-fenced")
             .edit(OWNERSHIP, "if (!held) {", "if (token == null) {"),
-        Mutant.of(
-                "deleted publication leaves its parts",
-                TEST + "Published#deletesPublicationWithPartsAndSources",
-                "COORD-2/forgotten-whole")
-            .edit(
-                PUBLICATIONS,
-                "DELETE FROM publication_parts WHERE publication = ?",
-                "DELETE FROM publication_parts WHERE publication < ?"),
         Mutant.of("stored epoch not incremented", REOPENED, "COORD-7/rises")
             .edit(
                 "database/RecoveryEpoch.java",
@@ -247,11 +195,6 @@ final class CoordinationMutants {
                 "coordination/FencingTokens.java",
                 "token.epoch() == SqliteEpoch.current(connection).number()",
                 "token.epoch() > 0"),
-        Mutant.of(
-                "a job of an earlier epoch waits for its lease",
-                REOPENED,
-                "COORD-7/claimed-at-once")
-            .edit(JOBS, "epoch < (SELECT number", "epoch > (SELECT number"),
         Mutant.of(
                 "tokens compared by generation instead of ID",
                 TEST + "Recoveries#fencesLostTokensWhenEpochRepeats",

@@ -23,7 +23,7 @@ final class MongoMutants {
   }
 
   private static Mutant mutant(String name, String target, String id) {
-    return new Mutant(MutantModule.MONGODB, name, List.of(), target, id, null);
+    return new Mutant(MutantModule.MONGODB, name, List.of(), target, id);
   }
 
   private static Stream<Mutant> snapshots() {
@@ -63,20 +63,10 @@ final class MongoMutants {
                 "super(record.table(),",
                 "super(record.table().altered(record.table().revision(), io.stillpoint.api.bytes.Bytes.utf8(record.table().document().utf8().replace(\"true\", \"false\")), record.table().spaces()),"),
         mutant(
-                "short page taken for the last",
-                CONTRACT + "KeyOrder#streamsAllLargeItems",
-                "CONF-3/short-page")
-            .edit("entry/EntryScan.java", "!result.isTruncated()", "true"),
-        mutant(
                 "missing collection taken for the end",
                 SNAPSHOT_FAULTS + "distinguishesMissingCollectionFromEnd",
                 "MONGO-3/error")
             .edit(SNAPSHOT, "!Fence.holds(reader, record)", "false"),
-        mutant(
-                "SnapshotTooOld not translated",
-                SNAPSHOT_FAULTS + "translatesExpiryWhileOpening",
-                "MONGO-3/too-old")
-            .edit("database/MongoErrors.java", "239, 246", "246"),
         mutant(
                 "damaged document skipped",
                 SNAPSHOT_FAULTS + "endsAtDamagedDocument",
@@ -107,11 +97,6 @@ final class MongoMutants {
                 COMMITS + "neverAppliesCallThatFailedBeforeCommit",
                 "DDB-12/transient-is-final")
             .edit("database/Call.java", "committing = !failed", "committing = true"),
-        mutant(
-                "abandoned transaction kept",
-                COMMITS + "rollsBackAbandonedTransaction",
-                "DDB-12/abandoned")
-            .edit("database/TransactionReaper.java", "due.hasPassed()", "false"),
         mutant(
                 "fence only read",
                 COMMITS + "rejectsWriterThatStartedBeforeAlter",

@@ -13,15 +13,8 @@ import java.util.regex.Pattern;
  * @param target the test to run, such as {@code SqliteFileSnapshotTest$Releases#method}; a class
  *     outside the module's TCK package needs its full name. Null for mutants of the matrix
  * @param id the ID of the assertion that must fail; null for mutants of the matrix
- * @param equivalent null, or the reason why the edits do not change behavior and the test must pass
  */
-public record Mutant(
-    MutantModule module,
-    String name,
-    List<Edit> edits,
-    String target,
-    String id,
-    String equivalent) {
+public record Mutant(MutantModule module, String name, List<Edit> edits, String target, String id) {
   /** The regular expression that selects mutants, or null if none was given. */
   static final String FILTER = System.getProperty("stillpoint.mutants");
 
@@ -37,27 +30,22 @@ public record Mutant(
   public record Edit(String file, String before, String after) {}
 
   public static Mutant of(String name, String target, String id) {
-    return new Mutant(MutantModule.SQLITE, name, List.of(), target, id, null);
+    return new Mutant(MutantModule.SQLITE, name, List.of(), target, id);
   }
 
   public static Mutant ofPostgres(String name, String target, String id) {
-    return new Mutant(MutantModule.POSTGRES, name, List.of(), target, id, null);
+    return new Mutant(MutantModule.POSTGRES, name, List.of(), target, id);
   }
 
   public static Mutant ofEngine(String name, String target, String id) {
-    return new Mutant(MutantModule.ENGINE, name, List.of(), target, id, null);
+    return new Mutant(MutantModule.ENGINE, name, List.of(), target, id);
   }
 
   /** Returns a copy with one more edit. */
   public Mutant edit(String file, String before, String after) {
     List<Edit> more = new ArrayList<>(edits);
     more.add(new Edit(file, before, after));
-    return new Mutant(module, name, List.copyOf(more), target, id, equivalent);
-  }
-
-  /** Returns a copy marked as equivalent: its target test must pass. */
-  public Mutant survivesBecause(String reason) {
-    return new Mutant(module, name, edits, target, id, reason);
+    return new Mutant(module, name, List.copyOf(more), target, id);
   }
 
   /**

@@ -42,11 +42,6 @@ final class MutantRun {
       return failure == null ? "nothing" : String.valueOf(failure.getMessage());
     }
 
-    /** Returns whether the test passed. */
-    boolean survives() {
-      return ran && !timedOut && failure == null;
-    }
-
     /** Returns whether the test was skipped because this machine lacks a prerequisite. */
     boolean isSkipped() {
       return failure instanceof TestAbortedException

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
- * Runs mutants and reports the results as a table. Each mutant must fail its target assertion, or
- * pass if it is marked as equivalent. Mutants mostly wait for timeouts, so several run
- * concurrently, each with its own class loader and databases.
+ * Runs mutants and reports the results as a table. Each mutant must fail its target assertion.
+ * Mutants mostly wait for timeouts, so several run concurrently, each with its own class loader and
+ * databases.
  */
 public final class MutantTable {
   private static final int PARALLELISM = Integer.getInteger("stillpoint.mutantThreads", 4);
@@ -118,14 +118,11 @@ public final class MutantTable {
   }
 
   private static boolean isExpected(Mutant mutant, MutantRun.Verdict verdict) {
-    return verdict.isSkipped()
-        || (mutant.equivalent() == null ? verdict.isCaughtBy(mutant.id()) : verdict.survives());
+    return verdict.isSkipped() || verdict.isCaughtBy(mutant.id());
   }
 
   private static String caughtBy(Mutant mutant, MutantRun.Verdict verdict) {
-    if (mutant.equivalent() != null && verdict.survives()) {
-      return "nothing (equivalent): " + mutant.equivalent();
-    }
+
     return verdict.isCaughtBy(mutant.id()) ? mutant.id() : verdict.caughtBy();
   }
 
@@ -137,7 +134,6 @@ public final class MutantTable {
             + mutant.id()
             + " of "
             + mutant.target()
-            + (mutant.equivalent() == null ? "" : ", is listed as equivalent,")
             + " and was caught by "
             + caughtBy(mutant, verdict),
         verdict.failure());

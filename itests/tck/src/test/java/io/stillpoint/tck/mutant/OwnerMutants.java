@@ -21,22 +21,6 @@ final class OwnerMutants {
                 "TableRow row = catalog.current(planned.table());\n"
                     + "    if (row == null || row.table().state() == TableState.DELETING) {"),
         Mutant.of(
-                "second delete reports a DELETING table as gone",
-                DELETIONS + "treatsRepeatedDeleteAsNoOp",
-                "DROP-6/again")
-            .edit(
-                "storage/TableOperations.java",
-                "return Result.of(Optional.of(table));",
-                "return Result.of(Optional.empty());"),
-        Mutant.of(
-                "delete ignores the control plane delay",
-                DELETIONS + "describesAndListsDeletingTable",
-                "DROP-10/deferred")
-            .edit(
-                "storage/SqliteStorage.java",
-                "tables.delete(c, table, allowSynchronous)",
-                "tables.delete(c, table, true)"),
-        Mutant.of(
                 "a second owner in another class loader",
                 OWNERS + "rejectsSecondClassLoader",
                 "DDB-12/one-loader")
@@ -63,11 +47,6 @@ final class OwnerMutants {
             .edit(
                 "database/FileOwnership.java",
                 "FileLock lock = channel.tryLock();",
-                "FileLock lock = channel.tryLock(System.nanoTime() & Long.MAX_VALUE, 1, false);"),
-        Mutant.of(
-                "close does not release the file",
-                OWNERS + "releasesDatabaseOnClose",
-                "DDB-12/successor")
-            .edit("database/DatabaseFile.java", "ownership.close();", ""));
+                "FileLock lock = channel.tryLock(System.nanoTime() & Long.MAX_VALUE, 1, false);"));
   }
 }

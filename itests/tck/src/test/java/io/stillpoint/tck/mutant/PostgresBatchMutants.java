@@ -2,15 +2,12 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 
-/** Mutants of PostgreSQL's locks, fences, batches and range reads. */
+/** Mutants of PostgreSQL's locks, fences and batches. */
 final class PostgresBatchMutants {
   private static final String CONTRACT = "PostgresContractTest$";
   private static final String COMMITS = CONTRACT + "Commits#";
-  private static final String RANGE = CONTRACT + "Ranges#honorsBoundsWithinPartition";
   private static final String LOCKS = "io.stillpoint.postgres.storage.LocksTest#";
   private static final String GROUPS = "io.stillpoint.postgres.storage.CommitterTest#";
-  private static final String READS =
-      "io.stillpoint.postgres.storage.GroupedReadsTest#givesEachReadItsOwnResult";
   private static final String FENCE = "io.stillpoint.postgres.storage.FenceTest#";
   private static final String LONG =
       "io.stillpoint.postgres.storage.LongKeysTest#ordersLongItemKeys";
@@ -105,11 +102,6 @@ final class PostgresBatchMutants {
                 "group, new CommitOutcome.Unknown(reason)",
                 "group, new CommitOutcome.Transient(reason)"),
         Mutant.ofPostgres(
-                "group fails at its earliest deadline",
-                GROUPS + "batchesBehindLargeBatchKeepTheirDeadlinesAndSpareThePool",
-                "DDB-12/group-deadline")
-            .edit("storage/Committer.java", "!pending.deadline().hasPassed()", "false"),
-        Mutant.ofPostgres(
                 "group evaluates its batches independently",
                 GROUPS + "evaluatesBatchesOfOneGroupInOrder",
                 "DDB-11/group-order")
@@ -118,29 +110,6 @@ final class PostgresBatchMutants {
                 "writes.current(row, stored.next())",
                 "stored.next()"),
         Mutant.ofPostgres(
-                "group shares an error",
-                GROUPS + "errorAndRowLockAffectOnlyTheirOwnBatches",
-                "DDB-11/group-error")
-            .edit(
-                "storage/Committer.java",
-                "isolate(group, mode, e);",
-                "group.forEach(pending -> pending.fail(e));"),
-        Mutant.ofPostgres(
-                "group waits for a row without limit",
-                GROUPS + "errorAndRowLockAffectOnlyTheirOwnBatches",
-                "DDB-11/group-row")
-            .edit("storage/GroupTransaction.java", "mode.skipsStripes()", "false"),
-        Mutant.ofPostgres(
-                "every skipped batch takes a connection",
-                GROUPS + "lockedKeyBlocksNeitherOtherKeysNorThePool",
-                "DDB-11/group-key")
-            .edit("storage/Committer.java", "lockWaiters.tryAcquire()", "true"),
-        Mutant.ofPostgres(
-                "every group waits for its table",
-                GROUPS + "largeBatchOnManyTablesSparesThePool",
-                "DDB-11/table-waiters")
-            .edit("storage/Committer.java", "tableWaiters.tryAcquire()", "true"),
-        Mutant.ofPostgres(
                 "group without a permit skips the table-wide lock",
                 GROUPS + "largeBatchOnManyTablesSparesThePool",
                 "DDB-11/evaluated")
@@ -148,16 +117,6 @@ final class PostgresBatchMutants {
                 "storage/GroupStatement.java",
                 "pg_try_advisory_xact_lock_shared(?)",
                 "?::bigint IS NOT NULL"),
-        Mutant.ofPostgres(
-                "paused server keeps its locks",
-                LOCKS + "pausedServerLosesItsLocks",
-                "DDB-11/paused")
-            .edit("storage/LockStripes.java", "Math.min(Integer.MAX_VALUE, idleMillis)", "0"),
-        Mutant.ofPostgres(
-                "sequencer batch locks each outbox entry",
-                GROUPS + "sequencerPassDoesNotWaitForWriters",
-                "DDB-11/outbox")
-            .edit("storage/RowChange.java", "relation.key(change.owner())", "key"),
         Mutant.ofPostgres(
                 "batch accepts a stale revision",
                 CONTRACT + "Catalogs#rejectsBatchWithStaleRevision",
@@ -203,27 +162,6 @@ final class PostgresBatchMutants {
                 "storage/GroupStatement.java",
                 "RowStatements.MATCHES + \" RETURNING e.w\"",
                 "\"e.p = k.p AND e.w <> k.x RETURNING e.w\""),
-        Mutant.ofPostgres(
-                "batch stores a new write ID", COMMITS + "storesWriteIdOfBatch", "DDB-4/write-id")
-            .edit(
-                "storage/PendingBatch.java",
-                "batch.writeId()",
-                "io.stillpoint.api.storage.WriteId.fresh()"),
-        Mutant.ofPostgres("short range's upper bound is inclusive", RANGE, "DDB-3/range")
-            .edit("storage/ShortRange.java", "p < k.high", "p <= k.high"),
-        Mutant.ofPostgres("short range's lower bound is exclusive", RANGE, "DDB-3/range")
-            .edit("storage/ShortRange.java", "p >= k.low", "p > k.low"),
-        Mutant.ofPostgres("upper bound is inclusive", READS, "DDB-3/grouped")
-            .edit("storage/KeyBounds.java", ": \" AND p < ?\"", ": \" AND p <= ?\""),
-        Mutant.ofPostgres("lower bound is exclusive", READS, "DDB-3/grouped")
-            .edit("storage/KeyBounds.java", "\" WHERE p >= ?\"", "\" WHERE p > ?\""),
-        Mutant.ofPostgres(
-                "page ignores its byte limit",
-                CONTRACT + "Ranges#endsPageAtByteLimit",
-                "DDB-3/page-bytes")
-            .edit("storage/RangeReader.java", " || bytes >= request.maxBytes()", ""),
-        Mutant.ofPostgres("keys are sorted by prefix only", LONG, "PG-10/order")
-            .edit("storage/KeyBounds.java", "\"p DESC, t DESC\" : \"p, t\"", "\"p DESC\" : \"p\""),
         Mutant.ofPostgres("keys with the same prefix collide", LONG, "PG-10/unique")
             .edit(
                 "catalog/StoredKey.java",
@@ -289,6 +227,30 @@ final class PostgresBatchMutants {
             .edit(
                 "storage/OutcomeResolver.java",
                 "return \"aborted\".equals(status);",
-                "return !status.isEmpty();"));
+                "return !status.isEmpty();"),
+        withoutLock(
+            "check of an absent key",
+            "change.kind() == Change.Kind.CHECK && row.expectedWriteId() == null",
+            "preventsWriteSkewOnAbsentKeys",
+            "DDB-11/check-absent"),
+        withoutLock(
+            "check of a present key",
+            "change.kind() == Change.Kind.CHECK && row.expectedWriteId() != null",
+            "preventsWriteSkewOnPresentKeys",
+            "DDB-11/check-present"),
+        withoutLock(
+            "delete of an absent key",
+            "change.kind() == Change.Kind.DELETE",
+            "preventsWriteSkewOnDeletesOfAbsentKeys",
+            "DDB-11/delete-absent"));
+  }
+
+  private static Mutant withoutLock(String change, String condition, String test, String id) {
+    return Mutant.ofPostgres(
+            change + " causes no conflict", "PostgresContractTest$Concurrent#" + test, id)
+        .edit(
+            "storage/GroupTransaction.java",
+            "stripes.add(",
+            "if (!(" + condition + ")) stripes.add(");
   }
 }

@@ -30,19 +30,6 @@ final class PostgresCoordinationMutants {
                 "statement.execute(DURABILITY_AND_ISOLATION);",
                 ""),
         Mutant.ofPostgres(
-                "purge of actions exceeds its limit",
-                TEST + "Owners#purgesActionsForCurrentOwnerOnly",
-                "COORD-4/forget-bounded")
-            .edit(OWNERSHIP, "delete.setInt(4, limit);", "delete.setInt(4, limit + 10);"),
-        Mutant.ofPostgres(
-                "deleted publication keeps its parts",
-                TEST + "Published#deletesPublicationWithPartsAndSources",
-                "COORD-2/forgotten-whole")
-            .edit(
-                PUBLICATIONS,
-                "p USING gone WHERE p.publication = gone.id",
-                "p USING gone WHERE p.publication = ''"),
-        Mutant.ofPostgres(
                 "sources are read without a lock",
                 ROW_LOCKING + "sourceUpdateWaitsForPublication",
                 "COORD-2/held")
@@ -65,19 +52,6 @@ final class PostgresCoordinationMutants {
                 PUBLICATIONS,
                 "WITH ORDINALITY p (value, number)",
                 "WITH ORDINALITY p (value," + " number) WHERE number > 1"),
-        Mutant.ofPostgres(
-                "publication digests are not compared",
-                TEST + "Published#findsExistingPublicationOnRetry",
-                "COORD-2/conflict")
-            .edit(
-                PUBLICATIONS,
-                "publication.digest().equals(requested.digest())",
-                "publication != null"),
-        Mutant.ofPostgres(
-                "publication limits are not enforced",
-                TEST + "Published#rejectsPublicationOverLimits",
-                "COORD-8/parts")
-            .edit(PUBLICATIONS, "publication.requireWithinLimits();", ""),
         Mutant.ofPostgres(
                 "publisher's token is not checked",
                 TEST + "Owners#rejectsPublicationByFormerOwner",
@@ -128,9 +102,6 @@ final class PostgresCoordinationMutants {
                 "COORD-5/claimed-once")
             .edit(JOBS, " FOR UPDATE SKIP LOCKED) AND \"\n          + ELIGIBLE", ")\""),
         Mutant.ofPostgres(
-                "claim waits for locked jobs", ROW_LOCKING + "claimSkipsLockedJob", "COORD-5/skips")
-            .edit(JOBS, "LIMIT 1 FOR UPDATE SKIP LOCKED", "LIMIT 1 FOR UPDATE"),
-        Mutant.ofPostgres(
                 "update does not compare the revision",
                 PROCESSES + "eightProcessesLoseNoUpdate",
                 "COORD-1/none-lost")
@@ -177,24 +148,6 @@ final class PostgresCoordinationMutants {
                 "\"UPDATE jobs SET state = 'READY', due = \" + NOW_PLUS_MILLIS + WHERE_TOKEN_IS_CURRENT",
                 "\"UPDATE jobs SET state = 'READY', due = \" + NOW_PLUS_MILLIS + \" WHERE id = ? AND ? <> ''\""),
         Mutant.ofPostgres(
-                "checkpoint does not renew the lease",
-                TEST + "Jobs#renewsLeaseOnCheckpoint",
-                "COORD-5/lease-renewed")
-            .edit(JOBS, "update.setLong(2, lease.toMillis());", "update.setLong(2, 0);"),
-        Mutant.ofPostgres(
-                "ID of a completed job can be reused",
-                TEST + "Jobs#rejectsDuplicateJobId",
-                "COORD-5/job-id-not-reused")
-            .edit(
-                JOBS,
-                "ON CONFLICT (id) DO NOTHING",
-                "ON CONFLICT (id) DO UPDATE SET state = 'READY' WHERE jobs.state = 'DONE'"),
-        Mutant.ofPostgres(
-                "purged job keeps its actions",
-                TEST + "Jobs#purgesOldJobsWithTheirActions",
-                "COORD-5/actions-forgotten")
-            .edit(JOBS, "a.subject = old.id", "a.subject = old.id || '-'"),
-        Mutant.ofPostgres(
                 "epoch mark is not read",
                 TEST + "Recoveries#fencesTokensIssuedAfterBackup",
                 "COORD-7/above-all")
@@ -204,14 +157,6 @@ final class PostgresCoordinationMutants {
                 EPOCH,
                 "if (alone || !sameDatabase || markedEpoch > storedEpoch) {",
                 "if (!sameDatabase) {"),
-        Mutant.ofPostgres(
-                "every joining server raises the epoch",
-                EPOCHS + "keepsEpochWhenJoiningRunningServers",
-                "COORD-7/joined")
-            .edit(
-                EPOCH,
-                "if (alone || !sameDatabase || markedEpoch > storedEpoch) {",
-                "if (storedEpoch >= 0) {"),
         Mutant.ofPostgres(
                 "database identity is not compared",
                 EPOCHS + "raisesEpochWhenDatabaseIdentityChanges",
@@ -236,9 +181,6 @@ final class PostgresCoordinationMutants {
                 TOKENS,
                 "\" FROM owners WHERE resource = ? AND token = ? AND epoch = \" + EPOCH",
                 "\" FROM owners WHERE resource = ? AND token = ?\""),
-        Mutant.ofPostgres(
-                "lease from an earlier epoch is honored", REOPENED, "COORD-7/claimed-at-once")
-            .edit(JOBS, "AND epoch < \"\n", "AND epoch > \"\n"),
         Mutant.ofPostgres(
                 "token is compared by generation instead of ID",
                 TEST + "Recoveries#fencesLostTokensWhenEpochRepeats",

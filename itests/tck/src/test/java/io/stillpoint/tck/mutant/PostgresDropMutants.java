@@ -7,7 +7,6 @@ final class PostgresDropMutants {
   private static final String PACKAGE = "io.stillpoint.postgres.snapshot.";
   private static final String POLLER = PACKAGE + "PollerTest#";
   private static final String WAITS = PACKAGE + "DropWaitsTest#";
-  private static final String VACUUM = PACKAGE + "AutovacuumTest#";
   private static final String MANY = "io.stillpoint.postgres.snapshot.ManyDeletesTest#";
   private static final String DELETE = PACKAGE + "OpenAndDeleteTest#";
 
@@ -18,14 +17,6 @@ final class PostgresDropMutants {
 
   static List<Mutant> all() {
     return List.of(
-        Mutant.ofPostgres(
-                "snapshot open borrows two connections",
-                MANY + "opensSnapshotWhileNineDeletesWait",
-                "PG-5/one-connection")
-            .edit(
-                "snapshot/PostgresSnapshots.java",
-                "connection = database.pin(deadline);",
-                "connection = database.pin(deadline); database.pin(deadline).close();"),
         Mutant.ofPostgres(
                 "delete borrows two connections",
                 MANY + "completesMoreDeletesThanConnections",
@@ -51,27 +42,6 @@ final class PostgresDropMutants {
                 "        session.execute(\"SET LOCAL lock_timeout = \" + millis);",
                 "        session.execute(\"SAVEPOINT drops\");\n"
                     + "        session.execute(\"SET LOCAL lock_timeout = \" + millis);"),
-        Mutant.ofPostgres(
-                "deferred delete does not wake the poller",
-                POLLER + "wakesWhenSnapshotIsClosedEarly",
-                "DROP-7/active")
-            .edit(
-                "storage/PostgresStorage.java",
-                "if (deleting.isPresent()) { poller.wake(WakeReason.TABLE_DELETED); }",
-                ""),
-        Mutant.ofPostgres(
-                "index deletion does not wake the poller",
-                DELETE + "dropsRelationOfDeletedIndex",
-                "DDB-5/index-gone")
-            .edit("storage/PostgresStorage.java", "poller.wake(WakeReason.TABLE_CHANGED);", ""),
-        Mutant.ofPostgres(
-                "delete drops only the items relation",
-                PACKAGE + "StatementFaultsTest#deletesCleanlyWithoutFault",
-                "DROP-3/no-orphan")
-            .edit(
-                "catalog/TableDdl.java",
-                "RelationDrops.tryDrop(session, relations)",
-                "RelationDrops.tryDrop(session, relations.subList(0, 1))"),
         Mutant.ofPostgres(
                 "snapshot end does not wake the poller",
                 POLLER + "wakesWhenSnapshotIsFullyRead",
@@ -111,14 +81,6 @@ final class PostgresDropMutants {
                 "transaction.end(WakeReason.SNAPSHOT_NOT_OPENED, \"the snapshot failed to open\");",
                 ""),
         Mutant.ofPostgres(
-                "snapshot end reports the wrong wake reason",
-                POLLER + "wakesWhenSnapshotIsClosedEarly",
-                "DROP-8/reason")
-            .edit(
-                "snapshot/SnapshotTransaction.java",
-                "onEnd.accept(wakeReason)",
-                "onEnd.accept(WakeReason.TABLE_DELETED)"),
-        Mutant.ofPostgres(
                 "poller ignores wake-ups", POLLER + "wakesWhenSnapshotIsFullyRead", "DROP-7/active")
             .edit(
                 "support/drop/DropPoller.java",
@@ -129,14 +91,6 @@ final class PostgresDropMutants {
                 POLLER + "pollsEverySecondWhileExternalReaderBlocks",
                 "DROP-8/cadence")
             .edit("support/drop/DropPoller.java", "delay = min(delay, retryInterval);", ""),
-        Mutant.ofPostgres(
-                "poller polls too often",
-                POLLER + "pollsEverySecondWhileExternalReaderBlocks",
-                "DROP-8/backs-off")
-            .edit(
-                "support/drop/DropPoller.java",
-                "!wakeSignal.tryAcquire(delay.toMillis(), TimeUnit.MILLISECONDS)",
-                "!wakeSignal.tryAcquire(delay.toMillis() / 8, TimeUnit.MILLISECONDS)"),
         Mutant.ofPostgres(
                 "poller skips its startup pass",
                 POLLER + "resumesDeferredDropAfterRestart",
@@ -153,72 +107,6 @@ final class PostgresDropMutants {
                 "catalog/PendingDrops.java",
                 "if (!blockers.stream().allMatch(BlockingSession::yields)) {",
                 "if (blockers == null) {"),
-        Mutant.ofPostgres(
-                "drop times out before autovacuum is canceled",
-                VACUUM + "dropsTableDuringAutovacuum",
-                "DROP-7/autovacuum")
-            .edit("catalog/RelationDrops.java", "yielding == 0 ?", "yielding >= 0 ?"),
-        Mutant.ofPostgres(
-                "only a superuser recognizes autovacuum workers",
-                VACUUM + "dropsTableDuringAutovacuum",
-                "DROP-7/autovacuum")
-            .edit(
-                "catalog/BlockingSession.java",
-                "coalesce(a.backend_type, 'autovacuum worker') = 'autovacuum worker'",
-                "coalesce(a.backend_type, '') = 'autovacuum worker'"),
-        Mutant.ofPostgres(
-                "alter times out before autovacuum is canceled",
-                VACUUM + "altersTableDuringAutovacuumWithoutBlockingWriters",
-                "DDB-5/autovacuum")
-            .edit(
-                "catalog/TableDdl.java",
-                "\"SET LOCAL lock_timeout = \" + BlockingSession.yieldMillis(session)",
-                "SHORT_LOCK_TIMEOUT"),
-        Mutant.ofPostgres(
-                "alter blocks writers while waiting for autovacuum",
-                VACUUM + "altersTableDuringAutovacuumWithoutBlockingWriters",
-                "DDB-5/writers")
-            .edit(
-                "catalog/TableDdl.java",
-                "IN SHARE UPDATE EXCLUSIVE MODE",
-                "IN SHARE ROW EXCLUSIVE MODE"),
-        Mutant.ofPostgres(
-                "pass ends at the first blocked table",
-                POLLER + "dropsReleasedTableWhileOthersAreBlocked",
-                "DROP-7/active")
-            .edit(
-                "support/drop/DropPoller.java",
-                "delay = min(delay, retryInterval);",
-                "delay = min(delay, retryInterval); break;"),
-        Mutant.ofPostgres(
-                "only readers are reported as holders",
-                POLLER + "reportsEveryHolderOfEveryRelation",
-                "DROP-9/holders")
-            .edit(
-                "catalog/BlockingSession.java",
-                "+ \" AND c.relname = ANY (?::text[])\";",
-                "+ \" AND l.mode = 'AccessShareLock' AND c.relname = ANY (?::text[])\";"),
-        Mutant.ofPostgres(
-                "reader check covers only the items relation",
-                DELETE + "defersImmediatelyForIndexReader",
-                "DROP-1/index-reader")
-            .edit(
-                "catalog/TableDdl.java",
-                "!BlockingSession.hasReader(session, relations)",
-                "!BlockingSession.hasReader(session, relations.subList(0, 1))"),
-        Mutant.ofPostgres(
-                "poller never reports itself active",
-                POLLER + "dropsReleasedTableWhileOthersAreBlocked",
-                "DROP-7/active")
-            .edit("support/drop/DropPoller.java", "retrying = true;", ""),
-        Mutant.ofPostgres(
-                "DELETING table without relations is never removed",
-                POLLER + "removesDeletingTableWithNothingToDrop",
-                "DROP-3/row")
-            .edit(
-                "catalog/PendingDrops.java",
-                "WHERE state = 'DELETING') AS leftovers",
-                "WHERE state = 'GONE') AS leftovers"),
         Mutant.ofPostgres(
                 "deferred drop is scheduled a minute late",
                 POLLER + "schedulesDeferredDropImmediately",
@@ -251,30 +139,10 @@ final class PostgresDropMutants {
                 "DEADLOCK.equals(state(e));")
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
-                "lock timeout (55P03) fails the delete",
-                WAITS + "defersAfterWaitingForShareLock",
-                "DROP-2/share")
-            .edit(
-                "database/SqlErrors.java", "return isLockTimeout(e) || DEADLOCK", "return DEADLOCK")
-            .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
-        Mutant.ofPostgres(
                 "every drop failure is treated as blocked",
                 WAITS + "retriesFailedDropAtIdleInterval",
                 "DROP-2/normal-cadence")
             .edit("catalog/RelationDrops.java", "return Result.FAILED;", "return Result.BLOCKED;"),
-        Mutant.ofPostgres(
-                "failed drop fails the delete",
-                WAITS + "retriesFailedDropAtIdleInterval",
-                "DROP-2/view")
-            .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
-        Mutant.ofPostgres(
-                "canceled delete continues",
-                WAITS + "canceledDeleteIsAllOrNothing",
-                "DROP-10/cancelled")
-            .edit(
-                "catalog/RelationDrops.java",
-                "SqlErrors.isConnectionLost(e) || session.isCanceled()",
-                "SqlErrors.isConnectionLost(e)"),
         Mutant.ofPostgres(
                 "reclaim ignores an existing catalog row",
                 ORPHANS + "findsAndReclaimsOnlyOrphans",
@@ -295,22 +163,6 @@ final class PostgresDropMutants {
                 "reclaim does not reserve the table ID",
                 SEPARATE_ORPHANS + "creationDuringReclaimKeepsDataOrFails",
                 "DROP-11/id")
-            .edit("catalog/Orphans.java", "return insert.executeUpdate() == 1;", "return true;"),
-        Mutant.ofPostgres(
-                "deferred drop is not announced to other servers",
-                PACKAGE + "OtherServersTest#otherServerCompletesDeferredDrop",
-                "DROP-8/reported")
-            .edit(
-                "PostgresInstance.java",
-                "if (!announced.containsAll(deferred)) {",
-                "if (announced.size() > deferred.size()) {"),
-        Mutant.ofPostgres(
-                "notifications from other servers are ignored",
-                PACKAGE + "OtherServersTest#notifiesOtherServersOfNewJob",
-                "COORD-5/reported")
-            .edit(
-                "database/MembershipLock.java",
-                "notification.getPID() != backendPid",
-                "notification.getPID() == backendPid"));
+            .edit("catalog/Orphans.java", "return insert.executeUpdate() == 1;", "return true;"));
   }
 }

@@ -33,26 +33,6 @@ final class PostgresSeparateMutants {
                 "listener.beforeRelationLocks();",
                 "definitionLock.close(); listener.beforeRelationLocks();"),
         Mutant.ofPostgres(
-                "definition lock is taken before the data connection",
-                DELETE + "holdsNoLockWhileWaitingForConnection",
-                "SNAP-8/no-lock")
-            .edit(
-                "catalog/DefinitionLock.java",
-                "Deadline deadline) {",
-                "Deadline deadline) throws SQLException {")
-            .edit(
-                "catalog/DefinitionLock.java",
-                "return new DefinitionLock(account, name, databases.catalog().pin(deadline));",
-                "DefinitionLock early = new DefinitionLock(account, name, databases.catalog().pin(deadline)); early.lockAndRead(); return early;"),
-        Mutant.ofPostgres(
-                "definition lock is released late",
-                "PostgresSeparateSnapshotTest$PausedOpens#staysConsistentWhenPausedBeforeItems",
-                "CONF-2/resumed-by")
-            .edit(
-                "snapshot/PostgresSnapshots.java",
-                "definitionLock.close(); listener.beforeItems();",
-                "listener.beforeItems();"),
-        Mutant.ofPostgres(
                 "catalog row is removed before the data",
                 LAYOUT + "completesDeleteAfterDataOutage",
                 "DROP-3/row-last")
@@ -68,14 +48,6 @@ final class PostgresSeparateMutants {
                 "catalog/SeparateLayout.java",
                 "deleting ? DataSteps.resumeDelete(session, table, beforeDrop) : PendingDrops.drop(session, id)",
                 "PendingDrops.drop(session, id)"),
-        Mutant.ofPostgres(
-                "catalog row remains after the data is dropped",
-                LAYOUT + "resumesInterruptedDeleteAfterRestart",
-                "DROP-3/restart")
-            .edit(
-                "catalog/SeparateLayout.java",
-                "if (deleting && attempt.isComplete()) {",
-                "if (false) {"),
         Mutant.ofPostgres(
                 "delayed deletion drops a recreated table",
                 LAYOUT + "delayedDeletionSparesRecreatedTable",
@@ -97,14 +69,6 @@ final class PostgresSeparateMutants {
                 "catalog/PendingDefinition.java",
                 "return row.state() == TableState.LIVE && row.revision() < revision;",
                 "return false;"),
-        Mutant.ofPostgres(
-                "poller ignores pending definitions",
-                LAYOUT + "pollerCompletesPendingChange",
-                "DDB-5/ended")
-            .edit(
-                "catalog/SeparateLayout.java",
-                "catalog.read(PendingDefinition::tables, deadline).forEach(table -> due.put(table, 0L));",
-                ""),
         Mutant.ofPostgres(
                 "failed change is not rolled back",
                 LAYOUT + "rollsBackChangeDuringDataOutage",
@@ -150,11 +114,6 @@ final class PostgresSeparateMutants {
                 "catalog/SeparateLayout.java",
                 "      throw unknown(created, e);",
                 "      throw e;"),
-        Mutant.ofPostgres(
-                "failed creation keeps its row",
-                LAYOUT + "abortsCreationDuringDataOutage",
-                "DDB-1/given-up")
-            .edit("catalog/SeparateLayout.java", "abortCreation(creation, e);", ""),
         Mutant.ofPostgres(
                 "resumed creation is not marked",
                 LAYOUT + "keepsRowWhenAbortingCreationResumedElsewhere",

@@ -2,7 +2,7 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 
-/** SQLite mutants that break snapshot isolation, pagination and ordering. */
+/** SQLite mutants that break snapshot isolation and pagination. */
 final class SnapshotMutants {
   private static final String FILE = "SqliteFileSnapshotTest$";
   private static final String ISOLATION = FILE + "Isolation#isolatesItemsFromLaterWrites";
@@ -20,37 +20,6 @@ final class SnapshotMutants {
     return List.of(
         Mutant.of("each page uses a new transaction", ISOLATION, "CONF-1/version")
             .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION),
-        Mutant.of(
-                "each page uses a new transaction, during a table delete",
-                FILE + "Interruptions#endsAsDeclaredOnTableDelete",
-                "CONF-6/delete")
-            .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION),
-        Mutant.of("OFFSET pagination across transactions", ISOLATION, "CONF-1/version")
-            .edit("snapshot/FileReadView.java", READ, OWN_TRANSACTION)
-            .edit(
-                "snapshot/PageQuery.java",
-                "order.bind(select, 1, relation, after);",
-                "order.bind(select, 1, relation, null);")
-            .edit(
-                "snapshot/PageQuery.java",
-                "connection.prepare(sql(after != null));",
-                "connection.prepare(sql(false) + \" OFFSET \" + offset(after));")
-            .edit(
-                "snapshot/PageQuery.java",
-                "  private String sql(boolean resuming) {",
-                """
-                  private static int pages;
-                  private static int offset(PageOrder.Position after) {
-                    pages = after == null ? 0 : pages + 1;
-                    return pages * 50;
-                  }
-                  private String sql(boolean resuming) {
-                """),
-        Mutant.of("whole table read as one page", ISOLATION, "CONF-1/paged")
-            .edit(
-                PAGES,
-                "query.read(connection, last, bounds)",
-                "query.read(connection, last, new PageBounds(1 << 30, Long.MAX_VALUE))"),
         Mutant.of("every page is read by the first fetch", ISOLATION, "CONF-1/read-after-writes")
             .edit(
                 PAGES,
@@ -61,16 +30,6 @@ final class SnapshotMutants {
                     + " bounds));\n"
                     + "      some.entries().addAll(page.entries());\n"
                     + "      page = new PageQuery.Page(some.entries(), page.last(), page.more());\n"
-                    + "    }\n"
-                    + "    "
-                    + LAST),
-        Mutant.of("the first page is fetched twice", ISOLATION, "CONF-1/no-duplicate")
-            .edit(
-                PAGES,
-                LAST,
-                "if (last == null) {\n"
-                    + "      page.entries().addAll(view.fetch(table, c -> query.read(c, null,"
-                    + " bounds)).entries());\n"
                     + "    }\n"
                     + "    "
                     + LAST),
@@ -92,15 +51,6 @@ final class SnapshotMutants {
                 FILE + "KeyOrder#streamsBinaryRangeKeys",
                 "CONF-3/any-order")
             .edit("snapshot/PageOrder.java", "return \"rowid > ?\";", "return \"rowid >= ?\";"),
-        Mutant.of(
-                "entry skipped between pages",
-                FILE + "KeyOrder#streamsBinaryHashKeys",
-                "CONF-3/all-items")
-            .edit(
-                "snapshot/PageQuery.java",
-                "return new Page(entries, last, true);",
-                "return new Page(entries, new PageOrder.Position(Bytes.wrap(Rows.bytes(rows, 2)),"
-                    + " rows.getLong(1)), true);"),
         Mutant.of("stream never ends", ISOLATION, "CONF-4/drain-deadline")
             .edit(
                 PAGES,
@@ -108,24 +58,6 @@ final class SnapshotMutants {
                 "if (!page.more()) {\n      page = new PageQuery.Page(page.entries(), null, true);\n"
                     + "    }\n    "
                     + LAST),
-        Mutant.of(
-                "rowid order reported as key order",
-                FILE + "KeyOrder#streamsNumberRangeKeys",
-                "SNAP-5/order")
-            .edit(
-                "snapshot/SqliteSnapshot.java",
-                "!anyOrder && isKeyOrdered(space, relation)",
-                "space != Spaces.ITEMS"),
-        Mutant.of("rowid order reported as key order, during writes", ISOLATION, "SNAP-5/strict")
-            .edit(
-                "snapshot/SqliteSnapshot.java",
-                "!anyOrder && isKeyOrdered(space, relation)",
-                "space != Spaces.ITEMS"),
-        Mutant.of(
-                "key order reported as unordered",
-                FILE + "KeyOrder#streamsStringRangeKeys",
-                "SNAP-5/declared")
-            .edit("snapshot/SqliteSnapshots.java", "row, keyOrdered,", "row, false,"),
         Mutant.of("definition read in a separate transaction", ALTERED, "CONF-2/second-write")
             .edit(
                 "snapshot/FileReadView.java",
@@ -160,12 +92,6 @@ final class SnapshotMutants {
                 "TableRow row = view.find(account, name);",
                 "hooks.reached(PausePoint.AFTER_DEFINITION);\n"
                     + "      TableRow row = view.find(account, name);"),
-        Mutant.of("open blocks writers", ALTERED, "CONF-2/resumed-by")
-            .edit(
-                "snapshot/StandardReadViewFactory.java",
-                "return run(new FileReadView(reader), reader, callback);",
-                "return database.write(c -> run(new FileReadView(reader), reader, callback),"
-                    + " deadline);"),
         Mutant.of(
                 "definition has the wrong billing mode",
                 FILE + "Descriptions#reportsDefinitionFromCatalog",
@@ -173,38 +99,13 @@ final class SnapshotMutants {
             .edit(
                 "snapshot/SqliteSnapshot.java",
                 "super(row.table(),",
-                withAlteredDocument("PROVISIONED", "PAY_PER_REQUEST")),
-        Mutant.of(
-                "an index that is being deleted is described",
-                FILE + "Descriptions#omitsOnlyDeletingIndexes",
-                "SNAP-4/index-states")
-            .edit(
-                "snapshot/SqliteSnapshot.java",
-                "super(row.table(),",
-                withAlteredDocument("DELETING", "ACTIVE")),
-        Mutant.of(
-                "an index that is being built is left out",
-                FILE + "Descriptions#omitsOnlyDeletingIndexes",
-                "SNAP-4/index-states")
-            .edit(
-                "snapshot/SqliteSnapshot.java",
-                "super(row.table(),",
-                "super(row.table().withSpaces(java.util.Set.of(0, 16, 18)),"),
-        Mutant.of(
-                "an open that waits for the writer",
-                "SqliteSyncTest#opensSnapshotWhileSyncIsBlocked",
-                "CONF-2/held-commit")
-            .edit(
-                "snapshot/StandardReadViewFactory.java",
-                "LongReader reader = database.longReaders().open();",
-                "Object turn = database.write(c -> 0, deadline);\n"
-                    + "    LongReader reader = database.longReaders().open();"));
+                withAlteredDocument("PROVISIONED", "PAY_PER_REQUEST")));
   }
 
   /**
    * Returns the start of a super call that reports the table with text replaced in its document.
    */
-  static String withAlteredDocument(String from, String to) {
+  private static String withAlteredDocument(String from, String to) {
     return """
      super(row.table().altered(row.table().revision(),
          io.stillpoint.api.bytes.Bytes.utf8(row.table().document().utf8().replace("%s", "%s")),

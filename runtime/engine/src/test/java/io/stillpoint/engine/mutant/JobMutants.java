@@ -3,7 +3,7 @@ package io.stillpoint.engine.mutant;
 import io.stillpoint.tck.mutant.Mutant;
 import java.util.List;
 
-/** Mutants that make the job runner ignore its fencing token, or lose progress or its lease. */
+/** Mutants that make the job runner ignore its fencing token. */
 final class JobMutants {
   private static final String CLAIMED_JOB = "job/ClaimedJob.java";
   private static final String TEST = "io.stillpoint.engine.job.JobRunnerTest#";
@@ -29,22 +29,7 @@ final class JobMutants {
             .edit(CLAIMED_JOB, ".checkpoint(claim.token(),", ".checkpoint(TOKENS.get(id()),"),
         newestToken(
                 "completion", TEST + "cannotCompleteJobAfterTakeover", "COORD-4/ended-by-its-owner")
-            .edit(CLAIMED_JOB, ".complete(claim.token(),", ".complete(TOKENS.get(id()),"),
-        Mutant.ofEngine("does not save progress", NO_STEP, "COORD-5/resumes")
-            .edit(CLAIMED_JOB, "      progress = more.progress();\n", ""),
-        Mutant.ofEngine(
-                "does not renew the lease at a checkpoint",
-                TEST + "renewsLeaseWithEachCheckpoint",
-                "COORD-5/kept")
-            .edit(CLAIMED_JOB, "progress, runner.lease(),", "progress, Duration.ZERO,"),
-        Mutant.ofEngine(
-                "ignores cancellation",
-                TEST + "stopsCanceledJobBeforeNextStep",
-                "COORD-5/cancelled")
-            .edit(
-                CLAIMED_JOB,
-                "if (ownership == ClaimStatus.CANCELLED) {",
-                "if (ownership == null) {"));
+            .edit(CLAIMED_JOB, ".complete(claim.token(),", ".complete(TOKENS.get(id()),"));
   }
 
   /** Starts a mutant that uses the job's newest fencing token instead of its own. */

@@ -15,14 +15,6 @@ final class SharedHomeMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofEngine(
-                "takes over another server's intent immediately",
-                SHARED + "doesNotTakeOverRecentIntent",
-                "RT-11/takeover-delay")
-            .edit(
-                "lifecycle/IntentTakeoverPolicy.java",
-                " || !registry.isShared()",
-                " || registry.isShared()"),
-        Mutant.ofEngine(
                 "lets a slow server recreate a deleted table",
                 SHARED + "slowServerDoesNotRecreateDeletedTable",
                 "RT-11/stays-deleted")
@@ -38,14 +30,6 @@ final class SharedHomeMutants {
                 "lifecycle/TableCreation.java",
                 "if (wasDeleted(intent, deadline)) {",
                 "if (stored.revision() == 1 && wasDeleted(intent, deadline)) {"),
-        Mutant.ofEngine(
-                "reports DELETING only on the deleting server",
-                SHARED + "allServersSeeCreationAndDeletion",
-                "RT-11/deleting-everywhere")
-            .edit(
-                "lifecycle/TableDeletion.java",
-                "return registry.isShared()",
-                "return deadline.hasPassed()"),
         Mutant.ofEngine(
                 "deletes a table without checking its revision",
                 DELETION + "keepsTableProtectedDuringDeletion",

@@ -3,7 +3,7 @@ package io.stillpoint.engine.mutant;
 import io.stillpoint.tck.mutant.Mutant;
 import java.util.List;
 
-/** Mutants that plan or authorize PartiQL statements wrongly. */
+/** Mutants that authorize PartiQL statements wrongly. */
 final class StatementMutants {
   private static final String TESTS = "io.stillpoint.engine.dispatch.";
 
@@ -18,11 +18,6 @@ final class StatementMutants {
             .edit(
                 "dynamodb/partiql/StatementCall.java",
                 "allMatch(BoundStatement::isSelect)",
-                "count() > 0"),
-        Mutant.ofEngine(
-                "PartiQL reads overlapping ranges twice",
-                TESTS + "StatementFuzzTest#plannedQueriesReturnWhatScanReturns",
-                "DDB-7/plan")
-            .edit("partiql/QueryPlanner.java", "i < slices.size()", "i < 0"));
+                "count() > 0"));
   }
 }

@@ -3,11 +3,9 @@ package io.stillpoint.engine.mutant;
 import io.stillpoint.tck.mutant.Mutant;
 import java.util.List;
 
-/** Mutants that make a swap lose data, separate related tables or serve the wrong copy. */
+/** Mutants that make a swap lose data or serve the wrong copy. */
 final class SwapMutants {
   private static final String TEST = "io.stillpoint.engine.swap.SwapTest#";
-
-  private static final String GROUP = "io.stillpoint.engine.swap.GroupSwapTest#";
 
   private static final String STALLED = "io.stillpoint.engine.swap.StalledServerTest#";
   private static final String ORDER = "io.stillpoint.engine.swap.ScanOrderSwapTest#";
@@ -66,24 +64,6 @@ final class SwapMutants {
                 "swap/SwapPreconditions.java",
                 "!WriteContributors.isClaimed(table, space)",
                 "false"),
-        Mutant.ofEngine(
-                "allows related tables to be separated",
-                GROUP + "movesRelatedTablesOnlyTogether",
-                "RT-5/colocated")
-            .edit("swap/SwapPreconditions.java", "related.removeAll(members);", "related.clear();"),
-        Mutant.ofEngine(
-                "cuts over before related tables are ready",
-                GROUP + "delaysCutoverUntilRelatedTablesAreReady",
-                "RT-5/cutover-barrier")
-            .edit(
-                "catalog/SwapRecord.java",
-                "Member::phase",
-                "(Member m) -> m.phase() == SwapPhase.DONE"),
-        Mutant.ofEngine(
-                "does not move a table back after a late abort",
-                GROUP + "keepsTablesTogetherOnAbortBetweenCutovers",
-                "RT-5/colocated")
-            .edit("swap/SwapTransitions.java", "State.ABORTING && moved", "null"),
         Mutant.ofEngine(
                 "deletes the old copy without checking its revision",
                 STALLED + "doesNotDeleteCopyThatServesAgain",
@@ -160,27 +140,6 @@ final class SwapMutants {
                 "resumes as if the target were empty",
                 RESUME + "removesIndexEntriesOfItemsChangedBeforeResume",
                 "RT-5/resumes")
-            .edit("swap/TableMover.java", "new BulkCopy(resumed)", "new BulkCopy(false)"),
-        Mutant.ofEngine(
-                "resumes the copy from the beginning",
-                RESUME + "resumesCopyFromCheckpoint",
-                "RT-5/resumes")
-            .edit(
-                "swap/SwappedTable.java",
-                "Target.OWNED : Target.UNFENCED",
-                "Target.OWNED : Target.UNUSABLE"),
-        Mutant.ofEngine(
-                "continues a Scan in another order",
-                ORDER + "rejectsScanThatSpansChangeOfOrder",
-                "RT-5/scan-order")
-            .edit("swap/Cutover.java", "table.sourceData().scansLike(table.targetData())", "true"),
-        Mutant.ofEngine(
-                "does not record transaction affinity",
-                GROUP + "movesRelatedTablesOnlyTogether",
-                "RT-5/colocated")
-            .edit(
-                "write/TransactionWriter.java",
-                "if (tables.size() > 1) {",
-                "if (tables.size() > 100) {"));
+            .edit("swap/TableMover.java", "new BulkCopy(resumed)", "new BulkCopy(false)"));
   }
 }

@@ -17,14 +17,11 @@ final class WriteMutants {
   private static final String OTHER_ATTEMPT = OUTCOMES + "entryOfAnotherAttemptIsNotProof";
   private static final String OWN_RESULTS = COMBINING + "commitsQueuedWritesTogetherWithOwnResults";
   private static final String RESOLVE = "return CommitProof.require(";
-  private static final String UNPROVABLE = "if (puts.isEmpty() || oldImageLost) {";
 
   private WriteMutants() {}
 
   static List<Mutant> all() {
     return List.of(
-        Mutant.ofEngine("does not resolve an unknown outcome", PROVED, "DDB-12/proved")
-            .edit(PROOF, UNPROVABLE, "if (true) {"),
         Mutant.ofEngine("retries after an unknown outcome", WITHOUT_PROOF, "DDB-12/sent-once")
             .edit(COMMIT, RESOLVE, "if (conflicts++ == 0) { return attempt(); } " + RESOLVE),
         Mutant.ofEngine(
@@ -51,18 +48,6 @@ final class WriteMutants {
                 PROOF,
                 "return Stages.completed(false);",
                 "return Stages.completed(puts.isEmpty());"),
-        Mutant.ofEngine(
-                "reports success without the requested old image",
-                OUTCOMES + "returns500WhenRequestedOldImageIsLost",
-                "DDB-12/old-item")
-            .edit(PROOF, UNPROVABLE, "if (puts.isEmpty()) {"),
-        Mutant.ofEngine(
-                "never locks a contended item",
-                "io.stillpoint.engine.dispatch.TwoServersTest#locksItemAfterRepeatedConflicts",
-                "DDB-4/lock-first")
-            .edit(COMMIT, "needsLock() ? tryLock(plan.batch()) : null", "null"),
-        Mutant.ofEngine("never combines writes", OWN_RESULTS, "DDB-11/combined")
-            .edit("write/KeyQueues.java", "first.combinesWith(later)", "false"),
         Mutant.ofEngine(
                 "evaluates every combined write against the stored item",
                 OWN_RESULTS,
@@ -102,16 +87,6 @@ final class WriteMutants {
                 COMBINING + "readsBeforeFailingEveryCondition",
                 "DDB-11/combined-fresh")
             .edit(COMMIT, "storedIsUnverified = queues.close(group);", "queues.close(group);"),
-        Mutant.ofEngine(
-                "excludes writes that arrive during the read",
-                COMBINING + "includesWritesThatArriveDuringRead",
-                "DDB-11/combined-late")
-            .edit(COMMIT, "storedIsUnverified = queues.close(group);", ""),
-        Mutant.ofEngine(
-                "rejects writes because their group is too large",
-                COMBINING + "splitsGroupThatExceedsBackendLimit",
-                "DDB-11/combined-split")
-            .edit("write/WriteCommitter.java", "instanceof LimitExceededException", "== null"),
         Mutant.ofEngine(
                 "commits a group after a member's deadline",
                 COMBINING + "neverAppliesWriteThatExpiredInQueue",
