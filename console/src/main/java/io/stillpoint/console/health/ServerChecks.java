@@ -28,6 +28,7 @@ import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.apache.felix.hc.api.ResultLog;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -44,6 +45,9 @@ public final class ServerChecks {
   /** The HTTP bundle's service, referenced by name to avoid a dependency on that bundle. */
   private static final String ENDPOINT_SERVICE = "io.stillpoint.http.Endpoint";
 
+  /** The launcher publishes this service property until the server is ready. */
+  private static final String WAITING_FOR = "stillpoint.startup.waitingFor";
+
   /** Leaves time to react before a full disk makes an embedded database reject writes. */
   private static final long MIN_FREE_BYTES = 1L << 30;
 
@@ -54,6 +58,7 @@ public final class ServerChecks {
   public ServerChecks(@Reference Shell shell) {
     this.shell = shell;
     register("threads", ServerChecks::checkThreads, HealthMonitor.LIVE);
+    register("startup", this::checkStartup, HealthMonitor.READY);
     register("engine", this::checkEngine, HealthMonitor.READY);
     register("endpoint", this::checkEndpoint, HealthMonitor.READY);
     register("instances", this::checkInstances);
@@ -85,6 +90,18 @@ public final class ServerChecks {
             CRITICAL,
             deadlocked.length
                 + " threads are deadlocked. Take a thread dump with kill -QUIT, then restart the server.");
+  }
+
+  private Result checkStartup() {
+    try {
+      ServiceReference<?>[] starting =
+          shell.context().getAllServiceReferences(null, "(" + WAITING_FOR + "=*)");
+      return starting == null
+          ? new Result(OK, "Finished")
+          : new Result(CRITICAL, "Waiting for " + starting[0].getProperty(WAITING_FOR));
+    } catch (InvalidSyntaxException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   private Result checkEngine() {

@@ -4,6 +4,7 @@ import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.launcher.shell.GogoSyntax;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.stream.Collectors;
  * @param inMemory whether to use a temporary folder and keep tables in memory
  * @param instantTables whether table operations respond only once their effect is complete
  * @param port the endpoint port; 0 selects a free one
+ * @param startTimeout how long the server may take to become ready; empty for no limit
  * @param command the shell command for {@link Verb#EXEC}; otherwise empty
  */
 record Invocation(
@@ -27,6 +29,7 @@ record Invocation(
     boolean instantTables,
     OptionalInt port,
     Optional<String> host,
+    Optional<Duration> startTimeout,
     MonitoringOptions monitoring,
     String command) {
   static final String DEFAULT_DATA = "stillpoint-data";
@@ -76,6 +79,7 @@ record Invocation(
         false,
         false,
         OptionalInt.empty(),
+        Optional.empty(),
         Optional.empty(),
         MonitoringOptions.NONE,
         command);

@@ -6,6 +6,7 @@ import io.stillpoint.launcher.Invocation.Verb;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +91,12 @@ final class LauncherOptions {
   String logFormat;
 
   @Option(
+      names = "--start-timeout",
+      paramLabel = "N",
+      description = "Exit if not ready after N seconds (default: 0, keep trying).")
+  Integer startTimeout;
+
+  @Option(
       names = {"-h", "--help"},
       usageHelp = true,
       description = "Show this help.")
@@ -119,6 +126,9 @@ final class LauncherOptions {
         options.instantTables,
         options.port == null ? OptionalInt.empty() : OptionalInt.of(options.port),
         Optional.ofNullable(options.host),
+        Optional.ofNullable(options.startTimeout)
+            .filter(seconds -> seconds > 0)
+            .map(Duration::ofSeconds),
         options.monitoring(),
         "");
   }
@@ -140,6 +150,9 @@ final class LauncherOptions {
     }
     if (!name.equals("start") && instantTables) {
       throw usage("--instant-tables applies only to start.");
+    }
+    if (startTimeout != null && (!name.equals("start") || startTimeout < 0)) {
+      throw usage("--start-timeout applies only to start, and takes a number of seconds.");
     }
     Verb verb =
         switch (name) {

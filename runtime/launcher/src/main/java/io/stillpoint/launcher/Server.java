@@ -4,11 +4,11 @@ import io.stillpoint.launcher.data.DataFolder;
 import io.stillpoint.launcher.data.DefaultFiles;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
-import io.stillpoint.launcher.framework.Deadline;
 import io.stillpoint.launcher.framework.Distribution;
 import io.stillpoint.launcher.framework.NotReadyException;
 import io.stillpoint.launcher.framework.Readiness;
 import io.stillpoint.launcher.framework.ServerFramework;
+import io.stillpoint.launcher.framework.StartupProgress;
 import io.stillpoint.launcher.log.ServerLog;
 import io.stillpoint.launcher.log.Terminal;
 import java.time.Duration;
@@ -21,7 +21,6 @@ import java.util.function.Consumer;
  * readiness, and cleans up after shutdown.
  */
 final class Server {
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   /** How long shutdown waits for a blocked terminal. */
@@ -56,9 +55,9 @@ final class Server {
           ServerFramework.create(distribution, folder, frameworkProperties(folder));
       onSignal = ShutdownHook.install(() -> shutDown(framework, folder, log));
       try {
-        Deadline deadline = new Deadline(START_TIMEOUT);
-        framework.start(deadline);
-        String address = Readiness.await(framework.context(), home, deadline);
+        StartupProgress progress = new StartupProgress(invocation.startTimeout(), terminal::warn);
+        framework.start(progress);
+        String address = Readiness.await(framework.context(), home, progress);
         terminal.info(
             Banner.text(
                 address, Readiness.adminAddress(framework.context()), folder, log.file(), program));

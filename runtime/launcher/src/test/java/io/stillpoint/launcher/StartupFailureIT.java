@@ -1,6 +1,7 @@
 package io.stillpoint.launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -67,7 +68,7 @@ class StartupFailureIT {
     assertEquals(0, stillpoint.start("exec", "help", "--data", "d").awaitExit(), "unharmed");
   }
 
-  /** Without the check, startup would time out waiting for a bundle that could not be unpacked. */
+  /** Without the check, startup would keep waiting for a bundle that could not be unpacked. */
   @Test
   @Tag("OPS-9")
   void reportsFullDisk() throws Exception {
@@ -102,6 +103,27 @@ class StartupFailureIT {
         "d");
     // The same error on a second attempt shows that the lock was released.
     assertStartFails(6, "the home instance 'local' has failed", "--data", "d");
+  }
+
+  @Test
+  void exitsAtOnceIfNoBackendCanProvideHome() throws Exception {
+    Path etc = Files.createDirectories(folder.resolve("d/etc"));
+    Files.writeString(etc.resolve("stillpoint.cfg"), "home=main");
+    Files.writeString(etc.resolve("io.stillpoint.postgress-main.cfg"), "instance=main");
+
+    assertStartFails(6, "'main' is not defined for any installed backend", "--data", "d");
+  }
+
+  @Test
+  void exitsAfterRequestedTimeLimit() throws Exception {
+    stillpoint.bundle(
+        "home", Map.of(FakeBundle.HOME, "stillpoint.instance=local;stillpoint.status=CONNECTING"));
+
+    StillpointProcess server = stillpoint.start("--data", "d", "--start-timeout", "1");
+
+    // The status depends on how far the start got.
+    assertNotEquals(0, server.awaitExit(), server::transcript);
+    server.awaitError("stillpoint: not ready after 1 s: waiting for ");
   }
 
   @Test

@@ -84,7 +84,9 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
         try {
           runSession();
         } catch (StorageException e) {
-          report(InstanceStatus.FAILED, e.getMessage());
+          // A timeout on a slow machine must not end the server's start, as FAILED would.
+          boolean heals = e instanceof TransientException && shouldReconnect();
+          report(heals ? InstanceStatus.CONNECTING : InstanceStatus.FAILED, e.getMessage());
         } catch (RuntimeException | LinkageError e) {
           LOG.error("Cannot open instance {}", settings.instance(), e);
           report(

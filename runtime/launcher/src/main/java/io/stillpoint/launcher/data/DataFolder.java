@@ -97,7 +97,7 @@ public final class DataFolder implements AutoCloseable {
         // Only at the first start, so that a deleted file is not recreated.
         DefaultFiles.writeMissing(folder.etc(), temporary);
       }
-    } catch (IOException e) {
+    } catch (IOException | LaunchException e) {
       folder.close();
       throw e;
     }

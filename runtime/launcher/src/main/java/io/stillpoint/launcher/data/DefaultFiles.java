@@ -2,18 +2,16 @@ package io.stillpoint.launcher.data;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.support.config.ConfigurationFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Objects;
-import java.util.Properties;
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Writes the default configuration on the first start, and reads the home instance name from it.
@@ -29,9 +27,6 @@ public final class DefaultFiles {
   static final String INSTANCE_FILE = "io.stillpoint.sqlite-local.cfg";
 
   private static final String DEFAULT_HOME = "local";
-
-  /** File Install's syntax for an environment variable, with an optional default. */
-  private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:(\\w+)(?::-([^}]*))?}");
 
   private static final String SERVER_TEXT =
       """
@@ -69,31 +64,47 @@ public final class DefaultFiles {
    * Completes the operator's files: adds the server settings if absent, and the instance {@value
    * #DEFAULT_HOME} if the settings use it and no file defines it.
    */
-  static void writeMissing(Path etc, boolean inMemory) throws IOException {
+  static void writeMissing(Path etc, boolean inMemory) throws IOException, LaunchException {
     writeIfAbsent(etc.resolve(SERVER_FILE), SERVER_TEXT);
-    Properties settings = read(etc.resolve(SERVER_FILE));
+    Map<String, String> settings = new HashMap<>(read(etc.resolve(SERVER_FILE)));
     settings.putIfAbsent("home", DEFAULT_HOME);
     boolean used =
-        settings.stringPropertyNames().stream()
+        settings.keySet().stream()
             .anyMatch(
                 key ->
                     key.matches("home|default|place\\..*")
-                        && settings.getProperty(key).equals(DEFAULT_HOME));
-    if (used && !definesDefaultInstance(etc)) {
+                        && settings.get(key).equals(DEFAULT_HOME));
+    if (used && definitions(etc, DEFAULT_HOME).isEmpty()) {
       writeIfAbsent(etc.resolve(INSTANCE_FILE), inMemory ? MEMORY_TEXT : FILE_TEXT);
     }
   }
 
-  private static boolean definesDefaultInstance(Path etc) throws IOException {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(etc, "*-*.{cfg,config}")) {
-      for (Path file : files) {
-        // Values in a .config file are quoted.
-        if (read(file).getProperty("instance", "").replace("\"", "").equals(DEFAULT_HOME)) {
-          return true;
+  /**
+   * Returns the PIDs of the files that define an instance.
+   *
+   * @throws LaunchException if there is none, and a file that might define it is unreadable
+   */
+  public static List<String> definitions(Path etc, String instance) throws LaunchException {
+    List<String> pids = new ArrayList<>();
+    IOException unreadable = null;
+    try {
+      for (Path path : ConfigurationFile.list(etc)) {
+        try {
+          ConfigurationFile file = new ConfigurationFile(path.getFileName().toString(), read(path));
+          if (file.instance().equals(instance)) {
+            pids.add(file.pid());
+          }
+        } catch (IOException e) {
+          unreadable = e;
         }
       }
+    } catch (IOException e) {
+      unreadable = e;
     }
-    return false;
+    if (pids.isEmpty() && unreadable != null) {
+      throw new LaunchException(ExitStatus.STORAGE, unreadable.getMessage());
+    }
+    return pids;
   }
 
   private static void writeIfAbsent(Path file, String text) throws IOException {
@@ -112,31 +123,19 @@ public final class DefaultFiles {
    */
   public static String home(Path etc) throws LaunchException {
     try {
-      return read(etc.resolve(SERVER_FILE)).getProperty("home", DEFAULT_HOME);
+      return read(etc.resolve(SERVER_FILE)).getOrDefault("home", DEFAULT_HOME);
     } catch (IOException e) {
       throw new LaunchException(ExitStatus.STORAGE, e.getMessage());
     }
   }
 
-  /** Reads a file as Felix File Install does: in ISO 8859-1, substituting environment variables. */
-  private static Properties read(Path file) throws IOException {
-    Properties properties = new Properties();
-    try (InputStream bytes = Files.newInputStream(file)) {
-      properties.load(bytes);
+  private static Map<String, String> read(Path file) throws IOException {
+    try {
+      return ConfigurationFile.read(file, System::getProperty).values();
     } catch (NoSuchFileException e) {
-      return properties;
-    } catch (IOException | IllegalArgumentException e) {
+      return Map.of();
+    } catch (IOException e) {
       throw new IOException(file + " cannot be read: " + e.getMessage(), e);
     }
-    properties.replaceAll(
-        (key, value) ->
-            VARIABLE.matcher(value.toString()).replaceAll(DefaultFiles::valueOf).strip());
-    return properties;
-  }
-
-  private static String valueOf(MatchResult variable) {
-    String value = System.getenv().getOrDefault(variable.group(1), "");
-    return Matcher.quoteReplacement(
-        value.isEmpty() ? Objects.toString(variable.group(2), "") : value);
   }
 }

@@ -53,19 +53,21 @@ final class FrameworkMonitor implements SynchronousBundleListener {
     stopping.await();
   }
 
-  /**
-   * Describes the bundle that blocks startup and logs its stack trace. Bundles start sequentially,
-   * so it is the one that began last.
-   */
-  String reportBlockedStart() {
+  /** Describes the bundle that began to start last. Bundles start sequentially. */
+  String describeStart() {
     Start start = latest;
-    if (start == null) {
-      return "the framework, which has started no bundle yet";
+    return start == null
+        ? "the framework, which has started no bundle yet"
+        : "the bundle " + start.bundle().getSymbolicName() + ", which is still starting";
+  }
+
+  /** Logs the stack trace of the thread that is starting a bundle. */
+  void logBlockedStart() {
+    Start start = latest;
+    if (start != null) {
+      Throwable stack = new Throwable("stack trace of the starting thread");
+      stack.setStackTrace(start.thread().getStackTrace());
+      LOG.info("The bundle {} is still starting:", start.bundle().getSymbolicName(), stack);
     }
-    String name = start.bundle().getSymbolicName();
-    Throwable stack = new Throwable("stack trace of the starting thread");
-    stack.setStackTrace(start.thread().getStackTrace());
-    LOG.info("The bundle {} is still starting:", name, stack);
-    return "the bundle " + name + ", which is still starting";
   }
 }

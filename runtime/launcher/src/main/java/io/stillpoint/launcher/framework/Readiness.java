@@ -1,5 +1,6 @@
 package io.stillpoint.launcher.framework;
 
+import io.stillpoint.launcher.data.DefaultFiles;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.plugins.jar.DeployFolder;
@@ -8,9 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -19,6 +22,7 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceEvent;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.SynchronousBundleListener;
+import org.osgi.framework.wiring.BundleRevision;
 
 /**
  * Waits until the home instance is serving, the engine has admitted it, and the HTTP endpoint is
@@ -53,9 +57,10 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
    * @param context the system bundle's context
    * @param home the name of the home instance
    * @return the endpoint address, such as {@code http://127.0.0.1:8000}
-   * @throws LaunchException if a component fails, the deadline passes or the framework stops
+   * @throws LaunchException if a component fails or cannot appear, the time limit passes or the
+   *     framework stops
    */
-  public static String await(BundleContext context, String home, Deadline deadline)
+  public static String await(BundleContext context, String home, StartupProgress progress)
       throws LaunchException, InterruptedException {
     Readiness readiness = new Readiness(context, home);
     String filter =
@@ -68,7 +73,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       throw new IllegalStateException(e);
     }
     try {
-      return readiness.await(deadline);
+      return readiness.await(progress);
     } finally {
       readiness.removeListeners();
     }
@@ -122,7 +127,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     }
   }
 
-  private String await(Deadline deadline) throws LaunchException, InterruptedException {
+  private String await(StartupProgress progress) throws LaunchException, InterruptedException {
     while (true) {
       long seen = changes();
       if (framework.getState() != Bundle.ACTIVE) {
@@ -131,15 +136,15 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       State storage = storage();
       State engine = engine();
       State endpoint = endpoint();
+      // Throws if the listener has failed. The probes of a waiting server depend on it.
+      adminAddress(context);
       if (storage.ready() && engine.ready() && endpoint.ready()) {
+        progress.finish();
         return endpoint.text();
       }
-      if (deadline.remainingNanos() <= 0) {
-        State missing = storage.ready() ? (engine.ready() ? endpoint : engine) : storage;
-        throw new NotReadyException(
-            missing.status(), "not ready after " + deadline + ": waiting for " + missing.text());
-      }
-      awaitChange(seen, deadline.remainingNanos());
+      State missing = storage.ready() ? (engine.ready() ? endpoint : engine) : storage;
+      progress.waitingFor(missing.text(), missing.status());
+      awaitChange(seen, StartupProgress.POLL_INTERVAL.toNanos());
     }
   }
 
@@ -177,6 +182,11 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
         find(STORAGE_ENGINE, "(stillpoint.instance=" + escaped(home) + ")");
     String name = "the home instance '" + home + "'";
     if (reference == null) {
+      if (!isHomeDefined()) {
+        throw new LaunchException(
+            ExitStatus.STORAGE,
+            name + " is not defined for any installed backend. " + missingHomeAdvice());
+      }
       return new State(
           ExitStatus.STORAGE,
           false,
@@ -191,6 +201,25 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
         ExitStatus.STORAGE,
         status.equals("SERVING"),
         name + ", which is " + status + withReason(reason));
+  }
+
+  /** Returns whether an installed backend will read a file that defines the home instance. */
+  private boolean isHomeDefined() throws LaunchException {
+    String etc = context.getProperty("stillpoint.etc");
+    if (etc == null) {
+      return true;
+    }
+    Set<Object> pids =
+        Stream.of(context.getBundles())
+            .map(bundle -> bundle.adapt(BundleRevision.class))
+            .flatMap(revision -> revision.getDeclaredCapabilities("stillpoint.backend").stream())
+            .map(
+                backend ->
+                    backend
+                        .getAttributes()
+                        .getOrDefault("pid", backend.getRevision().getSymbolicName()))
+            .collect(Collectors.toSet());
+    return DefaultFiles.definitions(Path.of(etc), home).stream().anyMatch(pids::contains);
   }
 
   private String missingHomeAdvice() {

@@ -110,7 +110,7 @@ public final class ServerFramework {
         // Resolving takes less time than handing it to other threads.
         FelixConstants.RESOLVER_PARALLELISM,
         "1",
-        // start() raises the level asynchronously, so that it can time out.
+        // start() raises the level asynchronously, so that it can report progress.
         Constants.FRAMEWORK_BEGINNING_STARTLEVEL,
         "0",
         FelixConstants.LOG_LOGGER_PROP,
@@ -148,15 +148,17 @@ public final class ServerFramework {
    * Installs and starts all bundles, returning early if shutdown begins. Their services may appear
    * later; see {@link Readiness}.
    *
-   * @throws LaunchException if a bundle fails to install or start, or the deadline passes
+   * @throws LaunchException if a bundle fails to install or start, or the time limit passes
    */
-  public void start(Deadline deadline) throws LaunchException, InterruptedException {
+  public void start(StartupProgress progress) throws LaunchException, InterruptedException {
     try {
       framework.init();
       BundleContext context = framework.getBundleContext();
       context.addBundleListener(monitor);
       new OsgiLog(context).open();
+      progress.publish(context);
       for (BundleFile file : bundles) {
+        progress.waitingFor("the installation of " + file.jar().getFileName(), ExitStatus.FAILED);
         install(context, file);
       }
       framework.start();
@@ -167,11 +169,14 @@ public final class ServerFramework {
     } catch (BundleException e) {
       throw failed(oneLine(e));
     }
-    if (!monitor.awaitStart(deadline.remainingNanos())) {
+    try {
+      while (!monitor.awaitStart(StartupProgress.POLL_INTERVAL.toNanos())) {
+        progress.waitingFor(monitor.describeStart(), ExitStatus.FAILED);
+      }
+    } catch (NotReadyException e) {
       startTimedOut = true;
-      throw new NotReadyException(
-          ExitStatus.FAILED,
-          "not ready after " + deadline + ": waiting for " + monitor.reportBlockedStart());
+      monitor.logBlockedStart();
+      throw e;
     }
     if (!isStopping()) {
       checkStarted();

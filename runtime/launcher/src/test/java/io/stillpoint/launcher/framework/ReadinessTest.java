@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -103,7 +104,10 @@ class ReadinessTest {
   }
 
   private String await(Duration timeout) throws LaunchException, InterruptedException {
-    return Readiness.await(framework.getBundleContext(), "local", new Deadline(timeout));
+    return Readiness.await(
+        framework.getBundleContext(),
+        "local",
+        new StartupProgress(Optional.of(timeout), line -> {}));
   }
 
   private CompletableFuture<String> awaitAsync() {

@@ -9,6 +9,7 @@ import io.stillpoint.launcher.testing.FakeBundle;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,10 @@ class ServerFrameworkTest {
 
     NotReadyException late =
         assertThrows(
-            NotReadyException.class, () -> framework.start(new Deadline(Duration.ofSeconds(10))));
+            NotReadyException.class,
+            () ->
+                framework.start(
+                    new StartupProgress(Optional.of(Duration.ofSeconds(10)), line -> {})));
 
     assertEquals(
         "not ready after 10 s: waiting for the bundle blocking, which is still starting",
@@ -54,7 +58,7 @@ class ServerFrameworkTest {
   @Tag("OPS-8")
   void timesOutWhenBundleBlocksShutdown() throws Exception {
     ServerFramework framework = with(FakeBundle.STOP_BLOCKS);
-    framework.start(new Deadline(LONG));
+    framework.start(new StartupProgress(Optional.empty(), line -> {}));
 
     framework.context().getBundle(Constants.SYSTEM_BUNDLE_LOCATION).stop();
 

@@ -131,9 +131,9 @@ public final class StillpointProcess {
     return copy(out);
   }
 
-  /** The lines of standard error so far. */
+  /** The lines of standard error so far, without those that only a slow start prints. */
   public List<String> err() {
-    return copy(err);
+    return copy(err).stream().filter(line -> !line.startsWith("Still starting after ")).toList();
   }
 
   private List<String> copy(List<String> lines) {
@@ -150,7 +150,7 @@ public final class StillpointProcess {
     return "it printed:\n"
         + String.join("\n", out())
         + "\nand on standard error:\n"
-        + String.join("\n", err());
+        + String.join("\n", copy(err));
   }
 
   /** Sends SIGTERM. {@link Process#destroy} would also close the streams that are read here. */

@@ -1,0 +1,88 @@
+package io.stillpoint.launcher.framework;
+
+import io.stillpoint.launcher.error.ExitStatus;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the operator what a starting server waits for, and enforces the optional time limit. The
+ * console's readiness check fails for as long as a service has the property {@value #WAITING_FOR}.
+ * Not thread safe.
+ */
+public final class StartupProgress {
+  /** How often a waiting caller should call {@link #waitingFor}. */
+  static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+  private static final String WAITING_FOR = "stillpoint.startup.waitingFor";
+  private static final Logger LOG = LoggerFactory.getLogger(StartupProgress.class);
+
+  /** The shortest time between two reports. A normal start ends before the first one. */
+  private static final long MIN_REPORT_SECONDS = 5;
+
+  private static final long REPEAT_SECONDS = 60;
+
+  private final Optional<Duration> limit;
+  private final Consumer<String> terminal;
+  private final long startNanos = System.nanoTime();
+  private ServiceRegistration<?> registration;
+  private String reported = "";
+  private long reportedSeconds;
+
+  /**
+   * Starts the clock.
+   *
+   * @param limit the longest start, or empty for no limit
+   * @param terminal prints a line without blocking
+   */
+  public StartupProgress(Optional<Duration> limit, Consumer<String> terminal) {
+    this.limit = limit;
+    this.terminal = terminal;
+  }
+
+  /** Marks the server as not ready. Call this before any bundle starts. */
+  void publish(BundleContext context) {
+    registration =
+        context.registerService(
+            Object.class, this, FrameworkUtil.asDictionary(Map.of(WAITING_FOR, "the bundles")));
+  }
+
+  /**
+   * Records what is missing.
+   *
+   * @param status the exit status if the limit has passed
+   * @throws NotReadyException if the limit has passed
+   */
+  void waitingFor(String missing, ExitStatus status) throws NotReadyException {
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+    if (limit.isPresent() && elapsed.compareTo(limit.get()) >= 0) {
+      throw new NotReadyException(
+          status, "not ready after " + limit.get().toSeconds() + " s: waiting for " + missing);
+    }
+    if (registration != null) {
+      registration.setProperties(FrameworkUtil.asDictionary(Map.of(WAITING_FOR, missing)));
+    }
+    long seconds = elapsed.toSeconds();
+    long interval = missing.equals(reported) ? REPEAT_SECONDS : MIN_REPORT_SECONDS;
+    if (seconds - reportedSeconds >= interval) {
+      reported = missing;
+      reportedSeconds = seconds;
+      String line = "Still starting after " + seconds + " s: waiting for " + missing;
+      LOG.info("{}", line);
+      terminal.accept(line);
+    }
+  }
+
+  /** Records that the server is ready. */
+  void finish() {
+    if (registration != null) {
+      registration.unregister();
+    }
+  }
+}
