@@ -61,6 +61,11 @@ public record Settings(
   }
 
   @Override
+  public boolean purgesDeletedEntries() {
+    return true;
+  }
+
+  @Override
   public String location() {
     return address.location();
   }

@@ -93,6 +93,12 @@ public record Settings(
         instance, address, catalog, connections, catalogConnections, delay, concurrency, epochMark);
   }
 
+  /** Autovacuum removes them, and altering a table regularly would keep canceling it. */
+  @Override
+  public boolean purgesDeletedEntries() {
+    return true;
+  }
+
   @Override
   public String location() {
     return catalog == null

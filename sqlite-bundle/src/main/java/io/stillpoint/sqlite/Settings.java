@@ -54,6 +54,11 @@ public record Settings(
   }
 
   @Override
+  public boolean purgesDeletedEntries() {
+    return true;
+  }
+
+  @Override
   public String location() {
     return inMemory() ? "memory" : path.toString();
   }

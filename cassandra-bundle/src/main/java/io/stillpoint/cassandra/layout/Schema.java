@@ -56,7 +56,8 @@ public final class Schema {
         "server uuid PRIMARY KEY, epoch bigint, version bigint, batches blob",
         "",
         deadline);
-    // Both tables delete every row soon. A revived row is a duplicate delivery or an expired token.
+    // Both tables delete every row soon. A replica that missed a delete can revive the row at any
+    // later time, which the engine tolerates for queue entries and expired tokens.
     create(database, QUEUES, ENTRY_COLUMNS, " AND gc_grace_seconds = 0" + PURGE_SOON, deadline);
     create(database, TOKENS, ENTRY_COLUMNS, " AND gc_grace_seconds = 600", deadline);
     createEntryTable(database, AUXILIARY, deadline);

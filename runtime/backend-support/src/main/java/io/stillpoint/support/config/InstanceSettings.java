@@ -11,6 +11,9 @@ public interface InstanceSettings {
   int DEFAULT_CONCURRENCY = 64;
   Duration DEFAULT_CONTROL_PLANE_DELAY = Duration.ofMillis(250);
 
+  /** The Boolean service property for {@link #purgesDeletedEntries}. */
+  String PURGES_DELETED_ENTRIES = "stillpoint.purgesDeletedEntries";
+
   /** Returns the instance name. */
   String instance();
 
@@ -31,14 +34,29 @@ public interface InstanceSettings {
     return true;
   }
 
+  /**
+   * Returns whether deleted entries soon stop slowing range reads, as in a B-tree. If not, as in an
+   * LSM store, the engine alters a table with a change log regularly, so that it can skip them.
+   */
+  default boolean purgesDeletedEntries() {
+    return false;
+  }
+
   /** Returns these settings as service properties. */
   default Map<String, ?> serviceProperties() {
     return Map.of(
-        BackendProperties.CONCURRENCY, concurrency(),
-        BackendProperties.PERMITS, permits(),
-        BackendProperties.SLOTS, permits(),
-        BackendProperties.DURABLE, durable(),
-        BackendProperties.CONTROL_PLANE_DELAY, controlPlaneDelay().toMillis());
+        BackendProperties.CONCURRENCY,
+        concurrency(),
+        BackendProperties.PERMITS,
+        permits(),
+        BackendProperties.SLOTS,
+        permits(),
+        BackendProperties.DURABLE,
+        durable(),
+        PURGES_DELETED_ENTRIES,
+        purgesDeletedEntries(),
+        BackendProperties.CONTROL_PLANE_DELAY,
+        controlPlaneDelay().toMillis());
   }
 
   /**

@@ -167,6 +167,12 @@ public final class BackendDirectory {
         .delay(paused.pauseDoublings());
   }
 
+  /** Returns whether an instance declares that deleted entries do not keep slowing its reads. */
+  public boolean purgesDeletedEntries(String instance) {
+    Registration<StorageEngine> current = services.storage(instance);
+    return current != null && current.properties().purgesDeletedEntries();
+  }
+
   /** Returns whether other servers may be using the instance's database. */
   public boolean isShared(String instance) {
     Registration<StorageEngine> current = services.storage(instance);

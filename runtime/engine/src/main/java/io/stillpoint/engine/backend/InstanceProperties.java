@@ -4,6 +4,7 @@ import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.backend.ScanOrder;
 import io.stillpoint.api.backend.UpdateMode;
+import io.stillpoint.support.config.InstanceSettings;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
@@ -33,6 +34,7 @@ public record InstanceProperties(
     UpdateMode updateMode,
     boolean durable,
     boolean nonBlocking,
+    boolean purgesDeletedEntries,
     ScanOrder scanOrder,
     Duration controlPlaneDelay,
     Duration pauseBudget) {
@@ -74,6 +76,7 @@ public record InstanceProperties(
         choice(properties, BackendProperties.UPDATE_MODE, UpdateMode.EXCLUSIVE),
         Boolean.parseBoolean(text(properties, BackendProperties.DURABLE, "false")),
         Boolean.parseBoolean(text(properties, BackendProperties.NON_BLOCKING, "false")),
+        Boolean.parseBoolean(text(properties, InstanceSettings.PURGES_DELETED_ENTRIES, "false")),
         choice(properties, BackendProperties.SCAN_ORDER, ScanOrder.TOKEN),
         Duration.ofMillis(
             Math.max(

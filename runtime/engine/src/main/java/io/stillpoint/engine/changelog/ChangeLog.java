@@ -19,6 +19,8 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.write.MaintenanceWrites;
 import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,6 +101,36 @@ public record ChangeLog(TableHandle table, StorageEngine storage, Supplier<Deadl
         storage.range(
             new RangeRequest(table.at(), space, range, limit, BYTES_PER_READ, fetch, true),
             deadlines.get()));
+  }
+
+  /**
+   * Returns the part of the outbox that can hold unsequenced records. The floor is below the mark
+   * only if recovery has activated an outdated copy of the table.
+   */
+  SortRange unsequenced(LogHead head) {
+    return OutboxKey.since(Math.min(head.mark(), settings().floor()));
+  }
+
+  /** Returns whether the mark has reached the floor, so that only a fence can advance it. */
+  boolean isAtFloor(LogHead head) {
+    return head.mark() == settings().floor();
+  }
+
+  /**
+   * Raises the floor above every sequenced record. A writer that has not committed yet must then
+   * plan again with a new timestamp, and so must the users of this object, which becomes stale.
+   *
+   * @return false if the last fence has not taken effect yet, or a swap has paused the writes
+   */
+  boolean fence(LogHead head) {
+    if (!isAtFloor(head) || table.definition().isPaused()) {
+      return false;
+    }
+    ChangeLogSettings raised = settings().withFloor(Math.max(head.time(), head.mark()) + 1);
+    TableDefinition next = table.definition().with(ChangeLogSettings.SETTING, raised);
+    storage.alter(
+        table.id(), table.revision(), TableDocument.encode(next), next.spaces(), deadlines.get());
+    return true;
   }
 
   Page outbox(SortRange sorts, boolean backwards, int limit, Fetch fetch) {

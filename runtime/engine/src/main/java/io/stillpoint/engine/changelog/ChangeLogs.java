@@ -1,5 +1,7 @@
 package io.stillpoint.engine.changelog;
 
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.TableAccess;
@@ -15,12 +17,15 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives access to the tables' change logs, and sequences and trims them in the background.
  * Thread-safe.
  */
 public final class ChangeLogs implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ChangeLogs.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   /**
@@ -30,11 +35,13 @@ public final class ChangeLogs implements AutoCloseable {
 
   private static final Duration TRIM_INTERVAL = Duration.ofMinutes(1);
 
+  private final BackendDirectory backends;
   private final TableAccess access;
   private final Sequencer sequencer;
   private final TablePoller<Maintenance> poller;
 
   public ChangeLogs(BackendDirectory backends, TableDirectory tables, InstantSource clock) {
+    this.backends = backends;
     access = new TableAccess(backends, tables);
     sequencer = new Sequencer(clock);
     poller =
@@ -100,13 +107,13 @@ public final class ChangeLogs implements AutoCloseable {
   private final class Maintenance implements TablePoller.Task {
     private final TableDefinition table;
     private volatile Instant sequencedUntil = sequencer.clock().instant();
-
-    /**
-     * Not at once: after a long downtime, crash recovery may deliver records again whose originals
-     * have expired.
-     */
+    private final FenceSchedule fences = new FenceSchedule();
     private Deadline nextTrim = Deadline.after(TRIM_INTERVAL);
 
+    /** Spaces out failing fences, because each attempt can hold up the table's writers. */
+    private Deadline nextUpkeep = Deadline.after(Duration.ZERO);
+
+    private long lastChunk;
     private int idlePasses;
 
     Maintenance(TableDefinition table) {
@@ -120,14 +127,37 @@ public final class ChangeLogs implements AutoCloseable {
 
     private Duration maintain(ChangeLog log) {
       Instant start = sequencer.clock().instant();
-      boolean idle = sequencer.oldestPending(log).isEmpty();
-      idlePasses = idle ? idlePasses + 1 : 0;
-      boolean caughtUp = idle || sequencer.catchUp(log, Deadline.after(INTERVAL));
-      sequencedUntil = caughtUp ? start : sequencer.oldestPending(log).orElse(start);
-      if (nextTrim.hasPassed() && !sequencer.trim(log)) {
-        nextTrim = Deadline.after(TRIM_INTERVAL);
+      LogHead head = log.head();
+      boolean empty = log.isAtFloor(head) && sequencer.oldestPending(log, head).isEmpty();
+      // Stream readers and other servers also empty the outbox.
+      idlePasses = empty && head.next() == lastChunk ? idlePasses + 1 : 0;
+      lastChunk = head.next();
+      boolean caughtUp = empty || sequencer.catchUp(log, Deadline.after(INTERVAL));
+      sequencedUntil = caughtUp ? start : sequencer.oldestPending(log, head).orElse(start);
+      boolean more = nextUpkeep.hasPassed() && fenceOrTrim(log, head);
+      return caughtUp && !more ? PAUSE.delay(idlePasses) : Duration.ZERO;
+    }
+
+    /** Returns whether the next run should follow at once. */
+    private boolean fenceOrTrim(ChangeLog log, LogHead head) {
+      try {
+        if (!backends.purgesDeletedEntries(log.table().instance())
+            && fences.isDue(head, idlePasses, log.table().definition().swap() != null)
+            && log.fence(head)) {
+          return true;
+        }
+        if (nextTrim.hasPassed() && !sequencer.trim(log)) {
+          nextTrim = Deadline.after(TRIM_INTERVAL);
+        }
+        return nextTrim.hasPassed();
+      } catch (TransientException | OutcomeUnknownException e) {
+        LOG.warn(
+            "Cannot fence or trim the change log of table '{}'; will retry in a minute: {}",
+            table.name(),
+            e.getMessage());
+        nextUpkeep = Deadline.after(TRIM_INTERVAL);
+        return false;
       }
-      return caughtUp && !nextTrim.hasPassed() ? PAUSE.delay(idlePasses) : Duration.ZERO;
     }
   }
 }

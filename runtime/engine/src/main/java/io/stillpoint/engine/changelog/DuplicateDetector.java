@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * Finds outbox entries that are already in the log. A backend may deliver a queue entry again after
- * its deletion.
+ * its deletion. An entry at or above the low-water mark is never older than the trimmed chunks.
  */
 final class DuplicateDetector {
   private DuplicateDetector() {}

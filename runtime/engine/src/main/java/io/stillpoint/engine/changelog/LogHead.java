@@ -18,13 +18,27 @@ import java.util.Map;
  * @param next the number of the next chunk
  * @param time in epoch microseconds; no record in the log is later, and no future record will be
  *     earlier
+ * @param mark the low-water mark, in epoch microseconds. Every batch with an earlier timestamp has
+ *     been sequenced, so an outbox entry below it is a revived one
+ * @param consumed the number of outbox entries deleted since the mark last moved, which every read
+ *     of the outbox may have to step over
  * @param streams the chunks of each stream that the sequencer has seen, by stream ID
  * @param expectation holds while the stored head is still this one
  */
 public record LogHead(
-    long first, long next, long time, Map<Long, Span> streams, Expectation expectation) {
+    long first,
+    long next,
+    long time,
+    long mark,
+    long consumed,
+    Map<Long, Span> streams,
+    Expectation expectation) {
   static final EntryKey KEY = new EntryKey(Bytes.utf8("head"), Bytes.EMPTY);
-  private static final byte FORMAT = 1;
+  private static final byte FORMAT_WITHOUT_MARK = 1;
+  private static final byte FORMAT = 2;
+
+  /** Stands for the unknown history of a head without a mark, so that it soon gets one. */
+  private static final long UNCOUNTED = Integer.MAX_VALUE;
 
   /**
    * The chunks from {@code start} (inclusive) to {@code end} (exclusive) hold all records of a
@@ -42,9 +56,13 @@ public record LogHead(
     return streams.getOrDefault(stream.id(), new Span(next, Long.MAX_VALUE));
   }
 
+  LogHead withFirst(long newFirst) {
+    return new LogHead(newFirst, next, time, mark, consumed, streams, expectation);
+  }
+
   Bytes encode() {
-    ByteBuffer out = ByteBuffer.allocate(1 + 3 * Long.BYTES * (1 + streams.size()));
-    out.put(FORMAT).putLong(first).putLong(next).putLong(time);
+    ByteBuffer out = ByteBuffer.allocate(1 + Long.BYTES * (5 + 3 * streams.size()));
+    out.put(FORMAT).putLong(first).putLong(next).putLong(time).putLong(mark).putLong(consumed);
     streams.forEach((id, span) -> out.putLong(id).putLong(span.start()).putLong(span.end()));
     return Bytes.wrap(out.array());
   }
@@ -52,19 +70,23 @@ public record LogHead(
   /** Decodes the stored head, which is null for an empty log. */
   static LogHead decode(Entry entry) {
     if (entry == null) {
-      return new LogHead(0, 0, 0, Map.of(), Expectation.absent());
+      return new LogHead(0, 0, 0, 0, 0, Map.of(), Expectation.absent());
     }
     ByteBuffer in = ByteBuffer.wrap(entry.value().array());
-    if (in.get() != FORMAT) {
-      throw new InternalException("The change log is not in format " + FORMAT);
+    byte format = in.get();
+    if (format != FORMAT && format != FORMAT_WITHOUT_MARK) {
+      throw new InternalException("The change log has the unknown format " + format);
     }
     long first = in.getLong();
     long next = in.getLong();
     long time = in.getLong();
+    long mark = format == FORMAT ? in.getLong() : 0;
+    long consumed = format == FORMAT ? in.getLong() : UNCOUNTED;
     Map<Long, Span> streams = new HashMap<>();
     while (in.hasRemaining()) {
       streams.put(in.getLong(), new Span(in.getLong(), in.getLong()));
     }
-    return new LogHead(first, next, time, Map.copyOf(streams), Expectation.unchanged(entry));
+    return new LogHead(
+        first, next, time, mark, consumed, Map.copyOf(streams), Expectation.unchanged(entry));
   }
 }

@@ -9,7 +9,6 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
-import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.entry.WriteTimes;
@@ -68,7 +67,7 @@ public final class Sequencer {
       return true;
     }
     // Take the bound from the outbox, because another server's clock may be ahead.
-    List<Entry> newest = log.outbox(SortRange.ALL, true, 1, Fetch.KEYS).entries();
+    List<Entry> newest = log.outbox(OutboxKey.since(remaining), true, 1, Fetch.KEYS).entries();
     while (!newest.isEmpty() && remaining <= OutboxKey.of(newest.get(0)).time()) {
       if (until.hasPassed()) {
         return false;
@@ -121,8 +120,8 @@ public final class Sequencer {
   }
 
   /** Returns the timestamp of the oldest record that awaits sequencing. */
-  Optional<Instant> oldestPending(ChangeLog log) {
-    return log.outbox(SortRange.ALL, false, 1, Fetch.KEYS).entries().stream()
+  Optional<Instant> oldestPending(ChangeLog log, LogHead head) {
+    return log.outbox(log.unsequenced(head), false, 1, Fetch.KEYS).entries().stream()
         .findFirst()
         .map(entry -> WriteTimes.toInstant(OutboxKey.of(entry).time()));
   }
@@ -130,6 +129,10 @@ public final class Sequencer {
   /**
    * Deletes some expired chunks, except those that await archiving. Returns whether more may
    * remain.
+   *
+   * <p>Above the low-water mark, only the log can expose a revived outbox entry. If the oldest
+   * chunk has expired there, this method fences the writers instead, which makes {@code log} stale.
+   * The next pass then advances the mark.
    */
   public boolean trim(ChangeLog log) {
     LogHead head = log.head();
@@ -141,21 +144,16 @@ public final class Sequencer {
       return false;
     }
     long horizon = WriteTimes.of(clock.instant().minus(StreamDefinition.RETENTION));
+    List<Chunk> oldest = log.chunks(head.first(), end, Fetch.HEADERS);
     List<Change> changes =
-        log.chunks(head.first(), end, Fetch.HEADERS).stream()
-            .takeWhile(chunk -> chunk.time() < horizon)
+        oldest.stream()
+            .takeWhile(chunk -> chunk.time() < Math.min(horizon, head.mark()))
             .map(chunk -> log.delete(Chunk.key(chunk.number()), Expectation.any()))
             .collect(Collectors.toCollection(ArrayList::new));
     if (changes.isEmpty()) {
-      return false;
+      return oldest.get(0).time() < horizon && log.fence(head);
     }
-    LogHead trimmed =
-        new LogHead(
-            head.first() + changes.size(),
-            head.next(),
-            head.time(),
-            head.streams(),
-            head.expectation());
+    LogHead trimmed = head.withFirst(head.first() + changes.size());
     changes.add(0, log.put(LogHead.KEY, head.expectation(), trimmed.encode()));
     log.commit(changes);
     return true;

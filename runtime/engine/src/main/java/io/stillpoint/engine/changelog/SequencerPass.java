@@ -67,7 +67,7 @@ final class SequencerPass {
         Math.max(
             MIN_RECORDS,
             Math.min(MAX_RECORDS, log.storage().limits().maxBatchEntries() / CHANGES_PER_RECORD));
-    Page scan = log.outbox(SortRange.ALL, false, limit, Fetch.KEYS);
+    Page scan = log.outbox(log.unsequenced(head), false, limit, Fetch.KEYS);
     List<Entry> keys = scan.entries();
     int consumed = keys.isEmpty() ? 0 : consume(readStablePrefix(keys));
     long remaining =
@@ -77,8 +77,17 @@ final class SequencerPass {
     if (heartbeat && remaining == DRAINED) {
       time = Math.max(time, WriteTimes.of(start));
     }
+    // The head was read under the fence, so the scan saw every entry that is below the floor.
+    long mark = Math.min(log.settings().floor(), remaining);
     LogHead next =
-        new LogHead(head.first(), nextChunk, time, spans(remaining == DRAINED), head.expectation());
+        new LogHead(
+            head.first(),
+            nextChunk,
+            time,
+            mark,
+            consumed + (mark == head.mark() ? head.consumed() : 0),
+            spans(remaining == DRAINED),
+            head.expectation());
     if (changes.isEmpty() && next.equals(head)) {
       return remaining;
     }
@@ -99,7 +108,7 @@ final class SequencerPass {
   private List<Entry> readStablePrefix(List<Entry> keys) {
     List<Entry> entries = new ArrayList<>();
     int firstBatchSize = Math.min(keys.size(), OutboxKey.of(keys.get(0)).count());
-    SortRange range = SortRange.ALL;
+    SortRange range = log.unsequenced(head);
     Page page;
     do {
       page = log.outbox(range, false, keys.size() - entries.size(), Fetch.VALUES);

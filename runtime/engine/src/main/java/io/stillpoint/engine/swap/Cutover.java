@@ -6,6 +6,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.format.table.TableSwap;
@@ -139,9 +140,12 @@ final class Cutover {
         table.sourceData().scansLike(table.targetData())
             ? source.definition().lineage().scanOrderSince()
             : System.currentTimeMillis();
+    // The floor of the change log may have risen since the target was created.
+    ChangeLogSettings log = source.definition().setting(ChangeLogSettings.SETTING).orElse(null);
     TableDefinition stamped =
         target
             .definition()
+            .with(ChangeLogSettings.SETTING, log)
             .withSwap(
                 target.swap().with(Role.COPY, generation),
                 new TableLineage(source.generation(), scanOrderSince));

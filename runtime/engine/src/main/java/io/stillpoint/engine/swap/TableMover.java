@@ -17,6 +17,7 @@ import io.stillpoint.engine.swap.SwapTransitions.Goal;
 import io.stillpoint.engine.transfer.BulkCopy;
 import io.stillpoint.engine.transfer.Comparison;
 import io.stillpoint.engine.transfer.TableData;
+import io.stillpoint.engine.write.TokenSweeper;
 import io.stillpoint.engine.write.WriteContributors;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableSwap;
@@ -211,12 +212,22 @@ final class TableMover {
   private boolean areDirty(SwappedTable table, Comparison.Result page) {
     List<EntryKey> owners =
         page.differing().stream()
+            .filter(entry -> page.space() != Spaces.TOKENS || hasValidToken(table, entry.key()))
             .map(WriteContributors.owners(table.source.definition(), page.space()))
             .distinct()
             .toList();
     List<Entry> dirty = new ArrayList<>();
     table.sourceData().lookUp(Spaces.DIRTY, owners, (entry, i) -> dirty.add(entry));
     return dirty.stream().allMatch(entry -> entry != null && pass.needsReplication(entry));
+  }
+
+  /** Expired tokens may differ, because a returning Cassandra replica can revive them. */
+  private static boolean hasValidToken(SwappedTable table, EntryKey key) {
+    List<Entry> tokens = new ArrayList<>();
+    for (TableData copy : List.of(table.sourceData(), table.targetData())) {
+      copy.lookUp(Spaces.TOKENS, List.of(key), (entry, i) -> tokens.add(entry));
+    }
+    return tokens.stream().anyMatch(token -> token != null && !TokenSweeper.isExpired(token));
   }
 
   /** Returns whether the next attempt should follow without a delay. */
@@ -266,9 +277,12 @@ final class TableMover {
   /** Deletes the dirty keys of a copy that captures none. Returns false if time ran out. */
   private static boolean clearDirtyKeys(TableData copy, Deadline until) {
     Page page;
+    EntryKey from = null;
     do {
-      page = copy.page(Spaces.DIRTY, null, CLEAR_PAGE_SIZE);
+      page = copy.page(Spaces.DIRTY, from, CLEAR_PAGE_SIZE);
       copy.deleteUnchanged(Spaces.DIRTY, page.entries());
+      // Reading from the start would step over the deleted keys again.
+      from = page.more() ? page.entries().get(page.entries().size() - 1).key().next() : null;
     } while (page.more() && !until.hasPassed());
     return !page.more();
   }

@@ -48,6 +48,11 @@ public final class TokenSweeper {
     this.clock = clock;
   }
 
+  /** Returns whether a stored token has expired by the system clock. */
+  public static boolean isExpired(Entry token) {
+    return TokenEntry.decode(token).isExpired(Instant.now());
+  }
+
   /** Tracks a table until a sweep finds no tokens left in it. */
   public void track(String account, String name) {
     tables.add(new Table(account, name));

@@ -71,7 +71,7 @@ final class WritePlan {
     this.tombstones = tombstones;
     this.combined = writes.size() > stored.size();
     this.recorded = anyRecording(writes);
-    this.writeId = recorded ? timedId(stored, tombstones.values()) : WriteId.fresh();
+    this.writeId = recorded ? timedId(writes, stored, tombstones.values()) : WriteId.fresh();
     this.token = token;
     this.maxBytes = maxBytes;
   }
@@ -86,12 +86,16 @@ final class WritePlan {
   }
 
   /**
-   * Returns an ID that is later than every version that the batch depends on, even if clocks
-   * differ.
+   * Returns an ID that is later than every version that the batch depends on, and not below the
+   * floor of any of its change logs, even if clocks differ.
    */
-  private static WriteId timedId(List<Entry> items, Collection<Entry> tombstones) {
-    long latest = Math.max(latestTime(items), latestTime(tombstones));
-    return WriteTimes.freshId(Math.max(WriteTimes.of(Instant.now()), latest + 1));
+  private static WriteId timedId(
+      List<ItemWrite> writes, List<Entry> items, Collection<Entry> tombstones) {
+    long earliest = Math.max(latestTime(items), latestTime(tombstones)) + 1;
+    for (ItemWrite write : writes) {
+      earliest = Math.max(earliest, ChangeLogSettings.of(write.table().definition()).floor());
+    }
+    return WriteTimes.freshId(Math.max(WriteTimes.of(Instant.now()), earliest));
   }
 
   private static long latestTime(Collection<Entry> entries) {

@@ -19,6 +19,8 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.ChangeLog;
+import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.LogRecord;
 import io.stillpoint.engine.changelog.Sequencer;
 import io.stillpoint.engine.error.ErrorType;
@@ -45,10 +47,14 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -138,6 +144,91 @@ class ChangeLogTest {
   }
 
   @Test
+  void replansWriterThatPausedUntilMarkPassedIt() {
+    put("a", 1);
+    sequencer.catchUp(log, deadline());
+    beforeNextCommit(this::trimAllOneDayLater);
+    put("b", 1);
+    assertEquals(List.of("INSERT"), events(), "[DDB-6/floor]");
+  }
+
+  @Test
+  void raisesTimestampOfWriterWhoseClockIsBehind() {
+    put("a", 1);
+    trimAllOneDayLater();
+    assertTrue(log.head().mark() > WriteTimes.of(Instant.now().plus(Duration.ofHours(24))));
+    put("b", 1);
+    put("b", 2);
+    assertEquals(List.of("INSERT", "MODIFY"), events(), "[DDB-6/floor]");
+  }
+
+  @Test
+  void keepsMarkBelowBacklog() {
+    put("a", 1);
+    clockOffset = Duration.ofHours(25);
+    sequencer.heartbeat(log);
+    putHundreds(7);
+    assertTrue(sequencer.trim(log));
+    reload();
+    assertEquals(701, records().size(), "[DDB-6/backlog]");
+  }
+
+  /** Recovery can activate a copy that has the log of its source, but an older definition. */
+  @Test
+  void readsFromFloorThatIsBelowMark() {
+    put("a", 1);
+    trimAllOneDayLater();
+    configure(log.settings().withFloor(0));
+    put("b", 1);
+    assertEquals(List.of("INSERT"), events());
+  }
+
+  @Test
+  void continuesLogWhoseHeadHasNoMark() {
+    put("a", 1);
+    sequencer.catchUp(log, deadline());
+    put("a", 2);
+    Entry head = entries(Spaces.STREAM).get(0);
+    Bytes value = head.value();
+    Bytes formatOne =
+        Bytes.wrap(new byte[] {1})
+            .concat(value.slice(1, 25))
+            .concat(value.slice(41, value.length()));
+    load(Spaces.STREAM, List.of(new Entry(head.key(), WriteId.fresh(), formatOne)));
+    assertEquals(List.of("INSERT", "MODIFY"), events());
+    assertEquals(new LogHead.Span(0, Long.MAX_VALUE), log.head().span(stream()));
+  }
+
+  /** Runs the background task, and counts the deleted entries that an LSM store would step over. */
+  @Test
+  void stopsPollingOverDeletedEntries() {
+    List<Bytes> deleted = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      putHundreds(1);
+      entries(Spaces.PENDING).forEach(entry -> deleted.add(entry.key().sort()));
+      sequencer.catchUp(log, deadline());
+    }
+    AtomicLong crossed = new AtomicLong(deleted.size());
+    storage.onRange =
+        request -> {
+          if (request.space() == Spaces.PENDING
+              && request.range() instanceof KeyRange.OfPartition range) {
+            crossed.set(deleted.stream().filter(range.sorts()::contains).count());
+          }
+        };
+    assertEquals(1_000, crossed.get());
+    try (ChangeLogs logs = new ChangeLogs(server.backends, server.tables, InstantSource.system())) {
+      TestEngine.await(
+          "[DDB-6/poll-cost] a poll crosses no deleted entry",
+          () -> !logs.lags().isEmpty() && crossed.get() == 0);
+    }
+    reload();
+    put("a", 1);
+    assertEquals(1_001, records().size());
+    assertEquals(0, crossed.get(), "nor does a pass");
+  }
+
+  @Test
   void waitsForRestOfPartlyVisibleBatch() {
     putTwoAtOnce();
     Entry hidden = hideOldestRecord();
@@ -209,13 +300,13 @@ class ChangeLogTest {
   @Test
   void trimsAfterOneDayAndExpiresIterators() {
     put("a", 1);
-    StreamRef ref = new StreamRef(TableRef.of("Log"), log.settings().streams().get(0).label());
+    StreamRef ref = new StreamRef(TableRef.of("Log"), stream().label());
     ShardIterator old = new ShardIterator(ref, 0, 0, Instant.now());
     clockOffset = Duration.ofHours(23);
     assertEquals(ErrorType.EXPIRED_ITERATOR, failure(old));
     assertFalse(sequencer.trim(log));
     clockOffset = Duration.ofHours(25);
-    assertTrue(sequencer.trim(log));
+    trimAll();
     assertEquals(
         ErrorType.TRIMMED_DATA_ACCESS,
         failure(new ShardIterator(ref, 0, 0, sequencer.clock().instant())));
@@ -234,9 +325,7 @@ class ChangeLogTest {
     sequencer.heartbeat(log);
     delete("a");
     sequencer.catchUp(log, deadline());
-    while (sequencer.trim(log)) {
-      assertTrue(log.head().first() < log.head().next());
-    }
+    trimAll();
     assertEquals(List.of("REMOVE"), events());
     assertEquals(2, entries(Spaces.STREAM).size(), "the head and one chunk remain");
   }
@@ -249,7 +338,27 @@ class ChangeLogTest {
     clockOffset = Duration.ofDays(9);
     assertFalse(sequencer.trim(log), "[DDB-6/unarchived]");
     ArchiveCheckpoint.read(log).replace(log, log.head().next(), Bytes.EMPTY);
-    assertTrue(sequencer.trim(log));
+    trimAll();
+    assertEquals(List.of(), events());
+  }
+
+  /** Leaves an empty log whose mark is a day ahead of the writers' clock. */
+  private void trimAllOneDayLater() {
+    clockOffset = Duration.ofHours(25);
+    sequencer.heartbeat(log);
+    trimAll();
+    assertEquals(List.of(), events());
+  }
+
+  private void trimAll() {
+    while (sequencer.trim(log)) {
+      reload();
+      sequencer.catchUp(log, deadline());
+    }
+  }
+
+  private StreamDefinition stream() {
+    return log.settings().streams().get(0);
   }
 
   private ErrorType failure(ShardIterator iterator) {
@@ -267,9 +376,16 @@ class ChangeLogTest {
             table.spaces(),
             deadline());
     server.route(stored, Server.INSTANCE);
+    reload();
+  }
+
+  /** Gives {@link #log} the current definition. The server's route stays as it is. */
+  private void reload() {
+    StoredTable stored = storage.describe(created.id(), deadline()).orElseThrow();
     log =
         new ChangeLog(
-            new TableHandle(table, stored.revision(), Server.INSTANCE),
+            new TableHandle(
+                TableDocument.decode(stored.document()), stored.revision(), Server.INSTANCE),
             storage,
             ChangeLogTest::deadline);
   }
@@ -321,6 +437,16 @@ class ChangeLogTest {
     server.ok(
         "TransactWriteItems",
         "{'TransactItems':[{'Put':%s},{'Put':%s}]}".formatted(item("a", 1), item("b", 1)));
+  }
+
+  private void putHundreds(int hundreds) {
+    for (int i = 0; i < hundreds; i++) {
+      server.ok(
+          "TransactWriteItems",
+          Stream.generate(() -> "{'Put':" + item(UUID.randomUUID().toString(), 1) + "}")
+              .limit(100)
+              .collect(Collectors.joining(",", "{'TransactItems':[", "]}")));
+    }
   }
 
   private void delete(String key) {

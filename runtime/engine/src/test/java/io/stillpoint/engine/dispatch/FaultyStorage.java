@@ -29,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /** Wraps real storage so that a test can count, delay, replace or fail commits and reads. */
 final class FaultyStorage implements StorageEngine {
@@ -61,6 +62,9 @@ final class FaultyStorage implements StorageEngine {
 
   volatile BeforeRead beforeRead = real -> {};
   volatile BeforeRange beforeRange = (real, deadline) -> {};
+
+  /** Sees each range read on its caller's thread. */
+  volatile Consumer<RangeRequest> onRange = request -> {};
 
   /** The thread that started the latest read or commit. */
   volatile Thread lastCaller;
@@ -115,6 +119,7 @@ final class FaultyStorage implements StorageEngine {
   @Override
   public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
     lastCaller = Thread.currentThread();
+    onRange.accept(request);
     return CompletableFuture.runAsync(() -> beforeRange.run(real, deadline), HOOKS)
         .thenCompose(ran -> real.range(request, deadline));
   }

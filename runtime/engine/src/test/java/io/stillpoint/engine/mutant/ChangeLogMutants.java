@@ -49,6 +49,27 @@ final class ChangeLogMutants {
         Mutant.ofEngine("logs a redelivered record", LOG + "dropsRedeliveredRecords", "DDB-6/once")
             .edit("changelog/SequencerPass.java", "!duplicates.contains(key.batch())", "true"),
         Mutant.ofEngine(
+                "logs a record that is revived after trimming",
+                ARCHIVE + "ignoresRecordsRevivedAfterLogIsTrimmed",
+                "DDB-6/restored")
+            .edit("changelog/Sequencer.java", "Math.min(horizon, head.mark())", "horizon"),
+        Mutant.ofEngine(
+                "writes a record below the floor",
+                LOG + "raisesTimestampOfWriterWhoseClockIsBehind",
+                "DDB-6/floor")
+            .edit(
+                "write/WritePlan.java",
+                "ChangeLogSettings.of(write.table().definition()).floor()",
+                "0"),
+        Mutant.ofEngine(
+                "moves the mark past unsequenced records",
+                LOG + "keepsMarkBelowBacklog",
+                "DDB-6/backlog")
+            .edit(
+                "changelog/SequencerPass.java",
+                "Math.min(log.settings().floor(), remaining)",
+                "log.settings().floor()"),
+        Mutant.ofEngine(
                 "logs part of a batch",
                 LOG + "waitsForRestOfPartlyVisibleBatch",
                 "DDB-6/whole-batch")

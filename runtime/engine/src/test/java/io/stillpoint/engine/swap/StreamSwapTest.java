@@ -3,12 +3,17 @@ package io.stillpoint.engine.swap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.cassandra.CassandraInstance;
 import io.stillpoint.cassandra.CassandraInstances;
 import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.cassandra.testing.CassandraTestServer;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.format.entry.WriteTimes;
+import io.stillpoint.format.table.ChangeLogSettings;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -97,8 +102,25 @@ class StreamSwapTest {
     List<String> read = new ArrayList<>();
     writer.swap(TABLE, "token");
     assertAllReadAfterCutover("token", iterators, read);
+    long floor = raiseFloor("token");
     writer.swaps.back(SwapServer.ACCOUNT, List.of(TABLE));
     assertAllReadAfterCutover("left", iterators, read);
+    assertEquals(floor, ChangeLogSettings.of(writer.copyOn("left", TABLE).definition()).floor());
+  }
+
+  /** Fences the serving copy's writers, as if its clock were an hour ahead of theirs. */
+  private long raiseFloor(String instance) {
+    long floor = WriteTimes.of(Instant.now().plusSeconds(3_600));
+    LocatedTable copy = writer.copyOn(instance, TABLE);
+    ChangeLogSettings raised = ChangeLogSettings.of(copy.definition()).withFloor(floor);
+    writer
+        .context
+        .locator()
+        .alter(
+            copy,
+            copy.definition().with(ChangeLogSettings.SETTING, raised),
+            Deadline.after(SwapServer.TIMEOUT));
+    return floor;
   }
 
   private void assertAllReadAfterCutover(

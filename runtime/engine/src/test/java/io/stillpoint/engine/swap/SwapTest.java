@@ -35,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -370,6 +371,36 @@ class SwapTest {
             List.of(entry),
             Deadline.after(SwapServer.TIMEOUT));
     assertRejected("[RT-5/unclaimed-space]", "right", "no write contributor claims");
+  }
+
+  /** A returning Cassandra replica can revive both without a write that the swap would capture. */
+  @Test
+  void toleratesRevivedTokenAndDirtyKey() {
+    server.createWithItems("Music");
+    EntryKey key = new EntryKey(Bytes.utf8(SwapServer.ACCOUNT), Bytes.utf8("token"));
+    Bytes fromEpoch = Bytes.wrap(Arrays.copyOf(new byte[] {1}, 41));
+    runOnceAt(
+        SwapStep.LOADED,
+        "Music",
+        () -> {
+          revive(Spaces.TOKENS, key, fromEpoch);
+          revive(Spaces.DIRTY, new EntryKey(Bytes.utf8("deleted"), Bytes.EMPTY), Bytes.EMPTY);
+        });
+    swap("Music");
+    assertEquals("CUT_OVER", server.awaitSettled("Music").state());
+    assertEquals(
+        server.dump("left", "Music", Spaces.ITEMS), server.dump("right", "Music", Spaces.ITEMS));
+  }
+
+  private void revive(int space, EntryKey key, Bytes value) {
+    instances
+        .get("left")
+        .storage()
+        .load(
+            server.stored("left", "Music").at(),
+            space,
+            List.of(new Entry(key, WriteId.fresh(), value)),
+            Deadline.after(SwapServer.TIMEOUT));
   }
 
   @Test

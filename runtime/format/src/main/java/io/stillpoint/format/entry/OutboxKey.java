@@ -3,6 +3,7 @@ package io.stillpoint.format.entry;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.WriteId;
 import java.nio.ByteBuffer;
 
@@ -21,6 +22,11 @@ public record OutboxKey(WriteId batch, int position, int count) {
   /** Returns the writer's timestamp in epoch microseconds. */
   public long time() {
     return WriteTimes.timeOf(batch);
+  }
+
+  /** Returns the sort keys of the records whose timestamp is at least {@code time}. */
+  public static SortRange since(long time) {
+    return new SortRange(Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(time).array()), null);
   }
 
   public EntryKey encode() {

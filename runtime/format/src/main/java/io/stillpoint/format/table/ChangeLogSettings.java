@@ -15,12 +15,15 @@ import java.util.Optional;
  * @param recoveryId when point-in-time recovery was enabled, in epoch milliseconds, or 0 while it
  *     is disabled
  * @param recoveryDays the recovery period, or 0 while recovery is disabled
+ * @param floor the earliest timestamp that a writer may give its batch, in epoch microseconds. The
+ *     revision fence enforces it, because raising it changes the table's definition
  */
-public record ChangeLogSettings(List<StreamDefinition> streams, long recoveryId, int recoveryDays) {
+public record ChangeLogSettings(
+    List<StreamDefinition> streams, long recoveryId, int recoveryDays, long floor) {
   public static final TableSetting<ChangeLogSettings> SETTING =
       new TableSetting<>("changeLog", ChangeLogSettings::encode, ChangeLogSettings::decode);
 
-  private static final ChangeLogSettings NONE = new ChangeLogSettings(List.of(), 0, 0);
+  private static final ChangeLogSettings NONE = new ChangeLogSettings(List.of(), 0, 0, 0);
 
   public ChangeLogSettings {
     streams = List.copyOf(streams);
@@ -54,7 +57,7 @@ public record ChangeLogSettings(List<StreamDefinition> streams, long recoveryId,
     List<StreamDefinition> next = new ArrayList<>(streams);
     next.removeIf(stream -> !stream.isReadable(now));
     next.add(new StreamDefinition(id, viewType, null));
-    return new ChangeLogSettings(next, recoveryId, recoveryDays);
+    return new ChangeLogSettings(next, recoveryId, recoveryDays, floor);
   }
 
   public ChangeLogSettings withStreamDisabled(Instant now) {
@@ -64,16 +67,21 @@ public record ChangeLogSettings(List<StreamDefinition> streams, long recoveryId,
             stream.isEnabled()
                 ? new StreamDefinition(stream.id(), stream.viewType(), now)
                 : stream);
-    return new ChangeLogSettings(next, recoveryId, recoveryDays);
+    return new ChangeLogSettings(next, recoveryId, recoveryDays, floor);
   }
 
   /** Enables point-in-time recovery, or changes its period. */
   public ChangeLogSettings withRecovery(int days, Instant now) {
-    return new ChangeLogSettings(streams, hasRecovery() ? recoveryId : now.toEpochMilli(), days);
+    return new ChangeLogSettings(
+        streams, hasRecovery() ? recoveryId : now.toEpochMilli(), days, floor);
   }
 
   public ChangeLogSettings withoutRecovery() {
-    return new ChangeLogSettings(streams, 0, 0);
+    return new ChangeLogSettings(streams, 0, 0, floor);
+  }
+
+  public ChangeLogSettings withFloor(long newFloor) {
+    return new ChangeLogSettings(streams, recoveryId, recoveryDays, newFloor);
   }
 
   private Map<String, AttributeValue> encode() {
@@ -83,7 +91,9 @@ public record ChangeLogSettings(List<StreamDefinition> streams, long recoveryId,
         "recoveryId",
         AttributeValue.n(recoveryId),
         "recoveryDays",
-        AttributeValue.n(recoveryDays));
+        AttributeValue.n(recoveryDays),
+        "floor",
+        AttributeValue.n(floor));
   }
 
   private static ChangeLogSettings decode(DocumentFields fields) {
@@ -93,6 +103,7 @@ public record ChangeLogSettings(List<StreamDefinition> streams, long recoveryId,
             .map(StreamDefinition::decode)
             .toList(),
         fields.number("recoveryId"),
-        Math.toIntExact(fields.number("recoveryDays")));
+        Math.toIntExact(fields.number("recoveryDays")),
+        fields.has("floor") ? fields.number("floor") : 0);
   }
 }

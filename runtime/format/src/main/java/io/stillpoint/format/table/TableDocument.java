@@ -32,6 +32,12 @@ public final class TableDocument {
    */
   public static final int SETTINGS_FORMAT = 3;
 
+  /**
+   * The format number of a table whose change log has a floor. Earlier versions reject it, because
+   * they could write records below the floor, which nobody reads.
+   */
+  public static final int FLOOR_FORMAT = 4;
+
   private TableDocument() {}
 
   public static Bytes encode(TableDefinition table) {
@@ -69,6 +75,9 @@ public final class TableDocument {
 
   /** Returns the oldest format that can express the definition. */
   private static int format(TableDefinition table) {
+    if (ChangeLogSettings.of(table).floor() > 0) {
+      return FLOOR_FORMAT;
+    }
     if (!table.settings().equals(TableSettings.NONE)
         || table.indexes().stream().anyMatch(index -> index.key().isMultiAttribute())) {
       return SETTINGS_FORMAT;
@@ -105,14 +114,14 @@ public final class TableDocument {
   public static TableDefinition decode(Bytes document) {
     DocumentFields item = new DocumentFields(CanonicalJson.decodeItem(document));
     long format = item.number("format");
-    if (format < FORMAT || format > SETTINGS_FORMAT) {
+    if (format < FORMAT || format > FLOOR_FORMAT) {
       throw new IllegalArgumentException(
           "the table document has format "
               + format
               + "; this version reads formats "
               + FORMAT
               + " to "
-              + SETTINGS_FORMAT);
+              + FLOOR_FORMAT);
     }
     List<IndexDefinition> indexes = new ArrayList<>();
     for (AttributeValue index : item.list("indexes")) {

@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
@@ -21,7 +24,9 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
+import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.engine.request.Caller;
@@ -86,7 +91,7 @@ class ArchiverTest {
               List.of(),
               Spaces.FIRST_INDEX,
               null)
-          .with(ChangeLogSettings.SETTING, new ChangeLogSettings(List.of(), 1, 2));
+          .with(ChangeLogSettings.SETTING, new ChangeLogSettings(List.of(), 1, 2, 0));
 
   private final TestBackend backend = TestBackend.inMemory();
   private final BackendDirectory backends = new BackendDirectory(true);
@@ -157,6 +162,36 @@ class ArchiverTest {
     write(18, null);
     write(19, "before its copy");
     assertRestores(archive());
+  }
+
+  /** A Cassandra replica that missed the deletes brings the outbox entries back. */
+  @Test
+  void ignoresRecordsRevivedAfterLogIsTrimmed() {
+    archive();
+    write(1, "old");
+    write(2, "old");
+    KeyRange all = new KeyRange.OfSpace(null, null);
+    List<Entry> outbox =
+        logs.withLog(TABLE, log -> log.range(Spaces.PENDING, all, 10, Fetch.VALUES).entries());
+    assertEquals(2, outbox.size());
+    write(1, "new");
+    write(2, null);
+    archive();
+    clockOffset = Duration.ofHours(25);
+    do {
+      archive();
+    } while (logs.withLog(TABLE, logs.sequencer()::trim));
+    LogHead trimmed = logs.withLog(TABLE, ChangeLog::head);
+    assertEquals(trimmed.next(), trimmed.first(), "the log is empty");
+
+    logs.withLog(
+        TABLE,
+        log -> {
+          log.storage().load(log.table().at(), Spaces.PENDING, outbox, log.deadlines().get());
+          return null;
+        });
+    assertRestores(archive());
+    assertEquals(trimmed.next(), logs.withLog(TABLE, ChangeLog::head).next(), "no record repeats");
   }
 
   @Test
