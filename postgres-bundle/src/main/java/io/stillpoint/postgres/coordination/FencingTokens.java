@@ -2,8 +2,6 @@ package io.stillpoint.postgres.coordination;
 
 import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.postgres.database.Session;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.UUID;
 
@@ -32,25 +30,14 @@ final class FencingTokens {
 
   /**
    * Returns SQL, from {@code FROM} onward, that selects and locks a token's row if the token is
-   * current.
+   * current. Its parameters are the token's subject and ID.
    */
   static String lockingClause(FencingToken.Kind kind) {
     return (kind == FencingToken.Kind.RESOURCE ? FROM_OWNER_ROW : FROM_JOB_ROW) + ROW_LOCK;
   }
 
-  /** Binds the two parameters of {@link #lockingClause}, starting at {@code first}. */
-  static void bind(PreparedStatement statement, int first, FencingToken token) throws SQLException {
-    statement.setString(first, token.subject());
-    statement.setString(first + 1, token.id());
-  }
-
   /** Returns whether the token is current. If so, it remains current until the transaction ends. */
   static boolean lockIfCurrent(Session session, FencingToken token) throws SQLException {
-    try (PreparedStatement select = session.prepare("SELECT 1" + lockingClause(token.kind()))) {
-      bind(select, 1, token);
-      try (ResultSet row = select.executeQuery()) {
-        return row.next();
-      }
-    }
+    return session.exists("SELECT 1" + lockingClause(token.kind()), token.subject(), token.id());
   }
 }

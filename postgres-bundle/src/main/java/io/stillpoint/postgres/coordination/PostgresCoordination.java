@@ -11,8 +11,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.catalog.Databases;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.MembershipLock;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
+import io.stillpoint.support.coordination.EpochSql;
 import java.util.function.Supplier;
 
 /** Implements the metadata store on the instance's catalog database. */
@@ -81,16 +80,7 @@ public final class PostgresCoordination implements CoordinationStore {
   }
 
   private static Epoch epoch(Database database, Deadline deadline) {
-    return database.read(
-        session -> {
-          try (PreparedStatement select =
-                  session.prepare("SELECT number, incarnation FROM recovery_epoch");
-              ResultSet row = select.executeQuery()) {
-            row.next();
-            return new Epoch(row.getLong(1), row.getString(2));
-          }
-        },
-        deadline);
+    return database.read(EpochSql::current, deadline);
   }
 
   @Override

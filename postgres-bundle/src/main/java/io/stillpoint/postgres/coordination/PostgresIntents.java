@@ -6,12 +6,11 @@ import io.stillpoint.api.coordination.Intents;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Session;
+import io.stillpoint.support.coordination.IntentSql;
 import io.stillpoint.support.coordination.Retention;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -20,7 +19,7 @@ import java.util.function.Supplier;
  * the first one's row.
  */
 final class PostgresIntents implements Intents {
-  private static final String COLUMNS = "SELECT key, scope, kind, payload, active, result";
+  private static final String IS_ACTIVE = "active";
 
   private static final String PURGE =
       "DELETE FROM intents WHERE sequence = ANY (ARRAY(SELECT sequence FROM intents"
@@ -55,28 +54,21 @@ final class PostgresIntents implements Intents {
 
   private static BeginResult begin(
       Session session, String key, String scope, String kind, Bytes payload) throws SQLException {
-    Intent existing = select(session, " FROM intents WHERE key = ?", key);
-    if (existing != null) {
-      return new BeginResult.Existing(existing);
+    Optional<Intent> existing = IntentSql.find(session, key);
+    if (existing.isPresent()) {
+      return new BeginResult.Existing(existing.get());
     }
-    try (PreparedStatement insert =
-        session.prepare(
-            "INSERT INTO intents (key, scope, kind, payload, active, result)"
-                + " VALUES (?, ?, ?, ?, true, '') ON CONFLICT DO NOTHING")) {
-      insert.setString(1, key);
-      insert.setString(2, scope);
-      insert.setString(3, kind);
-      insert.setBytes(4, payload.array());
-      if (insert.executeUpdate() == 1) {
-        return new BeginResult.Created(new Intent(key, scope, kind, payload, true, Bytes.EMPTY));
-      }
+    String insert =
+        "INSERT INTO intents (key, scope, kind, payload, active, result)"
+            + " VALUES (?, ?, ?, ?, true, '') ON CONFLICT DO NOTHING";
+    if (session.update(insert, key, scope, kind, payload) == 1) {
+      return new BeginResult.Created(new Intent(key, scope, kind, payload, true, Bytes.EMPTY));
     }
-    existing = select(session, " FROM intents WHERE key = ?", key);
-    if (existing != null) {
-      return new BeginResult.Existing(existing);
+    existing = IntentSql.find(session, key);
+    if (existing.isPresent()) {
+      return new BeginResult.Existing(existing.get());
     }
-    Intent conflicting = select(session, " FROM intents WHERE active AND scope = ?", scope);
-    return conflicting == null ? null : new BeginResult.Busy(conflicting);
+    return IntentSql.findActive(session, IS_ACTIVE, scope).map(BeginResult.Busy::new).orElse(null);
   }
 
   @Override
@@ -85,53 +77,14 @@ final class PostgresIntents implements Intents {
         .get()
         .write(
             session -> {
-              session.execute(PURGE);
-              try (PreparedStatement update =
-                  session.prepare(
-                      "UPDATE intents SET active = false, result = ? WHERE key = ? AND active")) {
-                update.setBytes(1, result.array());
-                update.setString(2, key);
-                return update.executeUpdate() == 1;
-              }
+              session.update(PURGE);
+              return IntentSql.complete(session, IS_ACTIVE, key, result);
             },
             deadline);
   }
 
   @Override
   public List<Intent> active(Deadline deadline) {
-    return database
-        .get()
-        .read(
-            session -> {
-              List<Intent> intents = new ArrayList<>();
-              try (PreparedStatement select =
-                      session.prepare(COLUMNS + " FROM intents WHERE active ORDER BY sequence");
-                  ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                  intents.add(intent(rows));
-                }
-              }
-              return intents;
-            },
-            deadline);
-  }
-
-  private static Intent select(Session session, String where, String argument) throws SQLException {
-    try (PreparedStatement select = session.prepare(COLUMNS + where)) {
-      select.setString(1, argument);
-      try (ResultSet rows = select.executeQuery()) {
-        return rows.next() ? intent(rows) : null;
-      }
-    }
-  }
-
-  private static Intent intent(ResultSet rows) throws SQLException {
-    return new Intent(
-        rows.getString(1),
-        rows.getString(2),
-        rows.getString(3),
-        Bytes.wrap(rows.getBytes(4)),
-        rows.getBoolean(5),
-        Bytes.wrap(rows.getBytes(6)));
+    return database.get().read(session -> IntentSql.active(session, IS_ACTIVE), deadline);
   }
 }

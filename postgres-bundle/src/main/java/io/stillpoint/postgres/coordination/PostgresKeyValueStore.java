@@ -3,15 +3,12 @@ package io.stillpoint.postgres.coordination;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
-import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.support.coordination.Retention;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
+import io.stillpoint.support.coordination.RevisionSql;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -20,12 +17,9 @@ import java.util.function.Supplier;
  * Stores versioned rows with compare-and-set updates (COORD-1).
  *
  * <p>The revision check is part of the writing statement, so PostgreSQL repeats it after waiting
- * for a row lock. Each write appends to a ledger and uses the ledger's sequence number as its
- * revision. A revision is therefore never reused, even after a delete.
+ * for a row lock.
  */
 final class PostgresKeyValueStore implements VersionedKeyValueStore {
-  private static final String APPEND_TO_LEDGER =
-      "INSERT INTO revision_ledger (collection, key, action) VALUES (?, ?, ?) RETURNING revision";
 
   private static final String CREATE =
       "INSERT INTO revisions (collection, key, revision, value) VALUES (?, ?, ?, ?)"
@@ -54,38 +48,14 @@ final class PostgresKeyValueStore implements VersionedKeyValueStore {
 
   @Override
   public Optional<VersionedRow> get(String collection, String key, Deadline deadline) {
-    return Optional.ofNullable(
-        database.get().read(session -> select(session, collection, key), deadline));
+    return database.get().read(session -> RevisionSql.get(session, collection, key), deadline);
   }
 
   @Override
   public List<VersionedRow> list(String collection, String after, int limit, Deadline deadline) {
     return database
         .get()
-        .read(
-            session -> {
-              List<VersionedRow> rows = new ArrayList<>();
-              try (PreparedStatement select =
-                  session.prepare(
-                      "SELECT key, revision, value FROM revisions"
-                          + " WHERE collection = ? AND key > ? ORDER BY key LIMIT ?")) {
-                select.setString(1, collection);
-                select.setString(2, after);
-                select.setInt(3, limit);
-                try (ResultSet result = select.executeQuery()) {
-                  while (result.next()) {
-                    rows.add(
-                        new VersionedRow(
-                            collection,
-                            result.getString(1),
-                            result.getLong(2),
-                            Bytes.wrap(result.getBytes(3))));
-                  }
-                }
-              }
-              return rows;
-            },
-            deadline);
+        .read(session -> RevisionSql.list(session, collection, after, limit), deadline);
   }
 
   @Override
@@ -94,14 +64,9 @@ final class PostgresKeyValueStore implements VersionedKeyValueStore {
         .get()
         .write(
             session -> {
-              long revision = appendToLedger(session, collection, key, "create");
-              try (PreparedStatement create = session.prepare(CREATE)) {
-                create.setString(1, collection);
-                create.setString(2, key);
-                create.setLong(3, revision);
-                create.setBytes(4, value.array());
-                writeOrThrowStale(session, create, collection, key);
-              }
+              long revision = RevisionSql.appendToLedger(session, collection, key, "create", PURGE);
+              int rows = session.update(CREATE, collection, key, revision, value);
+              requireWritten(session, rows, collection, key);
               return new VersionedRow(collection, key, revision, value);
             },
             deadline);
@@ -114,15 +79,9 @@ final class PostgresKeyValueStore implements VersionedKeyValueStore {
         .get()
         .write(
             session -> {
-              long revision = appendToLedger(session, collection, key, "update");
-              try (PreparedStatement update = session.prepare(UPDATE)) {
-                update.setLong(1, revision);
-                update.setBytes(2, value.array());
-                update.setString(3, collection);
-                update.setString(4, key);
-                update.setLong(5, expectedRevision);
-                writeOrThrowStale(session, update, collection, key);
-              }
+              long revision = RevisionSql.appendToLedger(session, collection, key, "update", PURGE);
+              int rows = session.update(UPDATE, revision, value, collection, key, expectedRevision);
+              requireWritten(session, rows, collection, key);
               return new VersionedRow(collection, key, revision, value);
             },
             deadline);
@@ -134,60 +93,19 @@ final class PostgresKeyValueStore implements VersionedKeyValueStore {
         .get()
         .write(
             session -> {
-              appendToLedger(session, collection, key, "delete");
-              try (PreparedStatement delete = session.prepare(DELETE)) {
-                delete.setString(1, collection);
-                delete.setString(2, key);
-                delete.setLong(3, expectedRevision);
-                writeOrThrowStale(session, delete, collection, key);
-              }
+              RevisionSql.appendToLedger(session, collection, key, "delete", PURGE);
+              int rows = session.update(DELETE, collection, key, expectedRevision);
+              requireWritten(session, rows, collection, key);
               return null;
             },
             deadline);
   }
 
-  /**
-   * Runs a conditional write. If no row matches, throws, which also rolls back the ledger entry.
-   */
-  private static void writeOrThrowStale(
-      Session session, PreparedStatement write, String collection, String key) throws SQLException {
-    if (write.executeUpdate() != 1) {
-      VersionedRow row = select(session, collection, key);
-      long current = row == null ? 0 : row.revision();
-      throw new StaleRevisionException(
-          collection + "/" + key + " is at revision " + current, current);
-    }
-  }
-
-  private static long appendToLedger(Session session, String collection, String key, String action)
+  /** Throws if a conditional write matched no row, which also rolls back the ledger entry. */
+  private static void requireWritten(Session session, int rows, String collection, String key)
       throws SQLException {
-    try (PreparedStatement insert = session.prepare(APPEND_TO_LEDGER)) {
-      insert.setString(1, collection);
-      insert.setString(2, key);
-      insert.setString(3, action);
-      long revision;
-      try (ResultSet result = insert.executeQuery()) {
-        result.next();
-        revision = result.getLong(1);
-      }
-      if (revision % Retention.LEDGER_PURGE_INTERVAL == 0) {
-        session.execute(PURGE);
-      }
-      return revision;
-    }
-  }
-
-  private static VersionedRow select(Session session, String collection, String key)
-      throws SQLException {
-    try (PreparedStatement select =
-        session.prepare("SELECT revision, value FROM revisions WHERE collection = ? AND key = ?")) {
-      select.setString(1, collection);
-      select.setString(2, key);
-      try (ResultSet result = select.executeQuery()) {
-        return result.next()
-            ? new VersionedRow(collection, key, result.getLong(1), Bytes.wrap(result.getBytes(2)))
-            : null;
-      }
+    if (rows != 1) {
+      throw RevisionSql.stale(collection, key, RevisionSql.revision(session, collection, key));
     }
   }
 }

@@ -3,8 +3,7 @@ package io.stillpoint.postgres.coordination;
 import io.stillpoint.api.coordination.PinnedRevision;
 import io.stillpoint.api.coordination.Publications.PublishResult;
 import io.stillpoint.postgres.database.Session;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
+import java.sql.Array;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
@@ -62,14 +61,13 @@ final class SourceLocks {
     if (sources.isEmpty()) {
       return current;
     }
-    try (PreparedStatement select = session.prepare(LOCK_ROWS)) {
-      bind(session, select, 1, sources);
-      try (ResultSet rows = select.executeQuery()) {
-        while (rows.next()) {
-          current.put(key(rows.getString(1), rows.getString(2)), rows.getLong(3));
-        }
-      }
-    }
+    session
+        .list(
+            LOCK_ROWS,
+            row -> Map.entry(key(row.getString(1), row.getString(2)), row.getLong(3)),
+            collections(session, sources),
+            keys(session, sources))
+        .forEach(row -> current.put(row.getKey(), row.getValue()));
     return current;
   }
 
@@ -82,19 +80,14 @@ final class SourceLocks {
     if (sources.isEmpty()) {
       return;
     }
-    try (PreparedStatement statement = session.prepare(sql)) {
-      bind(session, statement, 1, sources);
-      statement.executeUpdate();
-    }
+    session.update(sql, collections(session, sources), keys(session, sources));
   }
 
-  /** Binds two array parameters, starting at {@code first}: the collections and the keys. */
-  static void bind(
-      Session session, PreparedStatement statement, int first, List<PinnedRevision> sources)
-      throws SQLException {
-    statement.setArray(
-        first, session.array("text", sources.stream().map(PinnedRevision::collection).toArray()));
-    statement.setArray(
-        first + 1, session.array("text", sources.stream().map(PinnedRevision::key).toArray()));
+  static Array collections(Session session, List<PinnedRevision> sources) throws SQLException {
+    return session.array("text", sources.stream().map(PinnedRevision::collection).toArray());
+  }
+
+  static Array keys(Session session, List<PinnedRevision> sources) throws SQLException {
+    return session.array("text", sources.stream().map(PinnedRevision::key).toArray());
   }
 }

@@ -1,6 +1,7 @@
 package io.stillpoint.postgres.database;
 
 import io.stillpoint.support.concurrent.CallWatchdog.Call;
+import io.stillpoint.support.coordination.SqlSession;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -11,7 +12,7 @@ import org.postgresql.copy.CopyIn;
 import org.postgresql.jdbc.PgConnection;
 
 /** Gives one call access to its borrowed connection. Not thread-safe. */
-public final class Session {
+public final class Session implements SqlSession {
   /** Supplies the input of a COPY statement. */
   public interface CopySource {
     /** Writes the rows in the statement's format, without ending the copy. */
@@ -75,6 +76,14 @@ public final class Session {
         throw new SQLException(
             statements.getWarnings().getMessage(), SqlErrors.TRANSACTION_RESOLUTION_UNKNOWN);
       }
+    }
+  }
+
+  @Override
+  public <T> T withStatement(String sql, SqlFunction<PreparedStatement, T> work)
+      throws SQLException {
+    try (PreparedStatement statement = prepare(sql)) {
+      return work.apply(statement);
     }
   }
 

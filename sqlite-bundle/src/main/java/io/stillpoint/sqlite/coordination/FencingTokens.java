@@ -2,8 +2,7 @@ package io.stillpoint.sqlite.coordination;
 
 import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.sqlite.database.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
+import io.stillpoint.support.coordination.EpochSql;
 import java.sql.SQLException;
 import java.util.UUID;
 
@@ -22,21 +21,18 @@ final class FencingTokens {
         kind,
         subject,
         owner,
-        SqliteEpoch.current(connection).number(),
+        EpochSql.current(connection).number(),
         generation,
         UUID.randomUUID().toString());
   }
 
   /** Returns whether a token is the latest for its resource or job, and from the current epoch. */
   static boolean isCurrent(Connection connection, FencingToken token) throws SQLException {
-    PreparedStatement select =
-        connection.prepare(
-            token.kind() == FencingToken.Kind.RESOURCE ? SELECT_RESOURCE_TOKEN : SELECT_JOB_TOKEN);
-    select.setString(1, token.subject());
-    try (ResultSet row = select.executeQuery()) {
-      return row.next()
-          && row.getString(1).equals(token.id())
-          && token.epoch() == SqliteEpoch.current(connection).number();
-    }
+    String sql =
+        token.kind() == FencingToken.Kind.RESOURCE ? SELECT_RESOURCE_TOKEN : SELECT_JOB_TOKEN;
+    return connection
+            .find(sql, row -> row.getString(1).equals(token.id()), token.subject())
+            .orElse(false)
+        && token.epoch() == EpochSql.current(connection).number();
   }
 }

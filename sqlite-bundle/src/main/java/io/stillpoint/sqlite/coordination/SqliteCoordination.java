@@ -9,6 +9,7 @@ import io.stillpoint.api.coordination.Publications;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.sqlite.database.Database;
+import io.stillpoint.support.coordination.EpochSql;
 import java.util.function.Supplier;
 
 /** Implements the coordination store on the instance's currently open database. */
@@ -61,6 +62,6 @@ public final class SqliteCoordination implements CoordinationStore {
 
   @Override
   public Epoch epoch(Deadline deadline) {
-    return database.get().read(SqliteEpoch::current, deadline);
+    return database.get().read(EpochSql::current, deadline);
   }
 }

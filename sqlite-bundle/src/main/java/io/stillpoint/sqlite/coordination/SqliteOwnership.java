@@ -6,10 +6,8 @@ import io.stillpoint.api.coordination.Ownership;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
+import io.stillpoint.support.coordination.OwnerSql;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -27,7 +25,7 @@ final class SqliteOwnership implements Ownership {
 
   @Override
   public Optional<FencingToken> current(String resource, Deadline deadline) {
-    return database.get().read(c -> select(c, resource), deadline);
+    return database.get().read(c -> OwnerSql.current(c, resource), deadline);
   }
 
   @Override
@@ -48,48 +46,22 @@ final class SqliteOwnership implements Ownership {
   private static AcquireResult acquire(
       Connection connection, String resource, FencingToken replaced, String owner)
       throws SQLException {
-    Optional<FencingToken> current = select(connection, resource);
+    Optional<FencingToken> current = OwnerSql.current(connection, resource);
     if (!current.equals(Optional.ofNullable(replaced))) {
       return new AcquireResult.Lost(current);
     }
     long generation = 1 + current.map(FencingToken::generation).orElse(0L);
     FencingToken token =
         FencingTokens.issue(connection, FencingToken.Kind.RESOURCE, resource, owner, generation);
-    PreparedStatement put =
-        connection.prepare(
-            "INSERT OR REPLACE INTO owners (resource, owner, epoch, generation, token)"
-                + " VALUES (?, ?, ?, ?, ?)");
-    put.setString(1, resource);
-    put.setString(2, owner);
-    put.setLong(3, token.epoch());
-    put.setLong(4, token.generation());
-    put.setString(5, token.id());
-    put.executeUpdate();
+    connection.update(
+        "INSERT OR REPLACE INTO owners (resource, owner, epoch, generation, token)"
+            + " VALUES (?, ?, ?, ?, ?)",
+        resource,
+        owner,
+        token.epoch(),
+        token.generation(),
+        token.id());
     return new AcquireResult.Won(token);
-  }
-
-  private static Optional<FencingToken> select(Connection connection, String resource)
-      throws SQLException {
-    PreparedStatement select =
-        connection.prepare("SELECT owner, epoch, generation, token FROM owners WHERE resource = ?");
-    select.setString(1, resource);
-    try (ResultSet row = select.executeQuery()) {
-      return row.next()
-          ? Optional.of(token(row, 1, FencingToken.Kind.RESOURCE, resource))
-          : Optional.empty();
-    }
-  }
-
-  /** Reads a token from four consecutive columns: owner, epoch, generation and ID. */
-  private static FencingToken token(
-      ResultSet row, int firstColumn, FencingToken.Kind kind, String subject) throws SQLException {
-    return new FencingToken(
-        kind,
-        subject,
-        row.getString(firstColumn),
-        row.getLong(firstColumn + 1),
-        row.getLong(firstColumn + 2),
-        row.getString(firstColumn + 3));
   }
 
   @Override
@@ -99,72 +71,31 @@ final class SqliteOwnership implements Ownership {
 
   private static RecordResult record(
       Connection connection, FencingToken token, String action, Bytes value) throws SQLException {
-    if (isRecorded(connection, token, action)) {
+    if (OwnerSql.isRecorded(connection, token, action)) {
       return RecordResult.EXISTING;
     }
     if (!FencingTokens.isCurrent(connection, token)) {
       return RecordResult.FENCED;
     }
-    PreparedStatement insert =
-        connection.prepare(
-            "INSERT INTO owned_actions"
-                + " (kind, subject, action, owner, epoch, generation, token, value)"
-                + " VALUES (?, ?, ?, ?, ?, ?, ?, ?)");
-    insert.setString(1, token.kind().name());
-    insert.setString(2, token.subject());
-    insert.setString(3, action);
-    insert.setString(4, token.owner());
-    insert.setLong(5, token.epoch());
-    insert.setLong(6, token.generation());
-    insert.setString(7, token.id());
-    insert.setBytes(8, value.array());
-    insert.executeUpdate();
+    connection.update(
+        "INSERT INTO owned_actions"
+            + " (kind, subject, action, owner, epoch, generation, token, value)"
+            + " VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+        token.kind().name(),
+        token.subject(),
+        action,
+        token.owner(),
+        token.epoch(),
+        token.generation(),
+        token.id(),
+        value);
     return RecordResult.RECORDED;
-  }
-
-  private static boolean isRecorded(Connection connection, FencingToken token, String action)
-      throws SQLException {
-    PreparedStatement select =
-        connection.prepare(
-            "SELECT 1 FROM owned_actions WHERE kind = ? AND subject = ? AND action = ?");
-    select.setString(1, token.kind().name());
-    select.setString(2, token.subject());
-    select.setString(3, action);
-    try (ResultSet row = select.executeQuery()) {
-      return row.next();
-    }
   }
 
   @Override
   public List<Action> actions(
       FencingToken.Kind kind, String subject, long after, int limit, Deadline deadline) {
-    return database
-        .get()
-        .read(
-            connection -> {
-              PreparedStatement select =
-                  connection.prepare(
-                      "SELECT sequence, action, owner, epoch, generation, token, value"
-                          + " FROM owned_actions WHERE kind = ? AND subject = ? AND sequence > ?"
-                          + " ORDER BY sequence LIMIT ?");
-              select.setString(1, kind.name());
-              select.setString(2, subject);
-              select.setLong(3, after);
-              select.setInt(4, limit);
-              List<Action> actions = new ArrayList<>();
-              try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                  actions.add(
-                      new Action(
-                          rows.getLong(1),
-                          rows.getString(2),
-                          token(rows, 3, kind, subject),
-                          SqliteKeyValueStore.value(rows, 7)));
-                }
-              }
-              return actions;
-            },
-            deadline);
+    return database.get().read(c -> OwnerSql.actions(c, kind, subject, after, limit), deadline);
   }
 
   @Override
@@ -172,22 +103,7 @@ final class SqliteOwnership implements Ownership {
     return database
         .get()
         .write(
-            connection -> {
-              boolean held = FencingTokens.isCurrent(connection, token);
-              if (!held) {
-                return 0;
-              }
-              PreparedStatement delete =
-                  connection.prepare(
-                      "DELETE FROM owned_actions WHERE sequence IN (SELECT sequence"
-                          + " FROM owned_actions WHERE kind = ? AND subject = ? AND sequence <= ?"
-                          + " ORDER BY sequence LIMIT ?)");
-              delete.setString(1, token.kind().name());
-              delete.setString(2, token.subject());
-              delete.setLong(3, upTo);
-              delete.setInt(4, limit);
-              return delete.executeUpdate();
-            },
+            c -> FencingTokens.isCurrent(c, token) ? OwnerSql.purge(c, token, upTo, limit) : 0,
             deadline);
   }
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.sqlite.database;
 
+import io.stillpoint.support.coordination.SqlSession;
 import java.nio.file.Path;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -22,7 +23,7 @@ import org.sqlite.jdbc4.JDBC4Connection;
  * <p>Transactions use explicit BEGIN and COMMIT statements. After SQLITE_BUSY, the driver's own
  * transaction mode can report a transaction that does not exist.
  */
-public final class Connection implements AutoCloseable {
+public final class Connection implements SqlSession, AutoCloseable {
   /**
    * Cache size. It covers any single table; with many tables, some statements are prepared again.
    */
@@ -156,6 +157,12 @@ public final class Connection implements AutoCloseable {
    */
   private static boolean isNativelyClosed(PreparedStatement statement) {
     return ((CoreStatement) statement).pointer.isClosed();
+  }
+
+  @Override
+  public <T> T withStatement(String sql, SqlFunction<PreparedStatement, T> work)
+      throws SQLException {
+    return work.apply(prepare(sql));
   }
 
   /** Runs a cached statement that has no parameters or results. */

@@ -129,10 +129,7 @@ public final class MatrixMutants {
     String name = "the active intent check and its unique index";
     return store == Store.SQLITE
         ? sqlite(name)
-            .edit(
-                "coordination/SqliteIntents.java",
-                "\" FROM intents WHERE active = 1 AND scope = ?\"",
-                "\" FROM intents WHERE active > 1 AND scope = ?\"")
+            .edit("coordination/SqliteIntents.java", "holder.isPresent()", "false")
             .edit(
                 "database/Migrations.java",
                 "CREATE UNIQUE INDEX one_active_intent",
@@ -193,13 +190,13 @@ public final class MatrixMutants {
         ? sqlite(name)
             .edit(
                 "coordination/SqliteJobs.java",
-                "    if (!FencingTokens.isCurrent(connection, token)) {\n      return isCompletedBy",
-                "    if (token == null) {\n      return isCompletedBy")
+                "    if (!FencingTokens.isCurrent(connection, token)) {\n      return JobSql",
+                "    if (token == null) {\n      return JobSql")
         : postgres(name)
             .edit(
                 "coordination/PostgresJobs.java",
-                "\", result = ?\" + WHERE_TOKEN_IS_CURRENT,",
-                "\", result = ? WHERE id = ? AND ? <> ''\",");
+                "\", result = ?\" + WHERE_TOKEN_IS_CURRENT;",
+                "\", result = ? WHERE id = ? AND ? <> ''\";");
   }
 
   static Mutant noEpochCheck(Store store) {
@@ -208,7 +205,7 @@ public final class MatrixMutants {
         ? sqlite(name)
             .edit(
                 "coordination/FencingTokens.java",
-                "token.epoch() == SqliteEpoch.current(connection).number()",
+                "token.epoch() == EpochSql.current(connection).number()",
                 "token.epoch() > 0")
         : postgres(name)
             .edit(
@@ -258,8 +255,8 @@ public final class MatrixMutants {
     return sqlite("pause at part 5")
         .edit(
             "coordination/SqlitePublications.java",
-            "      insert.setInt(2, i);\n",
-            "      insert.setInt(2, i);\n" + "      if (i == 4) {\n" + PAUSE + "      }\n");
+            "i++) {",
+            "i++) { if (i == 4) {\n" + PAUSE + "      }\n");
   }
 
   /** Prints {@code paused} and blocks before committing a complete publication. */
@@ -267,8 +264,8 @@ public final class MatrixMutants {
     return sqlite("pause before the commit")
         .edit(
             "coordination/SqlitePublications.java",
-            "    return new PublishResult.Created(publication);\n",
-            PAUSE + "    return new PublishResult.Created(publication);\n");
+            "return new PublishResult.Created(",
+            PAUSE + "return new PublishResult.Created(");
   }
 
   /** Prints {@code paused} and blocks before recording the second migration. */

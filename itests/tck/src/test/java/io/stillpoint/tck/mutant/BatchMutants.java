@@ -168,16 +168,13 @@ final class BatchMutants {
                 "COORD-1/never-again")
             .edit(
                 "coordination/SqliteKeyValueStore.java",
-                "long next = appendToLedger(connection, collection, key, action);",
-                "long next = expected + 1;"),
+                "RevisionSql.appendToLedger(connection, collection, key, action, PURGE)",
+                "expected + 1"),
         Mutant.of(
                 "two active intents in one scope",
                 FILE + "IntentRows#allowsOneActiveIntentPerScope",
                 "COORD-3/one-active")
-            .edit(
-                "coordination/SqliteIntents.java",
-                "if (holder != null) {",
-                "if (holder != null && holder.key().isEmpty()) {")
+            .edit("coordination/SqliteIntents.java", "holder.isPresent()", "false")
             .edit("database/Migrations.java", "CREATE UNIQUE INDEX", "CREATE INDEX"));
   }
 }

@@ -40,37 +40,17 @@ final class CoordinationMutants {
                 "COORD-2/superseded")
             .edit(
                 PUBLICATIONS,
-                "return database.get().write(c -> publish(c, publication), deadline);",
-                "PublishResult seen = database.get().write(c -> publish(c, publication), deadline);\n"
-                    + "    if (!(seen instanceof PublishResult.Created)) {\n"
-                    + "      return seen;\n"
-                    + "    }\n"
-                    + "    java.util.concurrent.locks.LockSupport.parkNanos(20_000_000L);\n"
-                    + "    return database.get().write(c -> make(c, publication), deadline);")
+                "return insert(connection, request);",
+                "return new PublishResult.Created(new Publication(\"x\", \"x\", Bytes.EMPTY, 1, 0));")
             .edit(
                 PUBLICATIONS,
-                "    insert(connection, publication);\n"
-                    + "    insertSources(connection, publication.id(), request.sources());\n"
-                    + "    insertParts(connection, publication.id(), request.parts());\n"
-                    + "    return new PublishResult.Created(publication);\n"
-                    + "  }\n",
-                "    return new PublishResult.Created(publication);\n"
-                    + "  }\n\n"
-                    + "  private static PublishResult make(Connection connection, NewPublication"
-                    + " request)\n"
-                    + "      throws SQLException {\n"
-                    + "    Publication publication =\n"
-                    + "        new Publication(\n"
-                    + "            UUID.randomUUID().toString(),\n"
-                    + "            request.name(),\n"
-                    + "            request.digest(),\n"
-                    + "            SqliteEpoch.current(connection).number(),\n"
-                    + "            request.parts().size());\n"
-                    + "    insert(connection, publication);\n"
-                    + "    insertSources(connection, publication.id(), request.sources());\n"
-                    + "    insertParts(connection, publication.id(), request.parts());\n"
-                    + "    return new PublishResult.Created(publication);\n"
-                    + "  }\n"),
+                "return database.get().write(c -> publish(c, publication), deadline);",
+                """
+            PublishResult seen = database.get().write(c -> publish(c, publication), deadline);
+            if (!(seen instanceof PublishResult.Created)) { return seen; }
+            java.util.concurrent.locks.LockSupport.parkNanos(20_000_000L);
+            return database.get().write(c -> insert(c, publication), deadline);
+            """),
         Mutant.of(
                 "takeover ignores the expected owner",
                 TEST + "Owners#letsOneConcurrentTakeoverWin",
@@ -116,7 +96,8 @@ final class CoordinationMutants {
                 "repeated action recorded twice",
                 TEST + "Owners#recordsEachActionOnce",
                 "COORD-4/recorded-once")
-            .edit(OWNERSHIP, "if (isRecorded(connection, token, action)) {", "if (false) {")
+            .edit(
+                OWNERSHIP, "if (OwnerSql.isRecorded(connection, token, action)) {", "if (false) {")
             .edit(
                 "database/Migrations.java",
                 "\" UNIQUE (kind, subject, action))\"",
@@ -141,33 +122,19 @@ final class CoordinationMutants {
                 "job selected and claimed in separate transactions", DRAIN, "COORD-5/claimed-once")
             .edit(
                 JOBS,
-                "return database.get().write(c -> Optional.ofNullable(claim(c, queue, owner,"
-                    + " lease)), deadline);",
-                "Job seen = database.get().read(c -> firstEligible(c, queue), deadline);\n"
-                    + "    return seen == null\n"
-                    + "        ? Optional.empty()\n"
-                    + "        : database\n"
-                    + "            .get()\n"
-                    + "            .write(c -> Optional.ofNullable(claim(c, seen, owner, lease)),"
-                    + " deadline);")
-            .edit(
-                JOBS,
-                "claim(Connection connection, String queue, String owner, Duration lease)",
-                "claim(Connection connection, Job job, String owner, Duration lease)")
-            .edit(JOBS, "    Job job = firstEligible(connection, queue);\n", "")
-            .edit(
-                JOBS,
-                "token = ? WHERE id = ? AND \"\n                + ELIGIBLE);",
-                "token = ? WHERE id = ?\");"),
+                "return database.get().write(c -> claim(c, firstEligible(c, queue),",
+                "var seen = database.get().read(c -> firstEligible(c, queue), deadline);"
+                    + " return database.get().write(c -> claim(c, seen,")
+            .edit(JOBS, "WHERE id = ? AND \" + ELIGIBLE", "WHERE id = ?\""),
         Mutant.of("lease expires immediately", LEASE, "COORD-5/lease")
-            .edit(JOBS, "update.setLong(1, lease.toMillis());", "update.setLong(1, 0);"),
+            .edit(JOBS, "lease.toMillis(), owner,", "0L, owner,"),
         Mutant.of("claim does not increment the generation", LEASE, "COORD-5/generation")
             .edit(JOBS, "job.generation() + 1", "Math.max(1, job.generation())"),
         Mutant.of("complete ignores the fencing token", LEASE, "COORD-5/late-completion")
             .edit(
                 JOBS,
-                "    if (!FencingTokens.isCurrent(connection, token)) {\n      return isCompletedBy",
-                "    if (token == null) {\n      return isCompletedBy"),
+                "    if (!FencingTokens.isCurrent(connection, token)) {\n      return JobSql",
+                "    if (token == null) {\n      return JobSql"),
         Mutant.of("checkpoint ignores the fencing token", LEASE, "COORD-5/late-progress")
             .edit(
                 JOBS,
@@ -176,15 +143,15 @@ final class CoordinationMutants {
         Mutant.of("release ignores the fencing token", LEASE, "COORD-5/late-release")
             .edit(
                 JOBS,
-                "-> { if (!FencingTokens.isCurrent(connection, token)) {",
-                "-> { if (token == null) {"),
+                "if (!FencingTokens.isCurrent(connection, token)) { return false;",
+                "if (token == null) { return false;"),
         Mutant.of("epoch marker ignored", RESTORED, "COORD-7/above-all")
             .edit("database/RecoveryEpoch.java", "mark == null ? 0 : mark.read()", "0"),
         Mutant.of(
                 "former owner can purge actions",
                 TEST + "Owners#purgesActionsForCurrentOwnerOnly",
                 "COORD-4/forget-fenced")
-            .edit(OWNERSHIP, "if (!held) {", "if (token == null) {"),
+            .edit(OWNERSHIP, "FencingTokens.isCurrent(c, token) ?", "true ?"),
         Mutant.of("stored epoch not incremented", REOPENED, "COORD-7/rises")
             .edit(
                 "database/RecoveryEpoch.java",
@@ -193,7 +160,7 @@ final class CoordinationMutants {
         Mutant.of("the epoch is not compared", REOPENED, "COORD-7/owner-fenced")
             .edit(
                 "coordination/FencingTokens.java",
-                "token.epoch() == SqliteEpoch.current(connection).number()",
+                "token.epoch() == EpochSql.current(connection).number()",
                 "token.epoch() > 0"),
         Mutant.of(
                 "tokens compared by generation instead of ID",

@@ -181,8 +181,8 @@ final class PostgresBatchMutants {
                 "COORD-1/never-again")
             .edit(
                 "coordination/PostgresKeyValueStore.java",
-                "create.setLong(3, revision);",
-                "revision = 1;\n                create.setLong(3, revision);"),
+                "int rows = session.update(CREATE,",
+                "revision = 1; int rows = session.update(CREATE,"),
         Mutant.ofPostgres(
                 "rollback-only transaction commits",
                 DATABASE + "rollbackOnlyTransactionReturnsResultWithoutWriting",

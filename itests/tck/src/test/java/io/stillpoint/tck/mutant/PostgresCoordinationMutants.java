@@ -126,10 +126,7 @@ final class PostgresCoordinationMutants {
             .edit(OWNERSHIP, " ON CONFLICT (kind, subject, action) DO NOTHING", "")
             .edit("database/Migrations.java", ", UNIQUE (kind, subject, action))", ")"),
         Mutant.ofPostgres("lease expires immediately", LEASE, "COORD-5/lease")
-            .edit(
-                JOBS,
-                "                update.setLong(1, lease.toMillis());",
-                "                update.setLong(1, 0);"),
+            .edit(JOBS, "lease.toMillis(), owner,", "0L, owner,"),
         Mutant.ofPostgres("claim does not increment the generation", LEASE, "COORD-5/generation")
             .edit(JOBS, "generation = generation + 1", "generation = greatest(generation, 1)"),
         Mutant.ofPostgres("job updates are not fenced", LEASE, "COORD-5/late-progress")
@@ -140,8 +137,8 @@ final class PostgresCoordinationMutants {
         Mutant.ofPostgres("completion is not fenced", LEASE, "COORD-5/late-completion")
             .edit(
                 JOBS,
-                "\", result = ?\" + WHERE_TOKEN_IS_CURRENT,",
-                "\", result = ? WHERE id = ? AND ? <> ''\","),
+                "\", result = ?\" + WHERE_TOKEN_IS_CURRENT;",
+                "\", result = ? WHERE id = ? AND ? <> ''\";"),
         Mutant.ofPostgres("release is not fenced", LEASE, "COORD-5/late-release")
             .edit(
                 JOBS,
