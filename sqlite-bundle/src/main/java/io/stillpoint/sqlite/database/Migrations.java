@@ -138,12 +138,31 @@ public final class Migrations {
           for (String statement : migration.statements()) {
             connection.executeOnce(statement);
           }
+          checkForeignKeys(connection, migration.version());
           record(connection, migration.version());
         }
         connection.execute("COMMIT");
       } catch (SQLException | DatabaseException | RuntimeException e) {
         connection.rollback();
         throw e;
+      }
+    }
+  }
+
+  /**
+   * Fails if a row refers to a missing parent. Connections do not enforce foreign keys, which lets
+   * a migration rebuild a referenced table: SQLite's only way to add a constraint
+   * (https://www.sqlite.org/lang_altertable.html#otheralter).
+   */
+  private static void checkForeignKeys(Connection connection, int version) throws SQLException {
+    try (ResultSet violation = connection.prepare("PRAGMA foreign_key_check").executeQuery()) {
+      if (violation.next()) {
+        throw new SQLException(
+            "Migration "
+                + version
+                + " would break a foreign key of table "
+                + violation.getString(1)
+                + ".");
       }
     }
   }

@@ -28,6 +28,15 @@ class MigrationsTest {
   private static final Migration TWO =
       new Migration(2, List.of("CREATE TABLE b (x)", "INSERT INTO a VALUES (1)"));
   private static final Migration THREE = new Migration(3, List.of("CREATE TABLE c (x)"));
+  private static final Migration PARENT_AND_CHILD =
+      new Migration(
+          1,
+          List.of(
+              "CREATE TABLE parent (id INTEGER PRIMARY KEY, size INTEGER)",
+              "CREATE INDEX by_size ON parent (size)",
+              "CREATE TABLE child (parent_id REFERENCES parent ON DELETE CASCADE)",
+              "INSERT INTO parent VALUES (1, 10), (2, 20)",
+              "INSERT INTO child VALUES (2)"));
 
   @TempDir Path folder;
   private final List<Connection> connections = new ArrayList<>();
@@ -117,6 +126,41 @@ class MigrationsTest {
     assertEquals(0, connection.queryLong("SELECT count(*) FROM sqlite_schema WHERE name = 'b'"));
     Migrations.apply(connection, "t", List.of(ONE, TWO));
     assertEquals(List.of(1, 2), Migrations.applied(connection));
+  }
+
+  /** SQLite cannot add a constraint to a table, so this creates, copies, drops and renames. */
+  private static Migration rebuildParent(String rowsToKeep) {
+    return new Migration(
+        2,
+        List.of(
+            "CREATE TABLE rebuilt (id INTEGER PRIMARY KEY, size INTEGER CHECK (size > 0))",
+            "INSERT INTO rebuilt SELECT * FROM parent WHERE " + rowsToKeep,
+            "DROP TABLE parent",
+            "ALTER TABLE rebuilt RENAME TO parent",
+            "CREATE INDEX by_size ON parent (size)"));
+  }
+
+  @Test
+  void addsConstraintByRebuildingReferencedTable() throws Exception {
+    Connection connection = open();
+    Migrations.apply(connection, "t", List.of(PARENT_AND_CHILD, rebuildParent("true")));
+    assertEquals(List.of(1, 2), Migrations.applied(connection));
+    // With foreign keys enforced, dropping the old table would have deleted the child.
+    assertEquals(20, connection.queryLong("SELECT size FROM child JOIN parent ON id = parent_id"));
+    assertEquals(1, connection.queryLong("SELECT count(*) FROM pragma_index_list('parent')"));
+    assertThrows(
+        SQLException.class, () -> connection.executeOnce("INSERT INTO parent VALUES (3, 0)"));
+  }
+
+  @Test
+  void rollsBackRebuildThatBreaksForeignKey() throws Exception {
+    Connection connection = open();
+    List<Migration> migrations = List.of(PARENT_AND_CHILD, rebuildParent("id = 1"));
+    SQLException failure =
+        assertThrows(SQLException.class, () -> Migrations.apply(connection, "t", migrations));
+    assertEquals("Migration 2 would break a foreign key of table child.", failure.getMessage());
+    assertEquals(List.of(1), Migrations.applied(connection));
+    assertEquals(2, connection.queryLong("SELECT count(*) FROM parent"));
   }
 
   @Test
