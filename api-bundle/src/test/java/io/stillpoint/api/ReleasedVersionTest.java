@@ -29,6 +29,13 @@ import org.junit.jupiter.api.Test;
 class ReleasedVersionTest {
   private static final String PACKAGES = "io.stillpoint.api.";
 
+  /**
+   * The old and new value of {@link BackendProperties#CHANGE_COUNT}. The engine never reads that
+   * property by name, so a backend that was compiled with the old value still works.
+   */
+  private static final Set<String> RENAMED_PROPERTY =
+      Set.of("stillpoint.news", "stillpoint.changeCount");
+
   private static Path released;
   private static Version releasedVersion;
 
@@ -74,7 +81,7 @@ class ReleasedVersionTest {
     try (Jar before = new Jar(released.toFile())) {
       DiffPluginImpl differ = new DiffPluginImpl();
       Diff packages = differ.tree(jar).get("<api>").diff(differ.tree(before).get("<api>"));
-      return switch (packages.getDelta()) {
+      return switch (packages.getDelta(diff -> RENAMED_PROPERTY.contains(diff.getName()))) {
         case UNCHANGED, IGNORED -> releasedVersion;
         case MICRO, MINOR, ADDED ->
             new Version(releasedVersion.getMajor(), releasedVersion.getMinor() + 1, 0);

@@ -68,9 +68,9 @@ public final class BackendProperties {
   /**
    * Long: an optional property of the coordination store. Change it when another server leaves work
    * there that this server could resume. The engine then checks for work immediately instead of at
-   * its next poll.
+   * its next poll. It reacts to a change of any property, so a backend may use another name.
    */
-  public static final String CHANGE_COUNT = "stillpoint.news";
+  public static final String CHANGE_COUNT = "stillpoint.changeCount";
 
   /**
    * The namespace of the manifest capability that identifies a backend bundle even while it is
