@@ -7,15 +7,18 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.cassandra.cql.CqlErrors;
 import io.stillpoint.cassandra.cql.Database;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Caches table records for the data path and checks revisions against the catalog. Concurrent
- * checks of a table share one read. Thread-safe.
+ * Gives reads and writes the definition of a table at the revision for which they were planned.
+ *
+ * <p>Cassandra cannot check a table's revision in the statement that reads or writes its entries,
+ * so there are two separate questions. {@link #resolve} says what a revision contains, which never
+ * changes and can be cached. {@link #verify} says whether the revision is still current, which
+ * takes a read of the catalog. Thread-safe.
  */
 public final class Definitions {
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
@@ -23,15 +26,13 @@ public final class Definitions {
   /** The age up to which a check also serves eventually consistent point reads. */
   private static final Duration RECENT = Duration.ofMillis(100);
 
+  /** A table's last known record, which counts as recent until the deadline. */
   private record Cached(TableRecord record, Deadline recentUntil) {}
 
   private final CatalogRows rows;
   private final Map<TableId, Cached> cache = new ConcurrentHashMap<>();
 
-  /**
-   * Has a key while its table is being read. The value is the next read, or null if none is wanted.
-   */
-  private final Map<TableId, CompletableFuture<TableRecord>> reading = new HashMap<>();
+  private final SharedReads<TableId, TableRecord> reads = new SharedReads<>(this::readAndCache);
 
   public Definitions(CatalogRows rows) {
     this.rows = rows;
@@ -75,7 +76,7 @@ public final class Definitions {
    * @throws StaleTableException if the revision is not current
    */
   public TableRecord verify(TableRevision table, Deadline deadline) {
-    TableRecord record = Database.await(read(table.table()), deadline);
+    TableRecord record = Database.await(reads.read(table.table()), deadline);
     CommitOutcome.Stale stale = staleness(table, record);
     if (stale != null) {
       throw new StaleTableException(stale);
@@ -85,7 +86,8 @@ public final class Definitions {
 
   /** Like {@link #verify}, but does not block and fails with the SPI's exceptions. */
   public CompletableFuture<Void> beginVerify(TableRevision table, Deadline deadline) {
-    return read(table.table())
+    return reads
+        .read(table.table())
         .copy()
         .orTimeout(deadline.remainingNanos(), TimeUnit.NANOSECONDS)
         .handle(
@@ -101,6 +103,12 @@ public final class Definitions {
             });
   }
 
+  /**
+   * Returns why a record does not have the expected revision, or null if it does. While a change of
+   * the definition is pending, every revision is stale.
+   *
+   * @param record null if the table does not exist
+   */
   private static CommitOutcome.Stale staleness(TableRevision expected, TableRecord record) {
     if (record != null && record.pending()) {
       return new CommitOutcome.Stale(
@@ -109,45 +117,19 @@ public final class Definitions {
     return expected.fence(record == null ? null : record.table());
   }
 
-  private CompletableFuture<TableRecord> read(TableId table) {
-    synchronized (reading) {
-      if (reading.containsKey(table)) {
-        return reading.computeIfAbsent(table, key -> new CompletableFuture<>());
-      }
-      reading.put(table, null);
-    }
-    CompletableFuture<TableRecord> result = new CompletableFuture<>();
-    start(table, result);
-    return result;
-  }
-
-  private void start(TableId table, CompletableFuture<TableRecord> result) {
+  /** Reads a table's record, or null. A missing table or a failed read clears the cached record. */
+  private CompletableFuture<TableRecord> readAndCache(TableId table) {
+    // The record may be superseded as soon as the read has started, so its age counts from now.
     Deadline recentUntil = Deadline.after(RECENT);
-    var unused =
-        rows.beginGet(CatalogRows.RowName.table(table), Deadline.after(READ_TIMEOUT))
-            .thenApply(TableRecord::decode)
-            .whenComplete(
-                (record, failure) -> {
-                  cache.compute(
-                      table, (key, old) -> record == null ? null : new Cached(record, recentUntil));
-                  if (failure == null) {
-                    result.complete(record);
-                  } else {
-                    result.completeExceptionally(failure);
-                  }
-                  startNext(table);
-                });
-  }
-
-  private void startNext(TableId table) {
-    CompletableFuture<TableRecord> next;
-    synchronized (reading) {
-      next = reading.remove(table);
-      if (next == null) {
-        return;
-      }
-      reading.put(table, null);
-    }
-    start(table, next);
+    return rows.beginGet(CatalogRows.RowName.table(table), Deadline.after(READ_TIMEOUT))
+        .thenApply(TableRecord::decode)
+        .whenComplete(
+            (record, failure) -> {
+              if (record == null) {
+                cache.remove(table);
+              } else {
+                cache.put(table, new Cached(record, recentUntil));
+              }
+            });
   }
 }

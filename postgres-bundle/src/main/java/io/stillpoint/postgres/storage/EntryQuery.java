@@ -25,19 +25,53 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Reads fences and entries of several tables in one statement, and therefore from one snapshot.
- * Holds the result after it has run.
+ * Reads the fences and entries of several tables in one statement, and therefore from one snapshot.
+ * A caller adds the entries that it needs, runs the query, and then asks this object for the
+ * result.
+ *
+ * <p>The statement is a UNION ALL of one SELECT for each table's fence and one for each relation
+ * with requested entries. Both kinds of row have the same columns:
+ *
+ * <pre>
+ * is_fence  ordinal       revision  state  has_spaces  transaction_id  write_id  value
+ * true      of the table  7         LIVE   true        812             NULL      NULL
+ * false     of the key    NULL      NULL   NULL        NULL            ...       ...
+ * </pre>
+ *
+ * <p>A missing fence or entry has no row. Not thread-safe.
  */
 final class EntryQuery {
-  private static final String NO_FENCE = "NULL::bigint, NULL::text, NULL::boolean";
+  private static final int IS_FENCE = 1;
+  private static final int ORDINAL = 2;
+  private static final int REVISION_AND_STATE = 3;
+  private static final int HAS_SPACES = 5;
+  private static final int TRANSACTION_ID = 6;
+  private static final int WRITE_ID = 7;
+  private static final int VALUE = 8;
 
-  private record Lookup(int index, StoredKey key, WriteId known) {}
+  /** The columns from {@code revision} to {@code transaction_id} in an entry's row. */
+  private static final String NO_FENCE = "NULL::bigint, NULL::text, NULL::boolean, NULL::text";
 
+  /** Gives the stored columns of a relation readable names. The relation's name follows. */
+  private static final String FROM_STORED =
+      " FROM (SELECT p AS prefix, d AS digest, w AS write_id, v AS value FROM ";
+
+  /**
+   * One requested entry.
+   *
+   * @param ordinal its index in {@link #keys} and {@link #entries}
+   * @param known see {@link #add}
+   */
+  private record Lookup(int ordinal, StoredKey key, WriteId known) {}
+
+  // The request.
   private final List<TableRevision> tables;
   private final boolean withTransactionId;
-  private final Map<TableId, Set<Integer>> spaces = new HashMap<>();
-  private final SortedMap<String, List<Lookup>> lookups = new TreeMap<>();
+  private final Map<TableId, Set<Integer>> requiredSpaces = new HashMap<>();
+  private final SortedMap<String, List<Lookup>> lookupsByRelation = new TreeMap<>();
   private final List<EntryKey> keys = new ArrayList<>();
+
+  // The result.
   private final List<Entry> entries = new ArrayList<>();
   private final Map<TableId, Fence> fences = new HashMap<>();
   private final Set<TableId> withAllSpaces = new HashSet<>();
@@ -51,7 +85,7 @@ final class EntryQuery {
   EntryQuery(List<TableRevision> tables, boolean withTransactionId) {
     this.tables = tables;
     this.withTransactionId = withTransactionId;
-    tables.forEach(table -> spaces.put(table.table(), new HashSet<>()));
+    tables.forEach(table -> requiredSpaces.put(table.table(), new HashSet<>()));
   }
 
   /** Creates a query for whole entries. */
@@ -74,7 +108,7 @@ final class EntryQuery {
 
   /** Adds a check that the table has the space. */
   void checkSpace(TableId table, int space) {
-    spaces.get(table).add(space);
+    requiredSpaces.get(table).add(space);
   }
 
   /**
@@ -83,7 +117,7 @@ final class EntryQuery {
    * @param known a write ID for which the value is not needed and is returned empty; may be null
    */
   void add(Relation relation, EntryKey key, WriteId known) {
-    lookups
+    lookupsByRelation
         .computeIfAbsent(relation.name(), name -> new ArrayList<>())
         .add(new Lookup(keys.size(), relation.key(key), known));
     keys.add(key);
@@ -99,75 +133,89 @@ final class EntryQuery {
     }
   }
 
-  /**
-   * Appends the statement. Its first column is an entry's index, or the complement of a table's
-   * index.
-   */
+  /** Appends the statement, for a caller that sends it with others and then calls {@link #read}. */
   Sql appendTo(Sql sql) {
-    for (int i = 0; i < tables.size(); i++) {
-      TableId table = tables.get(i).table();
-      sql.append(i == 0 ? "" : " UNION ALL ")
-          .append("SELECT " + ~i + ", " + Fence.COLUMNS + ", f.spaces @> ?::integer[], ")
-          .append(withTransactionId ? "textsend(pg_current_xact_id()::text)" : "NULL::bytea")
-          .append(", NULL::bytea FROM fence f WHERE f.table_id = ?")
-          .bind(spaces.get(table).stream().mapToInt(Integer::intValue).toArray())
-          .bind(table.value());
+    for (int ordinal = 0; ordinal < tables.size(); ordinal++) {
+      appendFence(sql.append(ordinal == 0 ? "" : " UNION ALL "), ordinal);
     }
-    return keys.size() == 1 ? appendOnlyLookup(sql) : appendLookups(sql);
+    lookupsByRelation.forEach(
+        (relation, lookups) -> {
+          sql.append(" UNION ALL ");
+          if (keys.size() == 1) {
+            appendOnlyEntry(sql, relation, lookups.get(0));
+          } else {
+            appendEntries(sql, relation, lookups);
+          }
+        });
+    return sql;
   }
 
-  /** Avoids the arrays, whose setup is a large part of the latency of a lone read. */
-  private Sql appendOnlyLookup(Sql sql) {
-    Lookup lookup = lookups.get(lookups.firstKey()).get(0);
-    return sql.append(" UNION ALL SELECT 0, " + NO_FENCE + ", w, CASE WHEN w <> ? THEN v END FROM ")
-        .append(lookups.firstKey())
-        .append(" WHERE p = ? AND d = ?")
+  private void appendFence(Sql sql, int ordinal) {
+    TableId table = tables.get(ordinal).table();
+    sql.append("SELECT true, " + ordinal + ", " + Fence.COLUMNS + ", f.spaces @> ?::integer[], ")
+        .bind(requiredSpaces.get(table).stream().mapToInt(Integer::intValue).toArray())
+        .append(withTransactionId ? "pg_current_xact_id()::text" : "NULL::text")
+        .append(", NULL::bytea, NULL::bytea FROM fence f WHERE f.table_id = ?")
+        .bind(table.value());
+  }
+
+  /** Avoids arrays, whose setup is a large part of the latency of a lone read. */
+  private static void appendOnlyEntry(Sql sql, String relation, Lookup lookup) {
+    sql.append(
+            "SELECT false, 0, " + NO_FENCE + ", write_id, CASE WHEN write_id <> ? THEN value END")
         .bind(RowStatements.encode(lookup.known()))
+        .append(FROM_STORED)
+        .append(relation)
+        .append(") stored WHERE prefix = ? AND digest = ?")
         .bind(lookup.key().prefix())
         .bind(lookup.key().digest());
   }
 
-  private Sql appendLookups(Sql sql) {
-    // OFFSET 0 forces one index lookup per key, whatever the relation's statistics.
-    lookups.forEach(
-        (relation, group) ->
-            sql.append(
-                    " UNION ALL SELECT k.i, "
-                        + NO_FENCE
-                        + ", e.w,"
-                        + " CASE WHEN e.w <> k.x THEN e.v END FROM (SELECT unnest(?::integer[]) AS i,"
-                        + " unnest(?::bytea[]) AS p, unnest(?::bytea[]) AS d,"
-                        + " unnest(?::bytea[]) AS x) k, LATERAL (SELECT w, v FROM ")
-                .append(relation)
-                .append(" WHERE p = k.p AND d = k.d OFFSET 0) e")
-                .bind(group.stream().mapToInt(Lookup::index).toArray())
-                .bindColumn(group, lookup -> lookup.key().prefix())
-                .bindColumn(group, lookup -> lookup.key().digest())
-                .bindColumn(group, lookup -> RowStatements.encode(lookup.known())));
-    return sql;
+  /** Sends the keys as parallel arrays, so that the text is the same for any number of keys. */
+  private static void appendEntries(Sql sql, String relation, List<Lookup> lookups) {
+    sql.append("SELECT false, ordinal, " + NO_FENCE + ", write_id,")
+        .append(" CASE WHEN write_id <> known_write_id THEN value END")
+        .append(" FROM (SELECT unnest(?::integer[]) AS ordinal,")
+        .bind(lookups.stream().mapToInt(Lookup::ordinal).toArray())
+        .append(" unnest(?::bytea[]) AS prefix,")
+        .bindColumn(lookups, lookup -> lookup.key().prefix())
+        .append(" unnest(?::bytea[]) AS digest,")
+        .bindColumn(lookups, lookup -> lookup.key().digest())
+        .append(" unnest(?::bytea[]) AS known_write_id) wanted,")
+        .bindColumn(lookups, lookup -> RowStatements.encode(lookup.known()))
+        .append(" LATERAL (SELECT write_id, value" + FROM_STORED)
+        .append(relation)
+        // OFFSET 0 forces one index lookup per key, whatever the relation's statistics.
+        .append(") stored WHERE prefix = wanted.prefix AND digest = wanted.digest OFFSET 0) found");
   }
 
   /** Reads the result of the statement from {@link #appendTo}. */
   void read(ResultSet rows) throws SQLException {
     while (rows.next()) {
-      int index = rows.getInt(1);
-      if (index < 0) {
-        TableId table = tables.get(~index).table();
-        fences.put(table, Fence.of(table, rows, 2));
-        if (rows.getBoolean(4)) {
-          withAllSpaces.add(table);
-        }
-        transactionId = withTransactionId ? Bytes.wrap(rows.getBytes(5)).utf8() : null;
+      if (rows.getBoolean(IS_FENCE)) {
+        readFence(rows);
       } else {
-        byte[] value = rows.getBytes(6);
-        entries.set(
-            index,
-            new Entry(
-                keys.get(index),
-                WriteId.of(rows.getBytes(5)),
-                value == null ? Bytes.EMPTY : Bytes.wrap(value)));
+        readEntry(rows);
       }
     }
+  }
+
+  private void readFence(ResultSet row) throws SQLException {
+    TableId table = tables.get(row.getInt(ORDINAL)).table();
+    fences.put(table, Fence.of(table, row, REVISION_AND_STATE));
+    if (row.getBoolean(HAS_SPACES)) {
+      withAllSpaces.add(table);
+    }
+    transactionId = row.getString(TRANSACTION_ID);
+  }
+
+  private void readEntry(ResultSet row) throws SQLException {
+    int ordinal = row.getInt(ORDINAL);
+    WriteId writeId = WriteId.of(row.getBytes(WRITE_ID));
+    byte[] value = row.getBytes(VALUE);
+    entries.set(
+        ordinal,
+        new Entry(keys.get(ordinal), writeId, value == null ? Bytes.EMPTY : Bytes.wrap(value)));
   }
 
   List<TableRevision> tables() {
