@@ -9,9 +9,9 @@ import io.stillpoint.sqlite.coordination.SqliteCoordination;
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.database.DatabaseException;
 import io.stillpoint.sqlite.database.DatabaseFile;
-import io.stillpoint.sqlite.snapshot.SnapshotOptions;
 import io.stillpoint.sqlite.snapshot.SqliteOnlineCopy;
 import io.stillpoint.sqlite.snapshot.SqliteSnapshots;
+import io.stillpoint.sqlite.snapshot.StepListener;
 import io.stillpoint.sqlite.storage.SqliteStorage;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Permits;
@@ -56,7 +56,7 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
   /** Why the open database failed; null while it is healthy. */
   private volatile String failure;
 
-  private SqliteInstance(Settings settings, StatusListener listener, SnapshotOptions options) {
+  private SqliteInstance(Settings settings, StatusListener listener, StepListener steps) {
     super(settings, listener, BACKOFF);
     this.settings = settings;
     file = settings.inMemory() ? null : new DatabaseFile(settings.path());
@@ -66,7 +66,7 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
             () -> requireSession().storage(), () -> SqliteStorage.limits(slots), this::abort);
 
     snapshots =
-        new SqliteSnapshots(settings.instance(), () -> requireSession().database(), slots, options);
+        new SqliteSnapshots(settings.instance(), () -> requireSession().database(), slots, steps);
     copies =
         settings.inMemory()
             ? null
@@ -78,15 +78,13 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
    * Starts an instance without waiting. The listener receives the result of opening the database.
    */
   public static SqliteInstance start(Settings settings, StatusListener listener) {
-    return start(settings, listener, SnapshotOptions.standard());
+    return start(settings, listener, StepListener.NONE);
   }
 
-  /**
-   * Starts an instance with custom snapshot options, which tests use to inject pauses and faults.
-   */
+  /** Starts an instance with a step listener, which tests use to inject pauses and faults. */
   public static SqliteInstance start(
-      Settings settings, StatusListener listener, SnapshotOptions options) {
-    SqliteInstance instance = new SqliteInstance(settings, listener, options);
+      Settings settings, StatusListener listener, StepListener steps) {
+    SqliteInstance instance = new SqliteInstance(settings, listener, steps);
     instance.startThread("sqlite");
     return instance;
   }

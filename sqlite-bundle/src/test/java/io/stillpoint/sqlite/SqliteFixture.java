@@ -13,7 +13,7 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.sqlite.snapshot.SnapshotOptions;
+import io.stillpoint.sqlite.snapshot.StepListener;
 import io.stillpoint.support.concurrent.Stages;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -31,23 +31,23 @@ public final class SqliteFixture implements AutoCloseable {
   private final BlockingQueue<Status> statuses = new LinkedBlockingQueue<>();
   public final SqliteInstance instance;
 
-  private SqliteFixture(Settings settings, SnapshotOptions options) {
-    instance = SqliteInstance.start(settings, (s, r) -> statuses.add(new Status(s, r)), options);
+  private SqliteFixture(Settings settings, StepListener steps) {
+    instance = SqliteInstance.start(settings, (s, r) -> statuses.add(new Status(s, r)), steps);
   }
 
   /** Starts an instance without waiting for its status. */
   public static SqliteFixture start(Settings settings) {
-    return new SqliteFixture(settings, SnapshotOptions.standard());
+    return new SqliteFixture(settings, StepListener.NONE);
   }
 
   /** Starts an instance and waits until it serves. */
   public static SqliteFixture serving(Settings settings) {
-    return serving(settings, SnapshotOptions.standard());
+    return serving(settings, StepListener.NONE);
   }
 
-  /** Starts an instance with custom snapshot options and waits until it serves. */
-  public static SqliteFixture serving(Settings settings, SnapshotOptions options) {
-    SqliteFixture started = new SqliteFixture(settings, options);
+  /** Starts an instance with a step listener and waits until it serves. */
+  public static SqliteFixture serving(Settings settings, StepListener steps) {
+    SqliteFixture started = new SqliteFixture(settings, steps);
     started.await(InstanceStatus.SERVING);
     return started;
   }

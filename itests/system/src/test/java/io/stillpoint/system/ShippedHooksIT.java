@@ -4,6 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.Location;
+import io.stillpoint.support.hook.TestHook;
 import io.stillpoint.tck.harness.SnapshotHooks;
 import io.stillpoint.tck.harness.StandardHooks;
 import java.io.IOException;
@@ -17,14 +24,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that the shipped jars contain no test code and none of the TCK's hooks. */
+/**
+ * Checks which test hooks ship, that they do nothing, and that nothing outside can replace them.
+ */
 @Tag("SNAP-9")
 class ShippedHooksIT {
   private static final Path DISTRIBUTION = Path.of(System.getProperty("stillpoint.distribution"));
@@ -44,6 +57,18 @@ class ShippedHooksIT {
   /** The one permitted mutable static: all instances share the native library. */
   private static final String ALLOWED_STATIC = "io.stillpoint.sqlite.database.NativeLibrary.loaded";
 
+  private static final Set<String> SHIPPED_HOOKS =
+      Set.of(
+          "io.stillpoint.cassandra.cql.Interceptor",
+          "io.stillpoint.mongodb.database.StepListener",
+          "io.stillpoint.postgres.snapshot.StepListener",
+          "io.stillpoint.sqlite.snapshot.StepListener",
+          "io.stillpoint.support.hook.StepListener",
+          "io.stillpoint.support.hook.TestHook",
+          "io.stillpoint.support.snapshot.SnapshotListener");
+
+  @TempDir private Path folder;
+
   private static List<String> findNames(Pattern names, InputStream classFile) throws IOException {
     String content = new String(classFile.readAllBytes(), StandardCharsets.ISO_8859_1);
     return names.matcher(content).results().map(match -> match.group()).distinct().toList();
@@ -61,7 +86,7 @@ class ShippedHooksIT {
   }
 
   @Test
-  void shippedClassesDoNotReferenceHooks() throws Exception {
+  void shippedClassesDoNotReferenceTestCode() throws Exception {
     List<String> findings = new ArrayList<>();
     int classes = 0;
     for (Path jar : jars()) {
@@ -79,6 +104,68 @@ class ShippedHooksIT {
     }
     assertTrue(classes > 300, classes + " classes were scanned");
     assertEquals(List.of(), findings, "[SNAP-9/not-shipped] hooks in shipped jars");
+  }
+
+  /**
+   * A server can only pass a hook that exists in its bundle. So if all of those behave like the
+   * defaults, no setting, request or command can activate one.
+   */
+  @Test
+  void shippedHooksAreKnownInertAndPrivate() throws Exception {
+    ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
+    Set<String> interfaces = new TreeSet<>();
+    List<String> findings = new ArrayList<>();
+    for (Path jar : jars()) {
+      if (jar.startsWith(TCK_JARS)) {
+        continue;
+      }
+      try (JarFile file = new JarFile(jar.toFile())) {
+        Attributes manifest = file.getManifest().getMainAttributes();
+        for (JavaClass hook : hooksIn(file)) {
+          if (hook.isInterface()) {
+            interfaces.add(hook.getName());
+          }
+          findings.addAll(waysToActivate(hook));
+          if (String.valueOf(manifest.getValue("Export-Package"))
+              .matches("(.*,)?" + Pattern.quote(hook.getPackageName()) + "([;,].*)?")) {
+            findings.add(jar.getFileName() + " exports " + hook.getName());
+          }
+        }
+      }
+    }
+    assertEquals(List.of(), findings, "[SNAP-9/inert] hooks that could be activated");
+    assertEquals(SHIPPED_HOOKS, interfaces, "[SNAP-9/listed] update docs/internals/testing.md too");
+    assertFalse(waysToActivate(new ClassFileImporter().importClass(StandardHooks.class)).isEmpty());
+  }
+
+  /**
+   * Returns the subtypes of {@link TestHook} in a bundle and in its copy of the support library.
+   */
+  private List<JavaClass> hooksIn(JarFile bundle) throws IOException {
+    List<Location> locations = new ArrayList<>(List.of(Location.of(bundle)));
+    JarEntry support = bundle.getJarEntry("lib/backend-support.jar");
+    if (support != null) {
+      Path copy = Files.createTempFile(folder, "support", ".jar");
+      Files.write(copy, bundle.getInputStream(support).readAllBytes());
+      try (JarFile file = new JarFile(copy.toFile())) {
+        locations.add(Location.of(file));
+      }
+    }
+    return new ClassFileImporter()
+            .withImportOption(location -> location.contains("!/io/stillpoint/"))
+            .importLocations(locations)
+            .stream()
+            .filter(type -> type.isAssignableTo(TestHook.class))
+            .toList();
+  }
+
+  /** An abstract method would let a lambda, which this scan cannot see, implement the hook. */
+  private static List<String> waysToActivate(JavaClass hook) {
+    return hook.getMethods().stream()
+        .filter(
+            method -> !hook.isInterface() || method.getModifiers().contains(JavaModifier.ABSTRACT))
+        .map(JavaMethod::getFullName)
+        .toList();
   }
 
   /** Static state would let a hook on one instance affect another instance. */

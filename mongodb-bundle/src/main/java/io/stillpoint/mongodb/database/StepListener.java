@@ -3,10 +3,7 @@ package io.stillpoint.mongodb.database;
 import io.stillpoint.support.snapshot.SnapshotListener;
 import org.bson.BsonDocument;
 
-/**
- * Observes the steps of one instance, so that tests can pause it or inject faults (SNAP-9). Methods
- * run on the thread that performs the step and may block.
- */
+/** Observes the steps of one instance, so that tests can pause it or inject faults (SNAP-9). */
 public interface StepListener extends SnapshotListener {
   /** The listener used in production. */
   StepListener NONE = new StepListener() {};

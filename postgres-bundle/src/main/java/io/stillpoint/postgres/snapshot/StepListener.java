@@ -13,11 +13,6 @@ public interface StepListener extends SnapshotListener {
   /** The production behavior: no callbacks and default limits. */
   StepListener NONE = new StepListener() {};
 
-  @Override
-  default int pageEntries() {
-    return 1000;
-  }
-
   /** Returns the time limit for one page. It is generous because a scan may skip many dead rows. */
   default Duration pageTimeout() {
     return Duration.ofMinutes(2);

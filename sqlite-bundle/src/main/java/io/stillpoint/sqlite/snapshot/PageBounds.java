@@ -7,7 +7,11 @@ package io.stillpoint.sqlite.snapshot;
  * @param entries the maximum number of entries, at least 1
  * @param bytes the limit on keys plus values; the entry that reaches it ends the page
  */
-public record PageBounds(int entries, long bytes) {
+record PageBounds(int entries, long bytes) {
   /** About one megabyte per snapshot. Larger pages are not faster. */
-  public static final PageBounds STANDARD = new PageBounds(1_000, 1L << 20);
+  private static final long MAX_BYTES = 1L << 20;
+
+  PageBounds(int entries) {
+    this(entries, MAX_BYTES);
+  }
 }

@@ -9,7 +9,7 @@ import java.sql.SQLException;
  * A point-in-time view of the database. Opening a snapshot calls {@link #find} and then {@link
  * #capture}; reads follow.
  */
-public interface ReadView {
+interface ReadView {
   /**
    * Fixes the point in time and returns the table's catalog row, or null if there is no such table.
    */
@@ -24,11 +24,6 @@ public interface ReadView {
    * @param subject what is being read, for error messages
    */
   <T> T read(String subject, Database.Query<T> query);
-
-  /** Runs a query that reads a page. Separate from {@link #read} so that tests can intercept it. */
-  default <T> T fetch(String subject, Database.Query<T> query) {
-    return read(subject, query);
-  }
 
   /** Returns the reader that holds the view's resources. Ending it ends the view. */
   LongReader reader();

@@ -7,6 +7,7 @@ final class SqlitePageReader implements PagedSnapshot.PageReader {
   private final ReadView view;
   private final PageQuery query;
   private final PageBounds bounds;
+  private final StepListener steps;
 
   /** Identifies the table in error messages. */
   private final String table;
@@ -14,16 +15,25 @@ final class SqlitePageReader implements PagedSnapshot.PageReader {
   /** The end of the previous page; null before the first. */
   private PageOrder.Position last;
 
-  SqlitePageReader(ReadView view, PageQuery query, PageBounds bounds, String table) {
+  SqlitePageReader(
+      ReadView view, PageQuery query, PageBounds bounds, StepListener steps, String table) {
     this.view = view;
     this.query = query;
     this.bounds = bounds;
+    this.steps = steps;
     this.table = table;
   }
 
   @Override
   public PagedSnapshot.Page next() {
-    PageQuery.Page page = view.fetch(table, connection -> query.read(connection, last, bounds));
+    PageQuery.Page page =
+        view.read(
+            table,
+            connection -> {
+              steps.beforeFetch(connection);
+              return query.read(connection, last, bounds);
+            });
+    steps.afterFetch();
     last = page.last();
     return new PagedSnapshot.Page(page.entries(), !page.more());
   }

@@ -10,14 +10,16 @@ import io.stillpoint.support.snapshot.PagedSnapshot;
 final class SqliteSnapshot extends PagedSnapshot {
   private final ReadView view;
   private final TableRow row;
+  private final StepListener steps;
   private final PageBounds bounds;
 
   SqliteSnapshot(
-      ReadView view, TableRow row, boolean keyOrdered, SnapshotMarker marker, PageBounds bounds) {
+      ReadView view, TableRow row, boolean keyOrdered, SnapshotMarker marker, StepListener steps) {
     super(row.table(), keyOrdered, marker);
     this.view = view;
     this.row = row;
-    this.bounds = bounds;
+    this.steps = steps;
+    bounds = new PageBounds(steps.pageEntries());
   }
 
   @Override
@@ -25,7 +27,7 @@ final class SqliteSnapshot extends PagedSnapshot {
     Relation relation = row.relation(space);
     PageOrder order = !anyOrder && isKeyOrdered(space, relation) ? PageOrder.KEY : PageOrder.ROWID;
     return new SqlitePageReader(
-        view, new PageQuery(row.table().name(), relation, order), bounds, name());
+        view, new PageQuery(row.table().name(), relation, order), bounds, steps, name());
   }
 
   private boolean isKeyOrdered(int space, Relation relation) {

@@ -29,7 +29,7 @@ public final class SqliteSnapshots implements SnapshotEngine {
   private final String instance;
   private final Supplier<Database> current;
   private final Permits slots;
-  private final SnapshotOptions options;
+  private final StepListener steps;
 
   /**
    * Creates the service.
@@ -37,11 +37,11 @@ public final class SqliteSnapshots implements SnapshotEngine {
    * @param current returns the open database, or throws TransientException if there is none
    */
   public SqliteSnapshots(
-      String instance, Supplier<Database> current, Permits slots, SnapshotOptions options) {
+      String instance, Supplier<Database> current, Permits slots, StepListener steps) {
     this.instance = instance;
     this.current = current;
     this.slots = slots;
-    this.options = options;
+    this.steps = steps;
   }
 
   @Override
@@ -55,9 +55,7 @@ public final class SqliteSnapshots implements SnapshotEngine {
     boolean opened = false;
     try {
       TableSnapshot snapshot =
-          options
-              .views()
-              .withView(database, deadline, view -> open(view, slot, accountId, tableName));
+          ReadViews.withView(database, deadline, view -> open(view, slot, accountId, tableName));
       opened = true;
       return snapshot;
     } finally {
@@ -71,6 +69,7 @@ public final class SqliteSnapshots implements SnapshotEngine {
       throws SQLException {
     view.reader().afterRelease(slot);
     TableRow row = view.find(account, name);
+    steps.afterDefinitionRead();
     SnapshotMarker marker =
         new SnapshotMarker(MARKER_KIND, Instant.now() + " " + UUID.randomUUID());
     if (row == null) {
@@ -80,6 +79,7 @@ public final class SqliteSnapshots implements SnapshotEngine {
     if (row.table().state() != TableState.LIVE) {
       throw new TableInUseException("Table " + name + " is DELETING.");
     }
+    steps.beforeItems();
     view.capture(row);
     boolean keyOrdered =
         view.read(
@@ -92,6 +92,6 @@ public final class SqliteSnapshots implements SnapshotEngine {
           instance,
           name);
     }
-    return new SqliteSnapshot(view, row, keyOrdered, marker, options.bounds());
+    return new SqliteSnapshot(view, row, keyOrdered, marker, steps);
   }
 }

@@ -37,7 +37,7 @@ class FileSnapshotTest {
   private final SnapshotProbe probe = new SnapshotProbe();
 
   private SqliteFixture start(int page) {
-    return SqliteFixture.serving(Settings.file("t", file()), probe.options(page));
+    return SqliteFixture.serving(Settings.file("t", file()), probe.withPageEntries(page));
   }
 
   private Path file() {

@@ -58,7 +58,7 @@ class SnapshotEndTest {
 
   private SqliteFixture start(boolean memory) {
     return SqliteFixture.serving(
-        memory ? Settings.memory("t") : Settings.file("t", file()), probe.options(50));
+        memory ? Settings.memory("t") : Settings.file("t", file()), probe.withPageEntries(50));
   }
 
   private static TableSnapshot open(SqliteFixture started) {

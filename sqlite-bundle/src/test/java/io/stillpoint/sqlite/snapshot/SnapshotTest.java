@@ -53,7 +53,7 @@ class SnapshotTest {
   private SqliteFixture start(boolean memory, int page) {
     return SqliteFixture.serving(
         memory ? Settings.memory("t") : Settings.file("t", folder.resolve("t.db")),
-        probe.options(page));
+        probe.withPageEntries(page));
   }
 
   private static TableSnapshot open(SqliteFixture started, String table) {

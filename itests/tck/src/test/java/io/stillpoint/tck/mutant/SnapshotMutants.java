@@ -26,7 +26,7 @@ final class SnapshotMutants {
                 LAST,
                 "while (page.more()) {\n"
                     + "      PageQuery.Page some = page;\n"
-                    + "      page = view.fetch(table, c -> query.read(c, some.last(),"
+                    + "      page = view.read(table, c -> query.read(c, some.last(),"
                     + " bounds));\n"
                     + "      some.entries().addAll(page.entries());\n"
                     + "      page = new PageQuery.Page(some.entries(), page.last(), page.more());\n"
@@ -88,10 +88,9 @@ final class SnapshotMutants {
                     + " io.stillpoint.api.storage.Deadline.after(java.time.Duration.ofSeconds(9))), keyOrdered,"),
         Mutant.of("hook pauses before the snapshot is taken", ALTERED, "CONF-2/second-write")
             .edit(
-                "hooks/SqliteHooks.java",
-                "TableRow row = view.find(account, name);",
-                "hooks.reached(PausePoint.AFTER_DEFINITION);\n"
-                    + "      TableRow row = view.find(account, name);"),
+                "snapshot/SqliteSnapshots.java",
+                "TableRow row =",
+                "steps.afterDefinitionRead(); TableRow row ="),
         Mutant.of(
                 "definition has the wrong billing mode",
                 FILE + "Descriptions#reportsDefinitionFromCatalog",

@@ -90,7 +90,7 @@ final class SqliteUnderTest implements BackendUnderTest {
                 serving.completeExceptionally(new IOException(reason));
               }
             },
-            hooks.options());
+            hooks);
     try {
       serving.get(30, TimeUnit.SECONDS);
     } catch (Exception e) {
@@ -178,7 +178,7 @@ final class SqliteUnderTest implements BackendUnderTest {
 
     @Override
     public Optional<SnapshotHooks> hooks() {
-      return Optional.of(observed.hooks());
+      return Optional.of(observed);
     }
 
     @Override

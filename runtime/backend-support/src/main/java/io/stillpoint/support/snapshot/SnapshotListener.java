@@ -1,13 +1,16 @@
 package io.stillpoint.support.snapshot;
 
+import io.stillpoint.support.hook.TestHook;
+
 /**
  * Observes the snapshots of one instance, so that tests can pause them and shorten their pages
- * (SNAP-9). A backend extends it with its own steps. Methods run on the thread that performs the
- * step and may block.
+ * (SNAP-9). A backend extends it with its own steps.
  */
-public interface SnapshotListener {
+public interface SnapshotListener extends TestHook {
   /** Returns the maximum number of entries per snapshot page. */
-  int pageEntries();
+  default int pageEntries() {
+    return 1000;
+  }
 
   /**
    * Runs when an opening snapshot has read the table's definition. Its point in time may not be

@@ -15,9 +15,9 @@ import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.engine.store.BackupStore;
 import io.stillpoint.engine.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The services that backup jobs use.
@@ -33,7 +33,7 @@ public record BackupContext(
     SnapshotSource snapshots,
     BackupStores stores,
     Duration checkpointInterval,
-    Consumer<BackupStep> onStep) {
+    StepListener<BackupStep> onStep) {
   public static final Duration DEFAULT_CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
 
   JobRecords jobs() {

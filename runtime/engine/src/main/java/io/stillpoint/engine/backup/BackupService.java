@@ -35,6 +35,7 @@ import io.stillpoint.engine.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -96,7 +97,7 @@ public final class BackupService implements AutoCloseable {
             snapshots,
             stores,
             BackupContext.DEFAULT_CHECKPOINT_INTERVAL,
-            step -> {}),
+            StepListener.none()),
         settings,
         LEASE);
   }

@@ -7,12 +7,12 @@ import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +25,7 @@ final class IntentTracker {
 
   private final TableIntents intents;
   private final IntentTakeoverPolicy takeover;
-  private final Consumer<TableLifecycle.Step> onStep;
+  private final StepListener<TableLifecycle.Step> onStep;
 
   /** Keys of the intents that a thread of this server is working on. */
   private final Set<String> claimed = ConcurrentHashMap.newKeySet();
@@ -33,7 +33,7 @@ final class IntentTracker {
   private volatile Runnable deferralListener = () -> {};
 
   IntentTracker(
-      NameRegistry registry, Consumer<TableLifecycle.Step> onStep, Duration takeoverDelay) {
+      NameRegistry registry, StepListener<TableLifecycle.Step> onStep, Duration takeoverDelay) {
     this.intents = new TableIntents(registry);
     this.takeover = new IntentTakeoverPolicy(registry, takeoverDelay);
     this.onStep = onStep;

@@ -12,6 +12,7 @@ import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.hook.StepListener;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +56,8 @@ public final class TableLifecycle {
 
   public TableLifecycle(
       BackendDirectory backends, NameRegistry registry, TableDirectory tables, Clock clock) {
-    this(backends, registry, tables, clock, step -> {}, IntentTakeoverPolicy.DEFAULT_DELAY);
+    this(
+        backends, registry, tables, clock, StepListener.none(), IntentTakeoverPolicy.DEFAULT_DELAY);
   }
 
   /**
@@ -70,7 +71,7 @@ public final class TableLifecycle {
       NameRegistry registry,
       TableDirectory tables,
       Clock clock,
-      Consumer<Step> onStep,
+      StepListener<Step> onStep,
       Duration takeoverDelay) {
     this.registry = registry;
 

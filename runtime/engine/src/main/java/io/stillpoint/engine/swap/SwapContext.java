@@ -13,19 +13,19 @@ import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.transfer.TableData;
 import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.support.hook.StepListener;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 
 /**
  * The engine services that the parts of a swap share.
  *
- * @param onStep a test hook, called with the table name after each step and before the next
+ * @param onStep a test hook, called after each step and before the next
  */
 public record SwapContext(
     BackendDirectory backends,
     NameRegistry registry,
     TableDirectory tables,
-    BiConsumer<String, SwapStep> onStep) {
+    StepListener<SwapStep.Event> onStep) {
   public SwapRecords records() {
     return new SwapRecords(registry);
   }

@@ -100,7 +100,9 @@ final class SwapJobHandler implements JobHandler {
     SwapRecord settled = context.records().update(record.settled());
     LOG.info("The swap of {} is {}. {}", key, settled.state(), settled.problem());
     SwapStep step = settled.state() == State.ENDED ? SwapStep.ENDED : SwapStep.RECORDED;
-    record.members().forEach(member -> context.onStep().accept(member.name(), step));
+    record
+        .members()
+        .forEach(member -> context.onStep().accept(new SwapStep.Event(member.name(), step)));
     return DONE;
   }
 

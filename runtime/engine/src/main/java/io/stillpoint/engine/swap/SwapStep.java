@@ -37,5 +37,8 @@ public enum SwapStep {
   /** The dirty keys have been deleted. */
   CLEARED,
   /** The swap record has the state ENDED. */
-  ENDED
+  ENDED;
+
+  /** Reports that the named table has reached a step. */
+  public record Event(String table, SwapStep step) {}
 }

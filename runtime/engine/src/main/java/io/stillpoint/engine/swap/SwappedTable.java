@@ -251,6 +251,6 @@ final class SwappedTable {
   }
 
   void onStep(SwapStep step) {
-    context.onStep().accept(member.name(), step);
+    context.onStep().accept(new SwapStep.Event(member.name(), step));
   }
 }

@@ -19,6 +19,7 @@ import io.stillpoint.engine.dispatch.Client;
 import io.stillpoint.engine.dispatch.EngineService;
 import io.stillpoint.engine.dynamodb.backup.BackupOperations;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
+import io.stillpoint.engine.lifecycle.StepListeners;
 import io.stillpoint.engine.lifecycle.TestEngine;
 import io.stillpoint.engine.settings.EngineSettings;
 import io.stillpoint.engine.settings.SettingsSource;
@@ -86,10 +87,11 @@ final class BackupServer implements AutoCloseable {
             stores,
             // A checkpoint follows every batch.
             Duration.ZERO,
-            step -> {
-              steps.add(step);
-              onStep.accept(step);
-            });
+            StepListeners.of(
+                step -> {
+                  steps.add(step);
+                  onStep.accept(step);
+                }));
     service = BackupService.of(context, settings, lease);
     BackupOperations operations = new BackupOperations(service, engine.operations);
     backups = new BackupAdmin(service, operations, engine.operations);

@@ -73,7 +73,8 @@ public final class TestEngine implements AutoCloseable {
             registry,
             tables,
             clock,
-            new TableLifecycle(backends, registry, tables, clock, onStep, takeoverDelay),
+            new TableLifecycle(
+                backends, registry, tables, clock, StepListeners.of(onStep), takeoverDelay),
             lease);
     operations =
         new TableOperations(backends, registry, tables, control, new SettingsSource(SETTINGS));

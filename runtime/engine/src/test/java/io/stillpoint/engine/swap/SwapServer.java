@@ -30,6 +30,7 @@ import io.stillpoint.engine.dispatch.EngineService;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.lifecycle.ControlPlane;
+import io.stillpoint.engine.lifecycle.StepListeners;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.settings.EngineSettings;
 import io.stillpoint.engine.settings.SettingsSource;
@@ -109,7 +110,12 @@ final class SwapServer implements AutoCloseable {
             backends.services().addCoordination(backend.coordination(), properties(name));
           }
         });
-    context = new SwapContext(backends, registry, directory, onStep);
+    context =
+        new SwapContext(
+            backends,
+            registry,
+            directory,
+            StepListeners.of(event -> onStep.accept(event.table(), event.step())));
     swaps = SwapAdmin.of(context, settings, lease);
     await(
         "every instance serves",

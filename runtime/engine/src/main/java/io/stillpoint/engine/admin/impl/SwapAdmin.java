@@ -20,6 +20,7 @@ import io.stillpoint.engine.settings.SettingsSource;
 import io.stillpoint.engine.swap.SwapContext;
 import io.stillpoint.engine.swap.SwapJobs;
 import io.stillpoint.engine.swap.SwapPreconditions;
+import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class SwapAdmin implements Swaps {
       @Reference TableDirectory tables,
       @Reference SettingsSource settings) {
     this(
-        new SwapContext(backends, registry, tables, (table, step) -> {}), settings, SwapJobs.LEASE);
+        new SwapContext(backends, registry, tables, StepListener.none()), settings, SwapJobs.LEASE);
   }
 
   private SwapAdmin(SwapContext context, SettingsSource settings, Duration lease) {

@@ -8,9 +8,22 @@ import io.stillpoint.sqlite.database.LongReader;
 import java.sql.SQLException;
 
 /** Creates a read transaction for a file database, or a table copy for an in-memory database. */
-final class StandardReadViewFactory implements ReadViewFactory {
-  @Override
-  public <T> T withView(Database database, Deadline deadline, Callback<T> callback) {
+final class ReadViews {
+  /** Builds a snapshot on a new read view. */
+  interface Callback<T> {
+    T run(ReadView view) throws SQLException;
+  }
+
+  private ReadViews() {}
+
+  /**
+   * Creates a read view and passes it to the callback. The view stays open unless the callback
+   * throws.
+   *
+   * @param deadline bounds the copying of an in-memory table; a view of a file never waits for
+   *     writers
+   */
+  static <T> T withView(Database database, Deadline deadline, Callback<T> callback) {
     if (database.inMemory()) {
       return database.read(connection -> inMemory(database, connection, callback), deadline);
     }
