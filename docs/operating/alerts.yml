@@ -31,6 +31,13 @@ groups:
         annotations:
           summary: "{{ $labels.backend_instance }} has a problem on {{ $labels.instance }}. Run backend:diag."
 
+      - alert: StillpointMetadataStoreDown
+        expr: stillpoint_metadata_store_up == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} cannot read the metadata store. It serves only tables on other instances."
+
       - alert: StillpointServerErrors
         expr: >-
           sum by (instance) (rate(stillpoint_request_errors_total{status=~"5.."}[5m]))

@@ -34,6 +34,7 @@ function operations(rows) {
     ...TABLE_COLUMNS,
     Operation: (row) => row.name,
     '#Scheduled for': (row) => format.time(row.due),
+    Problem: (row) => row.problem,
   });
 }
 

@@ -186,6 +186,18 @@ public final class ServerChecks {
     if (!status.problem().isEmpty()) {
       return new Result(CRITICAL, status.problem());
     }
+    for (PollerStatus.Operation operation : status.operations()) {
+      if (!operation.problem().isEmpty()) {
+        return new Result(
+            WARN,
+            "%s for '%s' is waiting for instance '%s': %s"
+                .formatted(
+                    operation.name(),
+                    operation.table(),
+                    operation.instance(),
+                    operation.problem()));
+      }
+    }
     for (PollerStatus.Backfill backfill : status.backfills()) {
       if (!backfill.problem().isEmpty()) {
         return new Result(

@@ -61,9 +61,15 @@ public final class PollerStatusCommand extends ReadOnlyCommand {
   }
 
   private static TextTable operations(PollerStatus status) {
-    TextTable table = new TextTable("PENDING OPERATION", "TABLE", "INSTANCE", "SCHEDULED FOR");
+    TextTable table =
+        new TextTable("PENDING OPERATION", "TABLE", "INSTANCE", "SCHEDULED FOR", "PROBLEM");
     for (PollerStatus.Operation row : status.operations()) {
-      table.row(row.name(), row.table(), row.instance(), row.due().map(Formats::time).orElse(""));
+      table.row(
+          row.name(),
+          row.table(),
+          row.instance(),
+          row.due().map(Formats::time).orElse(""),
+          row.problem());
     }
     return table;
   }

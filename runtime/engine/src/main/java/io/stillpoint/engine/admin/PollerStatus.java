@@ -45,19 +45,26 @@ public record PollerStatus(
   }
 
   /**
-   * A table creation or deletion in progress.
+   * A table creation, deletion or slow update in progress.
    *
-   * @param name {@code CreateTable} or {@code DeleteTable}
+   * @param name the API operation, such as {@code CreateTable}
    * @param due the earliest completion time; empty if the operation is not delayed
+   * @param problem why this server's last attempt failed, or empty
    */
   public record Operation(
-      String name, String account, String table, String instance, Optional<Instant> due) {
+      String name,
+      String account,
+      String table,
+      String instance,
+      Optional<Instant> due,
+      String problem) {
     public Operation {
       Objects.requireNonNull(name, "name");
       Objects.requireNonNull(account, "account");
       Objects.requireNonNull(table, "table");
       Objects.requireNonNull(instance, "instance");
       Objects.requireNonNull(due, "due");
+      Objects.requireNonNull(problem, "problem");
     }
   }
 

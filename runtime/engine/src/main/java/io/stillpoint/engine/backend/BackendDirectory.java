@@ -173,6 +173,12 @@ public final class BackendDirectory {
     return current != null && current.properties().purgesDeletedEntries();
   }
 
+  /** Returns whether an instance accepts calls. */
+  public boolean isServing(String instance) {
+    Registration<StorageEngine> current = services.storage(instance);
+    return current != null && current.problem() == null;
+  }
+
   /** Returns whether other servers may be using the instance's database. */
   public boolean isShared(String instance) {
     Registration<StorageEngine> current = services.storage(instance);

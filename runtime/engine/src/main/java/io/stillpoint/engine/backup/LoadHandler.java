@@ -185,10 +185,7 @@ final class LoadHandler extends BackupJobHandler {
     }
     table.ifPresent(
         partial ->
-            context
-                .control()
-                .lifecycle()
-                .delete(BackupContext.toInfo(partial), Instant.now(), TableData.defaultDeadline()));
+            context.control().lifecycle().delete(BackupContext.toInfo(partial), Instant.now()));
     return true;
   }
 

@@ -28,7 +28,6 @@ import org.osgi.service.component.annotations.Reference;
 public final class NameRegistry {
   static final String COLLECTION = "table";
   private static final int PAGE_SIZE = 1_000;
-  private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
 
   private final BackendDirectory directory;
   private final Supplier<String> home;
@@ -104,10 +103,19 @@ public final class NameRegistry {
 
   /** Lists all tables, ordered by account and name. */
   public List<TableRegistration> listAll(Deadline deadline) {
+    return listPages(() -> deadline);
+  }
+
+  /** Lists all tables with a timeout for each page, so that their number does not matter. */
+  List<TableRegistration> listAllByPage(Duration timeout) {
+    return listPages(() -> Deadline.after(timeout));
+  }
+
+  private List<TableRegistration> listPages(Supplier<Deadline> deadlines) {
     List<TableRegistration> rows = new ArrayList<>();
     TableRegistration last = null;
     while (true) {
-      List<TableRegistration> page = listAll(last, PAGE_SIZE, deadline);
+      List<TableRegistration> page = listAll(last, PAGE_SIZE, deadlines.get());
       rows.addAll(page);
       if (page.size() < PAGE_SIZE) {
         return rows;
@@ -184,11 +192,6 @@ public final class NameRegistry {
         throw e;
       }
     }
-  }
-
-  /** Reads from the metadata store, to check that it responds within five seconds. */
-  public void ping() {
-    find("", "", Deadline.after(PING_TIMEOUT));
   }
 
   /** Returns whether the home instance can be shared with other servers. */

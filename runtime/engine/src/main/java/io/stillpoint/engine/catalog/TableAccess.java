@@ -265,12 +265,9 @@ public final class TableAccess {
     return ref.account() == null || ref.account().equals(account);
   }
 
-  /**
-   * Returns a table's instance from the cache, or null if the table is not cached. Does not block.
-   */
-  public String cachedInstance(String account, TableRef ref) {
-    TableHandle table = tables.cached(account, ref.name());
-    return table == null ? null : table.instance();
+  /** Returns the instance that a table is probably on, or null if unknown. Does not block. */
+  public String expectedInstance(String account, TableRef ref) {
+    return tables.expectedInstance(account, ref.name());
   }
 
   /** Returns a table's handle from the cache, or null if it is not cached. Does not block. */

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.catalog;
 
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
@@ -14,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -25,8 +26,9 @@ import org.osgi.service.component.annotations.Reference;
  *
  * <p>The name registry is the authority. A route expires five seconds after the registry last
  * confirmed it, however often it is used. While the metadata store is unavailable, each failed
- * attempt to confirm a route renews it instead. A route's definition is checked separately: the
- * backend rejects a stale revision, and the caller then uses {@link #reopen}.
+ * attempt to confirm a route renews it instead, and the {@link RegistryCache} supplies new routes.
+ * A route's definition is checked separately: the backend rejects a stale revision, and the caller
+ * then uses {@link #reopen}.
  *
  * <p>Lookups propagate {@code StorageException}. Thread-safe.
  */
@@ -35,11 +37,9 @@ public final class TableDirectory {
   private static final String NOT_FOUND = "Requested resource not found";
   private static final Duration MAX_ROUTE_AGE = Duration.ofSeconds(5);
 
-  /** How long to wait for the metadata store before a route is renewed without it. */
-  private static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(2);
-
   private final NameRegistry registry;
   private final TableLocator locator;
+  private final RegistryCache registrations;
   private final WriteBarrier writeBarrier;
   private final Duration maxRouteAge;
   private final Map<Name, Route> routes = new ConcurrentHashMap<>();
@@ -60,6 +60,7 @@ public final class TableDirectory {
   private TableDirectory(BackendDirectory backends, NameRegistry registry, Duration maxRouteAge) {
     this.registry = registry;
     this.locator = new TableLocator(backends, registry);
+    this.registrations = new RegistryCache(backends, registry, locator);
     this.writeBarrier = new WriteBarrier(backends, this);
     this.maxRouteAge = maxRouteAge;
   }
@@ -76,6 +77,16 @@ public final class TableDirectory {
 
   public TableLocator locator() {
     return locator;
+  }
+
+  public RegistryCache registrations() {
+    return registrations;
+  }
+
+  /** Returns the instance that a table is probably on, or null if unknown. Never blocks. */
+  public String expectedInstance(String account, String name) {
+    TableHandle table = cached(account, name);
+    return table == null ? registrations.servingInstance(account, name) : table.instance();
   }
 
   /**
@@ -104,8 +115,8 @@ public final class TableDirectory {
    * Returns a handle for the table. Blocks unless its route is cached and unexpired.
    *
    * @throws ServiceException RESOURCE_NOT_FOUND if the table does not exist or is being created or
-   *     deleted; SERVICE_UNAVAILABLE if it needs recovery, or if the metadata store or its instance
-   *     is unavailable
+   *     deleted; SERVICE_UNAVAILABLE if it needs recovery, if its instance is unavailable, or if
+   *     the metadata store is and the table is unknown
    */
   public TableHandle open(String account, String name, Deadline deadline) {
     TableHandle known = validated(account, name);
@@ -114,7 +125,7 @@ public final class TableDirectory {
     }
     Deadline expiry = Deadline.after(maxRouteAge);
     LocatedTable located =
-        registry
+        registrations
             .find(account, name, deadline)
             .flatMap(row -> locator.locate(row, deadline))
             .filter(LocatedTable::serves)
@@ -168,21 +179,28 @@ public final class TableDirectory {
     }
   }
 
-  /** Revalidates all routes, so that requests rarely find one expired. Blocks. */
+  /**
+   * Refreshes the {@link RegistryCache} and revalidates all routes, so that requests rarely find
+   * one expired. Blocks.
+   */
   public void revalidateAll() {
-    if (!routes.isEmpty()) {
-      revalidate(List.copyOf(routes.keySet()), registry::listAll);
-    }
+    revalidate(List.copyOf(routes.keySet()), registrations::refresh);
   }
 
   private Route revalidate(Name name) {
     revalidate(
         List.of(name),
-        deadline -> registry.find(name.account(), name.table(), deadline).stream().toList());
+        () -> {
+          if (registrations.isHanging()) {
+            throw new TransientException("The metadata store does not respond.");
+          }
+          Deadline deadline = Deadline.after(RegistryCache.TIMEOUT);
+          return registry.find(name.account(), name.table(), deadline).stream().toList();
+        });
     return routes.get(name);
   }
 
-  private void revalidate(List<Name> names, Function<Deadline, List<TableRegistration>> read) {
+  private void revalidate(List<Name> names, Supplier<List<TableRegistration>> read) {
     // Start the clock first, so that a process pause during the read counts toward the age.
     Deadline expiry = Deadline.after(maxRouteAge);
     Predicate<TableHandle> isValid = readValidator(read);
@@ -193,11 +211,10 @@ public final class TableDirectory {
     }
   }
 
-  private static Predicate<TableHandle> readValidator(
-      Function<Deadline, List<TableRegistration>> read) {
+  private static Predicate<TableHandle> readValidator(Supplier<List<TableRegistration>> read) {
     Map<TableId, TableRegistration> rows = new HashMap<>();
     try {
-      read.apply(Deadline.after(REGISTRY_TIMEOUT)).forEach(row -> rows.put(row.table(), row));
+      read.get().forEach(row -> rows.put(row.table(), row));
     } catch (StorageException | ServiceException e) {
       return handle -> true;
     }
@@ -245,6 +262,7 @@ public final class TableDirectory {
 
   /** Discards the cached route, so that the next {@link #open} performs a lookup. */
   public void invalidate(String account, String name) {
+    registrations.invalidate(account, name);
     routes.remove(new Name(account, name));
   }
 

@@ -9,7 +9,8 @@ import java.util.Objects;
  * that is being created or deleted.
  *
  * @param status the status that DescribeTable reports: the definition's status, or DELETING
- * @param revision the revision of the definition; meaningless if the status is DELETING
+ * @param revision the revision of the definition; meaningless if the status is DELETING, and 0 if
+ *     {@linkplain #isPending pending}
  */
 public record TableInfo(
     TableDefinition definition, TableStatus status, long revision, String instance) {
@@ -21,5 +22,10 @@ public record TableInfo(
 
   public String name() {
     return definition.name();
+  }
+
+  /** Returns whether this describes an operation that the instance may not have applied yet. */
+  public boolean isPending() {
+    return revision == 0;
   }
 }

@@ -3,10 +3,15 @@ package io.stillpoint.engine.catalog;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intent;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.json.JsonFields;
+import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.engine.model.TableChange;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,30 +19,54 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * A durable record of a CreateTable or DeleteTable in progress, with everything needed to finish
- * the operation after a crash (COORD-3).
+ * A durable record of a creation, deletion or slow update of a table in progress, with everything
+ * needed to finish the operation after a crash (COORD-3).
  *
  * @param key the unique ID of this attempt; a retry gets a new key
- * @param definition the definition to create, or the last known definition of the table to delete
- * @param due the earliest time at which a deletion may complete (DROP-10); unused for a creation
+ * @param definition the definition to store, or the last known definition of the table to delete
+ * @param due the earliest time at which a deletion may complete (DROP-10); unused otherwise
+ * @param update null unless the kind is UPDATE
  */
 public record TableIntent(
-    String key, Kind kind, TableDefinition definition, String instance, Instant due) {
+    String key,
+    Kind kind,
+    TableDefinition definition,
+    String instance,
+    Instant due,
+    Update update) {
   /** The DynamoDB operation that an intent represents. */
   public enum Kind {
-    CREATE("CreateTable"),
-    DELETE("DeleteTable");
+    CREATE("CreateTable", TableStatus.CREATING, "created"),
+    UPDATE("UpdateTable", TableStatus.UPDATING, "updated"),
+    DELETE("DeleteTable", TableStatus.DELETING, "deleted");
 
     private final String operation;
+    private final TableStatus status;
+    private final String participle;
 
-    Kind(String operation) {
+    Kind(String operation, TableStatus status, String participle) {
       this.operation = operation;
+      this.status = status;
+      this.participle = participle;
     }
 
     public String operation() {
       return operation;
     }
+
+    /** Returns the state for {@link TableErrors#inUse}. */
+    public String participle() {
+      return participle;
+    }
   }
+
+  /**
+   * The request behind an update.
+   *
+   * @param operation the name of the API operation, such as UpdateTimeToLive
+   * @param revision the revision from which the intent's definition was derived
+   */
+  public record Update(String operation, Json.Obj request, long revision) {}
 
   public TableIntent {
     Objects.requireNonNull(key, "key");
@@ -47,11 +76,36 @@ public record TableIntent(
     Objects.requireNonNull(due, "due");
   }
 
-  /** Creates an intent with a new key. */
+  /** Creates the intent of a creation or deletion, with a new key. */
   public static TableIntent create(
       Kind kind, TableDefinition definition, String instance, Instant due) {
-    String key = kind.operation() + "/" + definition.id() + "/" + UUID.randomUUID();
-    return new TableIntent(key, kind, definition, instance, due);
+    return new TableIntent(newKey(kind, definition), kind, definition, instance, due, null);
+  }
+
+  /** Creates the intent to give a table the definition that a request leads to. */
+  public static TableIntent update(TableInfo table, TableDefinition next, TableChange change) {
+    Update update = new Update(change.operation(), change.body(), table.revision());
+    return new TableIntent(
+        newKey(Kind.UPDATE, next), Kind.UPDATE, next, table.instance(), Instant.EPOCH, update);
+  }
+
+  private static String newKey(Kind kind, TableDefinition definition) {
+    return kind.operation() + "/" + definition.id() + "/" + UUID.randomUUID();
+  }
+
+  /** Returns the name of the API operation. */
+  public String operation() {
+    return update == null ? kind.operation() : update.operation();
+  }
+
+  /** Returns the registration that a creation adds. */
+  public TableRegistration registration() {
+    return new TableRegistration(definition.account(), definition.name(), table(), instance);
+  }
+
+  /** Describes the table as clients see it while this intent is active. */
+  public TableInfo toInfo() {
+    return new TableInfo(definition, kind.status, 0, instance);
   }
 
   public TableId table() {
@@ -68,6 +122,12 @@ public record TableIntent(
     item.put("instance", AttributeValue.s(instance));
     item.put("due", AttributeValue.n(due.toEpochMilli()));
     item.put("document", AttributeValue.b(TableDocument.encode(definition)));
+    if (update != null) {
+      JsonWriter request = new JsonWriter().object().members(update.request().members());
+      item.put("operation", AttributeValue.s(update.operation()));
+      item.put("request", AttributeValue.b(request.endObject().toBytes()));
+      item.put("revision", AttributeValue.n(update.revision()));
+    }
     return CanonicalJson.encode(item);
   }
 
@@ -81,9 +141,17 @@ public record TableIntent(
             kind,
             TableDocument.decode(((AttributeValue.B) item.get("document")).value()),
             ((AttributeValue.S) item.get("instance")).value(),
-            Instant.ofEpochMilli(((AttributeValue.N) item.get("due")).value().longValueExact()));
+            Instant.ofEpochMilli(((AttributeValue.N) item.get("due")).value().longValueExact()),
+            kind == Kind.UPDATE ? decodeUpdate(item) : null);
       }
     }
     return null;
+  }
+
+  private static Update decodeUpdate(Map<String, AttributeValue> item) {
+    return new Update(
+        ((AttributeValue.S) item.get("operation")).value(),
+        JsonFields.parse(((AttributeValue.B) item.get("request")).value()).object(),
+        ((AttributeValue.N) item.get("revision")).value().longValueExact());
   }
 }

@@ -62,7 +62,7 @@ public final class TableIntents {
     }
   }
 
-  /** Returns whether a table is being created or deleted. */
+  /** Returns whether a table has an unfinished creation, update or deletion. */
   public boolean isActive(TableId table, Deadline deadline) {
     return active(deadline).stream().anyMatch(intent -> intent.table().equals(table));
   }

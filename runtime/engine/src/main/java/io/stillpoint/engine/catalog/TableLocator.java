@@ -57,7 +57,7 @@ public final class TableLocator {
    * @throws NeedsRecoveryException if no copy may serve the table
    */
   public Optional<LocatedTable> locate(TableRegistration row, Deadline deadline) {
-    Optional<LocatedTable> found = find(row.table(), row.instance(), row.generation(), deadline);
+    Optional<LocatedTable> found = follow(row, deadline);
     if (found.isPresent() || new TableIntents(registry).isActive(row.table(), deadline)) {
       return found;
     }
@@ -72,6 +72,11 @@ public final class TableLocator {
   /** Follows a cached route without the metadata store. Returns empty if the route is outdated. */
   public Optional<LocatedTable> follow(TableHandle route, Deadline deadline) {
     return find(route.id(), route.instance(), route.generation(), deadline);
+  }
+
+  /** Follows a registration without the metadata store. Returns empty if no copy may serve. */
+  Optional<LocatedTable> follow(TableRegistration row, Deadline deadline) {
+    return find(row.table(), row.instance(), row.generation(), deadline);
   }
 
   private Optional<LocatedTable> find(

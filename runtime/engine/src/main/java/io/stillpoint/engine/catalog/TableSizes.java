@@ -89,6 +89,7 @@ public final class TableSizes {
             id,
             (key, known) -> known.lineage().equals(table.definition().lineage()) ? known : null);
     if (table.status() == TableStatus.DELETING
+        || table.isPending()
         || (last != null && last.staleAtNanos() - System.nanoTime() > 0)) {
       return Optional.ofNullable(last).map(Measurement::sizes);
     }

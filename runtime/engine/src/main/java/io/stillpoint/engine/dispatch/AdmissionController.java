@@ -34,8 +34,7 @@ final class AdmissionController {
   /**
    * Creates a controller.
    *
-   * @param home supplies the name of the home instance, which admits calls whose tables are not
-   *     cached
+   * @param home supplies the name of the home instance, which admits calls whose tables are unknown
    * @param starter continues a call that had to wait for a permit
    */
   AdmissionController(
@@ -51,17 +50,17 @@ final class AdmissionController {
    * route.
    */
   String firstInstance(String account, Call call) {
-    List<TableRef> tables = call.tables();
+    List<TableRef> tables = call.tables().isEmpty() ? call.resources() : call.tables();
     return tables.isEmpty()
         ? home.get()
-        : Objects.requireNonNullElse(access.cachedInstance(account, tables.get(0)), "");
+        : Objects.requireNonNullElse(access.expectedInstance(account, tables.get(0)), "");
   }
 
   private SortedSet<String> instances(String account, Call call) {
     SortedSet<String> instances = new TreeSet<>();
     for (TableRef table : call.tables()) {
-      String cached = access.cachedInstance(account, table);
-      instances.add(cached == null ? home.get() : cached);
+      String expected = access.expectedInstance(account, table);
+      instances.add(expected == null ? home.get() : expected);
     }
     if (instances.isEmpty()) {
       instances.add(home.get());

@@ -44,8 +44,7 @@ final class ControlOperations {
     operations.put(
         "CreateTable", operation(CreateTable::from, CreateTable::table, tables::createTable));
     operations.put(
-        "DescribeTable",
-        operation(DescribeTable::from, DescribeTable::table, tables::describeTable));
+        "DescribeTable", lookup(DescribeTable::from, DescribeTable::table, tables::describeTable));
     operations.put(
         "ListTables",
         (caller, json) -> {
@@ -71,11 +70,11 @@ final class ControlOperations {
         operation(UpdateTimeToLive::from, UpdateTimeToLive::table, ttl::update));
     operations.put(
         "DescribeTimeToLive",
-        operation(DescribeTimeToLive::from, DescribeTimeToLive::table, ttl::describe));
+        lookup(DescribeTimeToLive::from, DescribeTimeToLive::table, ttl::describe));
     TagOperations tags = new TagOperations(tables);
     operations.put(
         "ListTagsOfResource",
-        operation(ListTagsOfResource::from, ListTagsOfResource::table, tags::list));
+        lookup(ListTagsOfResource::from, ListTagsOfResource::table, tags::list));
     operations.put(
         "TagResource", operation(TagChange::fromTagResource, TagChange::table, tags::change));
     operations.put(
@@ -94,6 +93,20 @@ final class ControlOperations {
     return (caller, json) -> {
       R request = parser.apply(json);
       return Call.control(
+          List.of(table.apply(request)),
+          (deadline, memory) -> handler.run(caller.account(), request, deadline));
+    };
+  }
+
+  /**
+   * Creates an operation that reads one table's definition. The table's own instance admits it, so
+   * that it does not queue behind the calls to a home instance that hangs.
+   */
+  private static <R> Operation lookup(
+      Function<Json.Obj, R> parser, Function<R, TableRef> table, Handler<R> handler) {
+    return (caller, json) -> {
+      R request = parser.apply(json);
+      return Call.blocking(
           List.of(table.apply(request)),
           (deadline, memory) -> handler.run(caller.account(), request, deadline));
     };

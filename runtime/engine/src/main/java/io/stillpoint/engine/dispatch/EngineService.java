@@ -7,6 +7,7 @@ import io.stillpoint.engine.admin.RequestStatistics;
 import io.stillpoint.engine.auth.Authenticator;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.dynamodb.backup.BackupOperations;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
@@ -49,7 +50,7 @@ public final class EngineService implements RequestHandler, RequestStatistics {
   private final EngineAssembly engine;
   private final NameRegistry registry;
   private final RequestRecorder recorder;
-  private final ReadinessMonitor readiness;
+  private final RegistryCache registrations;
   private final Authenticator authenticator;
   private final ScheduledExecutorService scheduler = Threads.scheduler("stillpoint-token-sweep", 1);
 
@@ -73,7 +74,7 @@ public final class EngineService implements RequestHandler, RequestStatistics {
     this.registry = registry;
     recorder = new RequestRecorder(() -> settings.current().slowRequest());
     this.authenticator = authenticator;
-    readiness = new ReadinessMonitor(registry);
+    registrations = tables.registrations();
     engine =
         new EngineAssembly(
             authenticator,
@@ -112,7 +113,7 @@ public final class EngineService implements RequestHandler, RequestStatistics {
 
   @Override
   public boolean isReady() {
-    return readiness.isReady() && authenticator.isReady();
+    return registrations.isReady() && authenticator.isReady();
   }
 
   @Override
@@ -144,7 +145,6 @@ public final class EngineService implements RequestHandler, RequestStatistics {
   /** Rejects new requests and waits briefly for those in flight. */
   @Deactivate
   public void close() {
-    readiness.close();
     sweeps.cancel(true);
     scheduler.shutdownNow();
     engine.close();

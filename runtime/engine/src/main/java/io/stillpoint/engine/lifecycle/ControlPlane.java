@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Reconciles tables and instances in the background. Operators know it as the engine's poller.
  *
- * <p>Each pass admits new instances that belong to the cluster, resumes unfinished table creations
- * and deletions, and schedules pending status transitions and index backfills. A pass runs when an
+ * <p>Each pass admits new instances that belong to the cluster, resumes unfinished table
+ * operations, and schedules pending status transitions and index backfills. A pass runs when an
  * instance changes, when work is due, and every {@link #FULL_PASS_INTERVAL}.
  *
  * <p>Thread-safe. Activation does not wait for a database.
@@ -125,7 +125,7 @@ public final class ControlPlane implements AutoCloseable {
     this.sizes = new TableSizes(backends, sizeExecutor);
     this.restores = new RestoreMonitor(backends, registry, tables);
     lifecycle.onDeferred(() -> wake("table"));
-    lifecycle.onCreated(transitions::watch);
+    lifecycle.onStored(transitions::watch);
     backends.services().addListener(listener);
     // The future is not needed: the task logs its own failures.
     Future<?> unused =
@@ -163,6 +163,8 @@ public final class ControlPlane implements AutoCloseable {
     backends.services().removeListener(listener);
     passExecutor.shutdownNow();
     workers.shutdownNow();
+    lifecycle.close();
+    transitions.close();
     sizeExecutor.shutdownNow();
     changeLogs.close();
     restores.close();

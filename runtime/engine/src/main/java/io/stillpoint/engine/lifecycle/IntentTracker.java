@@ -2,6 +2,7 @@ package io.stillpoint.engine.lifecycle;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableIntent;
@@ -10,9 +11,12 @@ import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +34,14 @@ final class IntentTracker {
   /** Keys of the intents that a thread of this server is working on. */
   private final Set<String> claimed = ConcurrentHashMap.newKeySet();
 
+  private final SlowWork<String> slow = new SlowWork<>();
+
+  /** Why the poller's last attempt failed, by intent key. */
+  private final Map<String, String> problems = new ConcurrentHashMap<>();
+
+  private volatile List<TableIntent> lastActive = List.of();
   private volatile Runnable deferralListener = () -> {};
+  private volatile BiConsumer<String, StoredTable> storedListener = (instance, table) -> {};
 
   IntentTracker(
       NameRegistry registry, StepListener<TableLifecycle.Step> onStep, Duration takeoverDelay) {
@@ -46,6 +57,52 @@ final class IntentTracker {
   /** Notifies the poller that an intent needs to be resumed. */
   void deferToPoller() {
     deferralListener.run();
+  }
+
+  /** Releases an intent whose request has failed an attempt, and hands it to the poller. */
+  void defer(TableIntent intent, Attempt attempt) {
+    LOG.info(
+        "{} for '{}' has not finished on instance '{}' yet, and continues in the background",
+        intent.operation(),
+        intent.definition().name(),
+        intent.instance());
+    slow.recordFailure(intent.key(), attempt);
+    release(intent);
+    deferToPoller();
+  }
+
+  /** Returns the intents that need more time than a pass of the poller allows, by key. */
+  SlowWork<String> slow() {
+    return slow;
+  }
+
+  /** Records the failure of an attempt by the poller. */
+  void recordFailure(TableIntent intent, Attempt attempt, RuntimeException failure) {
+    slow.recordFailure(intent.key(), attempt);
+    problems.put(intent.key(), String.valueOf(failure.getMessage()));
+    LOG.info(
+        "Cannot finish {} for '{}' on instance '{}'; will retry: {}",
+        intent.operation(),
+        intent.definition().name(),
+        intent.instance(),
+        failure.getMessage());
+  }
+
+  void recordSuccess(TableIntent intent) {
+    problems.remove(intent.key());
+  }
+
+  String problem(TableIntent intent) {
+    return problems.getOrDefault(intent.key(), "");
+  }
+
+  void setStoredListener(BiConsumer<String, StoredTable> listener) {
+    storedListener = listener;
+  }
+
+  /** Reports that an instance has stored a new or changed table. */
+  void onStored(String instance, StoredTable table) {
+    storedListener.accept(instance, table);
   }
 
   /** Reports a completed step to the test hook. */
@@ -79,17 +136,27 @@ final class IntentTracker {
 
   /** Returns the active intents of all servers, oldest first. */
   List<TableIntent> active(Deadline deadline) {
-    return intents.active(deadline);
+    List<TableIntent> active = intents.active(deadline);
+    lastActive = active;
+    return active;
+  }
+
+  /** Returns the last result of {@link #active}. Does not block. */
+  List<TableIntent> lastActive() {
+    return lastActive;
   }
 
   boolean isActive(TableIntent intent, Deadline deadline) {
     return active(deadline).stream().anyMatch(other -> other.key().equals(intent.key()));
   }
 
-  /** Returns the active intents, and discards the takeover timers of completed ones. */
+  /** Returns the active intents, and discards what it knows about completed ones. */
   List<TableIntent> refresh(Deadline deadline) {
     List<TableIntent> active = active(deadline);
     takeover.retain(active);
+    Set<String> keys = active.stream().map(TableIntent::key).collect(Collectors.toSet());
+    slow.retain(keys);
+    problems.keySet().retainAll(keys);
     return active;
   }
 
@@ -121,7 +188,7 @@ final class IntentTracker {
     } catch (StorageException | ServiceException e) {
       deferToPoller();
       throw TableErrors.outcomeUnknown(
-          intent.kind().operation(), intent.definition().name(), e.getMessage());
+          intent.operation(), intent.definition().name(), e.getMessage());
     }
   }
 

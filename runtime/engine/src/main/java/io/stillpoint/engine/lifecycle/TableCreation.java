@@ -1,6 +1,7 @@
 package io.stillpoint.engine.lifecycle;
 
-import io.stillpoint.api.error.OutcomeUnknownException;
+import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
+
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TransientException;
@@ -14,7 +15,6 @@ import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableIntent;
-import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.lifecycle.TableLifecycle.Step;
 import io.stillpoint.format.table.TableDefinition;
@@ -22,7 +22,6 @@ import io.stillpoint.format.table.TableDocument;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +34,6 @@ final class TableCreation {
 
   private final IntentTracker intents;
   private final TableDeletion deletion;
-  private volatile BiConsumer<String, StoredTable> creationListener = (instance, table) -> {};
 
   TableCreation(
       BackendDirectory backends,
@@ -49,16 +47,12 @@ final class TableCreation {
     this.deletion = deletion;
   }
 
-  void onCreated(BiConsumer<String, StoredTable> listener) {
-    creationListener = listener;
-  }
-
   /**
    * Creates a table whose name the caller found to be unregistered.
    *
    * @throws ServiceException RESOURCE_IN_USE if a concurrent request took the name
    */
-  StoredTable create(TableDefinition definition, String instance, Deadline deadline) {
+  void create(TableDefinition definition, String instance, Deadline deadline) {
     String name = definition.name();
     TableIntent intent =
         TableIntent.create(TableIntent.Kind.CREATE, definition, instance, Instant.EPOCH);
@@ -68,11 +62,7 @@ final class TableCreation {
       }
       intents.onStep(Step.INTENT);
       requireNameFree(intent, deadline);
-      StoredTable stored = createOnBackend(intent, deadline);
-      intents.onStep(Step.BACKEND);
-      register(intent, deadline);
-      creationListener.accept(instance, stored);
-      return stored;
+      createOnBackend(intent, deadline);
     } finally {
       intents.release(intent);
     }
@@ -113,23 +103,30 @@ final class TableCreation {
     return intents.begin(intent, deadline).isEmpty();
   }
 
-  private StoredTable createOnBackend(TableIntent intent, Deadline deadline) {
-    String name = intent.definition().name();
+  private void createOnBackend(TableIntent intent, Deadline deadline) {
+    Attempt attempt = Attempt.within(deadline);
+    StoredTable stored;
     try {
-      return createTable(intent, deadline);
-    } catch (OutcomeUnknownException e) {
-      intents.deferToPoller();
-      throw TableErrors.outcomeUnknown("CreateTable", name, e.getMessage());
-    } catch (TableInUseException e) {
-      intents.abandon(intent, deadline);
-      throw TableErrors.exists(name);
+      stored = createTable(intent, 1, attempt.deadline());
     } catch (StorageException | ServiceException e) {
+      if (attempt.shouldDefer(e)) {
+        intents.defer(intent, attempt);
+        return;
+      }
       intents.abandon(intent, deadline);
-      throw e;
+      throw e instanceof TableInUseException ? TableErrors.exists(intent.definition().name()) : e;
+    }
+    intents.onStep(Step.BACKEND);
+    try {
+      register(intent, stored, deadline);
+    } catch (StorageException | ServiceException e) {
+      // The intent is durable, so the creation will finish.
+      intents.release(intent);
+      intents.deferToPoller();
     }
   }
 
-  private StoredTable createTable(TableIntent intent, Deadline deadline) {
+  private StoredTable createTable(TableIntent intent, long revision, Deadline deadline) {
     TableDefinition definition = intent.definition();
     try (Lease<StorageEngine> lease = backends.lease(intent.instance(), deadline)) {
       return lease
@@ -140,31 +137,26 @@ final class TableCreation {
                   definition.account(),
                   definition.name(),
                   definition.spaces(),
-                  TableDocument.encode(definition)),
+                  TableDocument.encode(definition),
+                  revision),
               deadline);
     }
   }
 
   /** Registers a table that exists on its backend, and completes the intent. */
-  private void register(TableIntent intent, Deadline deadline) {
-    TableDefinition definition = intent.definition();
-    try {
-      registry.add(
-          new TableRegistration(
-              definition.account(), definition.name(), definition.id(), intent.instance()),
-          deadline);
-    } catch (StorageException | ServiceException e) {
-      intents.deferToPoller();
-      throw TableErrors.outcomeUnknown("CreateTable", definition.name(), e.getMessage());
-    }
+  private void register(TableIntent intent, StoredTable stored, Deadline deadline) {
+    registry.add(intent.registration(), deadline);
     intents.onStep(Step.REGISTRY);
     intents.completeOrDefer(intent, deadline);
+    intents.onStored(intent.instance(), stored);
   }
 
-  /** Resumes an interrupted creation. */
-  void resume(TableIntent intent, Deadline deadline) {
+  /** Resumes a slow or interrupted creation. */
+  void resume(TableIntent intent, Deadline instanceDeadline) {
     try {
-      StoredTable stored = createTable(intent, deadline);
+      StoredTable stored = createAgain(intent, instanceDeadline);
+      // A new deadline, so that a slow instance does not make the metadata store time out.
+      Deadline deadline = defaultDeadline();
       if (stored.state() == TableState.DELETING) {
         // The backend is rolling back the creation. Retry until it has finished.
         throw new TransientException("the instance is still removing the partially created table");
@@ -174,13 +166,26 @@ final class TableCreation {
         deletion.deleteTable(intent, deadline);
         return;
       }
-      register(intent, deadline);
-
-      creationListener.accept(intent.instance(), stored);
+      register(intent, stored, deadline);
     } catch (TableInUseException e) {
       // An unrelated table has this name on the instance and must not be registered.
       LOG.warn("Abandoned CreateTable for '{}': {}", intent.definition().name(), e.getMessage());
-      intents.completeOrDefer(intent, deadline);
+      intents.completeOrDefer(intent, defaultDeadline());
+    }
+  }
+
+  /**
+   * Repeats the call that creates the table. A backend that has rolled back an earlier attempt
+   * accepts the table's ID again only at a higher revision, for which the time serves.
+   */
+  private StoredTable createAgain(TableIntent intent, Deadline deadline) {
+    try {
+      return createTable(intent, 1, deadline);
+    } catch (TableInUseException e) {
+      if (!intents.isActive(intent, defaultDeadline())) {
+        throw e;
+      }
+      return createTable(intent, System.currentTimeMillis(), deadline);
     }
   }
 

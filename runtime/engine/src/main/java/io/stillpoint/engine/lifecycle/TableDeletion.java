@@ -1,6 +1,7 @@
 package io.stillpoint.engine.lifecycle;
 
-import io.stillpoint.api.error.OutcomeUnknownException;
+import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
+
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableNotFoundException;
@@ -18,7 +19,6 @@ import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableLocator;
-import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.lifecycle.TableLifecycle.Step;
 import io.stillpoint.format.table.TableDefinition;
@@ -63,18 +63,18 @@ final class TableDeletion {
    * Starts a deletion as specified by {@link TableLifecycle#delete}. The name stays registered
    * until {@link #resume} removes it.
    */
-  void delete(TableInfo table, Instant due, Deadline deadline) {
+  void delete(TableInfo table, Instant due) {
+    // A new deadline: validation may have spent the request's time on a slow instance.
+    Deadline deadline = defaultDeadline();
     TableDefinition definition = table.definition();
     TableIntent intent =
         TableIntent.create(TableIntent.Kind.DELETE, definition, table.instance(), due);
     try {
       Optional<TableIntent> other = intents.begin(intent, deadline);
       if (other.isPresent()) {
-        boolean creating = other.get().kind() == TableIntent.Kind.CREATE;
-        throw TableErrors.inUse(definition.name(), creating ? "created" : "deleted");
+        throw TableErrors.inUse(definition.name(), other.get().kind().participle());
       }
       intents.onStep(Step.INTENT);
-      deletions.put(qualifiedName(definition), intent);
       deleteOnBackend(intent, table.revision(), deadline);
       intents.onStep(Step.BACKEND);
       tables.invalidate(definition.account(), definition.name());
@@ -85,24 +85,20 @@ final class TableDeletion {
   }
 
   private void deleteOnBackend(TableIntent intent, long revision, Deadline deadline) {
-    boolean deleted = false;
-    try (Lease<StorageEngine> lease = backends.lease(intent.instance(), deadline)) {
+    Attempt attempt = Attempt.within(deadline);
+    try (Lease<StorageEngine> lease = backends.lease(intent.instance(), attempt.deadline())) {
       Optional<StoredTable> unused =
-          lease.service().delete(new TableRevision(intent.table(), revision), deadline);
-      deleted = true;
+          lease.service().delete(new TableRevision(intent.table(), revision), attempt.deadline());
+      deletions.put(qualifiedName(intent.definition()), intent);
     } catch (TableNotFoundException e) {
-      deleted = true;
-    } catch (OutcomeUnknownException e) {
-      intents.deferToPoller();
-      throw TableErrors.outcomeUnknown("DeleteTable", intent.definition().name(), e.getMessage());
+      deletions.put(qualifiedName(intent.definition()), intent);
     } catch (StorageException | ServiceException e) {
-      intents.abandon(intent, deadline);
-      throw e;
-    } finally {
-      if (!deleted) {
-        // Make the poller revalidate the deletion before resuming it.
-        deletions.remove(qualifiedName(intent.definition()), intent);
+      if (!attempt.shouldDefer(e)) {
+        intents.abandon(intent, deadline);
+        throw e;
       }
+      // The poller validates the deletion again before resuming it.
+      intents.defer(intent, attempt);
     }
   }
 
@@ -117,19 +113,6 @@ final class TableDeletion {
     } catch (TableNotFoundException e) {
       return true;
     }
-  }
-
-  /** Returns the table's active deletion intent, whichever server started it. */
-  Optional<TableIntent> find(TableRegistration row, Deadline deadline) {
-    TableIntent known = deletions.get(row.account() + "/" + row.name());
-    if (known != null && known.table().equals(row.table())) {
-      return Optional.of(known);
-    }
-    return registry.isShared()
-        ? intents.active(deadline).stream()
-            .filter(other -> isDeletionOf(other, row.table()))
-            .findFirst()
-        : Optional.empty();
   }
 
   static boolean isDeletionOf(TableIntent intent, TableId table) {
@@ -159,13 +142,14 @@ final class TableDeletion {
   /**
    * Resumes a deletion that was interrupted or has become due.
    *
+   * @param deadline applies to the table's instance
    * @return the time of the next attempt, or null if the deletion has ended
    */
   Instant resume(TableIntent intent, Deadline deadline) {
     TableDefinition definition = intent.definition();
     boolean validated = intent.equals(deletions.get(qualifiedName(definition)));
     if (!validated && mustKeepTable(intent, deadline)) {
-      intents.complete(intent, "given up", deadline);
+      intents.complete(intent, "given up", defaultDeadline());
       return null;
     }
     deletions.put(qualifiedName(definition), intent);
@@ -188,9 +172,9 @@ final class TableDeletion {
     if (!dropped || !deleteLeftoverCopies(intent)) {
       return now.plusMillis(250);
     }
-    registry.remove(definition.account(), definition.name(), definition.id(), deadline);
+    registry.remove(definition.account(), definition.name(), definition.id(), defaultDeadline());
     intents.onStep(Step.REGISTRY);
-    intents.completeOrDefer(intent, deadline);
+    intents.completeOrDefer(intent, defaultDeadline());
     deletions.remove(qualifiedName(definition), intent);
     return null;
   }
@@ -240,7 +224,7 @@ final class TableDeletion {
   private boolean mustKeepTable(TableIntent intent, Deadline deadline) {
     TableDefinition definition = intent.definition();
     return registry
-            .find(definition.account(), definition.name(), deadline)
+            .find(definition.account(), definition.name(), defaultDeadline())
             .filter(row -> row.table().equals(intent.table()))
             .filter(row -> !row.instance().equals(intent.instance()))
             .isPresent()

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.lifecycle;
 
+import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
+
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
@@ -9,8 +11,9 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
-import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.json.Json;
+import io.stillpoint.engine.model.TableChange;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.hook.StepListener;
 import java.time.Clock;
@@ -21,15 +24,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Creates and deletes tables in a way that survives a crash at any point (RT-11).
+ * Creates, updates and deletes tables in a way that survives a crash at any point (RT-11).
  *
- * <p>Both operations take four steps: record an intent that reserves the name, change the backend,
- * change the name registry, and complete the intent. Every step is idempotent, so recovery rolls
- * forward by repeating all steps of an active intent.
+ * <p>A creation or deletion takes four steps: record an intent that reserves the name, change the
+ * backend, change the name registry, and complete the intent. Every step is idempotent, so recovery
+ * rolls forward by repeating all steps of an active intent.
+ *
+ * <p>A request waits only briefly for the table's instance. If that is slow, the request succeeds
+ * on the strength of its intent, which {@link TableFinder} shows to clients until the poller has
+ * finished the work.
  *
  * <p>Methods block. They throw {@code ServiceException}, or {@code StorageException} if a backend
  * rejected a call and nothing changed. Thread-safe.
@@ -43,7 +48,18 @@ public final class TableLifecycle {
     COMPLETE
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(TableLifecycle.class);
+  /** Computes the effect of one API operation on a table's definition. */
+  @FunctionalInterface
+  public interface UpdateRule {
+    /**
+     * Returns the next definition. Has no side effects, and may run again, even on another server.
+     *
+     * @param table the table in any status
+     * @throws ServiceException if the request is invalid for the table
+     */
+    TableDefinition apply(TableInfo table, Json.Obj request);
+  }
+
   private static final Duration INTENT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -53,6 +69,7 @@ public final class TableLifecycle {
   private final IntentTracker intents;
   private final TableDeletion deletion;
   private final TableCreation creation;
+  private final TableAlteration alteration;
 
   public TableLifecycle(
       BackendDirectory backends, NameRegistry registry, TableDirectory tables, Clock clock) {
@@ -79,6 +96,7 @@ public final class TableLifecycle {
     this.intents = new IntentTracker(registry, onStep, takeoverDelay);
     this.deletion = new TableDeletion(backends, registry, tables, intents, clock);
     this.creation = new TableCreation(backends, registry, intents, deletion);
+    this.alteration = new TableAlteration(backends, registry, tables, intents);
   }
 
   /** Sets the listener to notify when an intent is left for {@link #resume(Deadline)}. */
@@ -86,22 +104,45 @@ public final class TableLifecycle {
     intents.onDeferred(listener);
   }
 
-  /** Sets the listener that receives the instance and table after each creation, resumed or not. */
-  void onCreated(BiConsumer<String, StoredTable> listener) {
-    creation.onCreated(listener);
+  /** Sets the listener that receives the instance and table after each creation or update. */
+  void onStored(BiConsumer<String, StoredTable> listener) {
+    intents.setStoredListener(listener);
+  }
+
+  /** Interrupts the work on slow instances. */
+  void close() {
+    intents.slow().close();
+  }
+
+  /** Sets the rule for the {@link TableChange}s of an API operation. */
+  public void defineUpdate(String operation, UpdateRule rule) {
+    alteration.define(operation, rule);
   }
 
   /**
-   * Creates a table.
+   * Changes a table's definition atomically.
+   *
+   * @return the changed table, which is {@linkplain TableInfo#isPending pending} if its instance is
+   *     slow
+   * @throws ServiceException RESOURCE_IN_USE during a swap or a pending update
+   * @throws io.stillpoint.api.error.StaleRevisionException if the table has changed since it was
+   *     read; nothing was changed
+   */
+  public TableInfo update(TableInfo table, TableChange change, Deadline deadline) {
+    return alteration.update(table, change, deadline);
+  }
+
+  /**
+   * Creates a table, or leaves that to the poller if its instance is slow.
    *
    * @param definition a definition with the status CREATING
    * @throws ServiceException RESOURCE_IN_USE if the name is taken
    */
-  public StoredTable create(TableDefinition definition, String instance, Deadline deadline) {
+  public void create(TableDefinition definition, String instance, Deadline deadline) {
     if (registry.find(definition.account(), definition.name(), deadline).isPresent()) {
       throw TableErrors.exists(definition.name());
     }
-    return creation.create(definition, instance, deadline);
+    creation.create(definition, instance, deadline);
   }
 
   /**
@@ -110,20 +151,25 @@ public final class TableLifecycle {
    *
    * @param table the table as the caller validated it
    * @param due the earliest time at which the table may disappear
-   * @throws ServiceException RESOURCE_IN_USE if the table is being created or deleted
+   * @throws ServiceException RESOURCE_IN_USE if the table is being created, updated or deleted
    * @throws io.stillpoint.api.error.StaleRevisionException if the table has changed since it was
    *     validated; nothing was deleted
    */
-  public void delete(TableInfo table, Instant due, Deadline deadline) {
-    deletion.delete(table, due, deadline);
+  public void delete(TableInfo table, Instant due) {
+    deletion.delete(table, due);
   }
 
-  /** Returns the table's active deletion intent, whichever server started it. */
-  Optional<TableIntent> findDeletion(TableRegistration row, Deadline deadline) {
-    return deletion.find(row, deadline);
+  /** Returns why this server's last attempt at an intent failed, or an empty string. */
+  public String problem(TableIntent intent) {
+    return intents.problem(intent);
   }
 
-  /** Returns the creations and deletions in progress on all servers. */
+  /** Returns the last known {@link #activeIntents}. Does not block. */
+  List<TableIntent> lastActiveIntents() {
+    return intents.lastActive();
+  }
+
+  /** Returns the creations, updates and deletions in progress on all servers. */
   public List<TableIntent> activeIntents(Deadline deadline) {
     return intents.active(deadline);
   }
@@ -140,11 +186,15 @@ public final class TableLifecycle {
     for (TableIntent intent : deletion.refreshIntents(deadline)) {
       Duration delay = intents.remainingDelay(intent);
       Instant retryAt = clock.instant().plus(delay.isZero() ? RETRY_DELAY : delay);
-      if (delay.isZero() && !slowInstances.contains(intent.instance())) {
+      if (delay.isZero()
+          && !intents
+              .slow()
+              .submit(intent.instance(), intent.key(), slow -> claimAndResume(intent, slow))
+          && !slowInstances.contains(intent.instance())) {
         // Each intent gets its own deadline, so that a slow instance does not starve the others.
-        Deadline intentDeadline = Deadline.after(INTENT_TIMEOUT);
-        retryAt = claimAndResume(intent, intentDeadline);
-        if (intentDeadline.hasPassed()) {
+        Attempt attempt = Attempt.of(INTENT_TIMEOUT);
+        retryAt = claimAndResume(intent, attempt);
+        if (attempt.deadline().hasPassed()) {
           slowInstances.add(intent.instance());
         }
       }
@@ -156,7 +206,7 @@ public final class TableLifecycle {
   }
 
   /** Returns the time of the next attempt, or null if the intent is complete or already claimed. */
-  private Instant claimAndResume(TableIntent intent, Deadline deadline) {
+  private Instant claimAndResume(TableIntent intent, Attempt attempt) {
     if (deletion.isWaitingUntilDue(intent)) {
       return intent.due();
     }
@@ -165,26 +215,26 @@ public final class TableLifecycle {
     }
     try {
       // Recheck: since the listing, the intent may have completed and its table been deleted.
-      return intents.isActive(intent, deadline) ? resume(intent, deadline) : null;
+      Instant next =
+          intents.isActive(intent, defaultDeadline()) ? resume(intent, attempt.deadline()) : null;
+      intents.recordSuccess(intent);
+      return next;
+    } catch (StorageException | ServiceException e) {
+      intents.recordFailure(intent, attempt, e);
+      return clock.instant().plus(RETRY_DELAY);
     } finally {
       intents.release(intent);
     }
   }
 
   private Instant resume(TableIntent intent, Deadline deadline) {
-    try {
-      if (intent.kind() == TableIntent.Kind.DELETE) {
+    switch (intent.kind()) {
+      case CREATE -> creation.resume(intent, deadline);
+      case UPDATE -> alteration.resume(intent, deadline);
+      case DELETE -> {
         return deletion.resume(intent, deadline);
       }
-      creation.resume(intent, deadline);
-      return null;
-    } catch (StorageException | ServiceException e) {
-      LOG.info(
-          "Cannot finish {} for '{}'; will retry: {}",
-          intent.kind().operation(),
-          intent.definition().name(),
-          e.getMessage());
-      return clock.instant().plus(RETRY_DELAY);
     }
+    return null;
   }
 }

@@ -51,6 +51,8 @@ public final class TransitionScheduler {
   /** Tables with a scheduled transition. Prevents repeated passes from queuing duplicates. */
   private final Set<TableKey> scheduled = ConcurrentHashMap.newKeySet();
 
+  private final SlowWork<TableKey> slow = new SlowWork<>();
+
   private record TableKey(String instance, TableId table) {}
 
   TransitionScheduler(
@@ -119,7 +121,9 @@ public final class TransitionScheduler {
           executor.schedule(
               () -> {
                 scheduled.remove(key);
-                runTransition(instance, table);
+                if (!slow.submit(instance, key, attempt -> runTransition(key, attempt))) {
+                  runTransition(key, Attempt.of(TIMEOUT));
+                }
               },
               Math.max(0, delay.toMillis()),
               TimeUnit.MILLISECONDS);
@@ -130,15 +134,20 @@ public final class TransitionScheduler {
     }
   }
 
-  private void runTransition(String instance, TableId table) {
+  private void runTransition(TableKey key, Attempt attempt) {
+    String instance = key.instance();
+    TableId table = key.table();
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
-      Optional<StoredTable> stored = lease.service().describe(table, Deadline.after(TIMEOUT));
+      Optional<StoredTable> stored = lease.service().describe(table, attempt.deadline());
       if (stored.isPresent() && stored.get().state() == TableState.LIVE) {
-        advance(lease.service(), instance, stored.get());
+        advance(lease.service(), instance, stored.get(), attempt.deadline());
       }
+      slow.remove(key);
     } catch (StaleRevisionException e) {
+      slow.remove(key);
       schedule(instance, table, Duration.ZERO);
     } catch (StorageException | ServiceException e) {
+      slow.recordFailure(key, attempt);
       LOG.info(
           "Cannot advance the status of table {} on '{}'; will retry: {}",
           table,
@@ -152,20 +161,22 @@ public final class TransitionScheduler {
     }
   }
 
-  private void advance(StorageEngine storage, String instance, StoredTable stored) {
+  private void advance(
+      StorageEngine storage, String instance, StoredTable stored, Deadline deadline) {
     TableDefinition definition = TableDocument.decode(stored.document());
     StoredTable current = stored;
     if (definition.dueAt() != null && !definition.dueAt().isAfter(clock.instant())) {
       TableDefinition next = TableStateTransitions.next(definition);
       current =
           storage.alter(
-              stored.id(),
-              stored.revision(),
-              TableDocument.encode(next),
-              next.spaces(),
-              Deadline.after(TIMEOUT));
+              stored.id(), stored.revision(), TableDocument.encode(next), next.spaces(), deadline);
       tables.update(current, instance);
     }
     watch(instance, current);
+  }
+
+  /** Interrupts the transitions on slow instances. */
+  void close() {
+    slow.close();
   }
 }

@@ -18,7 +18,9 @@ import java.util.regex.Pattern;
  * @param added the tags to add or replace, by key
  * @param removed the keys of the tags to remove
  */
-public record TagChange(TableRef table, Map<String, String> added, List<String> removed) {
+public record TagChange(
+    TableRef table, Map<String, String> added, List<String> removed, Json.Obj body)
+    implements TableChange {
   static final Shape TAGS =
       Shape.list(Shape.element("Tag", Shapes.text("Key"), Shapes.text("Value")));
 
@@ -45,7 +47,7 @@ public record TagChange(TableRef table, Map<String, String> added, List<String> 
     if (tags.isEmpty()) {
       throw Input.invalid("Atleast one Tag needs to be provided as Input.");
     }
-    return new TagChange(table, tags, List.of());
+    return new TagChange(table, tags, List.of(), request);
   }
 
   /** Decodes an UntagResource body, or throws a {@code ServiceException} with DynamoDB's error. */
@@ -57,7 +59,12 @@ public record TagChange(TableRef table, Map<String, String> added, List<String> 
       throw Input.invalid("Atleast one Tag Key needs to be provided as Input.");
     }
     keys.forEach(TagChange::checkKey);
-    return new TagChange(table, Map.of(), List.copyOf(keys));
+    return new TagChange(table, Map.of(), List.copyOf(keys), request);
+  }
+
+  @Override
+  public String operation() {
+    return added.isEmpty() ? "UntagResource" : "TagResource";
   }
 
   /** Decodes the Tags member, or returns an empty map if it is absent. */

@@ -13,7 +13,8 @@ import io.stillpoint.engine.validation.Shape;
  *
  * @param days the recovery period: 1 to 35, and 35 by default
  */
-public record UpdateContinuousBackups(TableRef table, boolean enabled, int days) {
+public record UpdateContinuousBackups(TableRef table, boolean enabled, int days, Json.Obj body)
+    implements TableChange {
   private static final int MAX_DAYS = 35;
   private static final String SPECIFICATION = "PointInTimeRecoverySpecification";
   private static final Shape.Struct SHAPE =
@@ -36,6 +37,12 @@ public record UpdateContinuousBackups(TableRef table, boolean enabled, int days)
     return new UpdateContinuousBackups(
         input.table("TableName"),
         specification.bool("PointInTimeRecoveryEnabled", false),
-        specification.clampedInt("RecoveryPeriodInDays", MAX_DAYS));
+        specification.clampedInt("RecoveryPeriodInDays", MAX_DAYS),
+        request);
+  }
+
+  @Override
+  public String operation() {
+    return "UpdateContinuousBackups";
   }
 }

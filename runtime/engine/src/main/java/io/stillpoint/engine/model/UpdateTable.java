@@ -30,7 +30,9 @@ public record UpdateTable(
     SseSpecification encryption,
     Boolean deletionProtection,
     List<IndexUpdate> indexUpdates,
-    StreamSpecification stream) {
+    StreamSpecification stream,
+    Json.Obj body)
+    implements TableChange {
 
   /** An action on one global index. */
   public sealed interface IndexUpdate {
@@ -112,7 +114,13 @@ public record UpdateTable(
             ? input.bool("DeletionProtectionEnabled", false)
             : null,
         indexUpdates(updates, definitions),
-        StreamSpecification.from(input));
+        StreamSpecification.from(input),
+        request);
+  }
+
+  @Override
+  public String operation() {
+    return "UpdateTable";
   }
 
   private static void requireAnyChange(Input input, List<Input> indexUpdates) {

@@ -8,7 +8,8 @@ import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.validation.Shape;
 
 /** A validated UpdateTimeToLive request. */
-public record UpdateTimeToLive(TableRef table, String attributeName, boolean enabled) {
+public record UpdateTimeToLive(TableRef table, String attributeName, boolean enabled, Json.Obj body)
+    implements TableChange {
   private static final String SPECIFICATION = "TimeToLiveSpecification";
   private static final Shape.Struct SHAPE =
       Shape.struct(
@@ -39,6 +40,12 @@ public record UpdateTimeToLive(TableRef table, String attributeName, boolean ena
     return new UpdateTimeToLive(
         input.table("TableName"),
         specification.text("AttributeName"),
-        specification.bool("Enabled", false));
+        specification.bool("Enabled", false),
+        request);
+  }
+
+  @Override
+  public String operation() {
+    return "UpdateTimeToLive";
   }
 }

@@ -50,7 +50,7 @@ public final class Inventory {
 
   /**
    * Returns the tables that match a filter, registered ones first. Omits tables that are being
-   * created or deleted, or whose definition changes during the call.
+   * created, updated or deleted, or whose definition changes during the call.
    */
   public List<TableCopies> find(Predicate<TableCopies> filter) {
     List<TableCopies> found = collect().stream().filter(filter).toList();

@@ -65,6 +65,7 @@ public final class RestoreMonitor implements AutoCloseable {
   /** Requests a comparison because an instance has changed. Does not block. */
   public void wake() {
     if (woken.compareAndSet(false, true)) {
+      schedule(routes, tables::revalidateAll, 0);
       schedule(audits, this::audit, 0);
     }
   }

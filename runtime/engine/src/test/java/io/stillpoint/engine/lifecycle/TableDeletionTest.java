@@ -32,8 +32,6 @@ class TableDeletionTest {
       "{\"TableName\":\"Kept\",\"BillingMode\":\"PAY_PER_REQUEST\",\"AttributeDefinitions\":"
           + "[{\"AttributeName\":\"a\",\"AttributeType\":\"S\"}],"
           + "\"KeySchema\":[{\"AttributeName\":\"a\",\"KeyType\":\"HASH\"}]}";
-  private static final String PROTECT =
-      "{\"TableName\":\"Kept\",\"DeletionProtectionEnabled\":true}";
 
   private final TestBackend backend = TestBackend.inMemory();
 
@@ -73,12 +71,7 @@ class TableDeletionTest {
   void keepsTableProtectedDuringDeletion() {
     AtomicReference<Runnable> onIntent = new AtomicReference<>(() -> {});
     try (TestEngine engine = engine(onIntent)) {
-      onIntent.set(
-          () -> {
-            engine.update(PROTECT);
-            // Otherwise the deletion would be rejected because the table is UPDATING.
-            engine.awaitStatus("Kept", "ACTIVE");
-          });
+      onIntent.set(this::protect);
       String message = "";
       try {
         engine.delete("Kept");

@@ -36,7 +36,7 @@ final class SharedHomeMutants {
                 "RT-11/protected")
             .edit(
                 "lifecycle/TableDeletion.java",
-                ".delete(new TableRevision(intent.table(), revision), deadline)",
+                ".delete(new TableRevision(intent.table(), revision), attempt.deadline())",
                 ".delete(intent.table(), deadline)"),
         Mutant.ofEngine(
                 "resumes a deletion without revalidating it",

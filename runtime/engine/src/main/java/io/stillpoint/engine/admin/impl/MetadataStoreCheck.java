@@ -1,8 +1,13 @@
 package io.stillpoint.engine.admin.impl;
 
-import io.stillpoint.api.error.StorageException;
+import io.stillpoint.engine.admin.Metric;
+import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.catalog.RegistryCache;
+import io.stillpoint.engine.catalog.TableDirectory;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.osgi.service.component.annotations.Activate;
@@ -10,28 +15,48 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /**
- * Fails readiness while the metadata store cannot be read. The endpoint's {@code GET /} applies the
- * same test.
+ * Warns while the metadata store is unavailable, and fails readiness if no table can be served
+ * without it. The endpoint's {@code GET /} applies the same test. Never waits for the store,
+ * because a load balancer treats a slow probe as a failed one.
  */
 @Component(
-    service = HealthCheck.class,
+    service = {HealthCheck.class, MetricSource.class},
     property = {"hc.name=metadata store", "hc.tags=ready"})
-public final class MetadataStoreCheck implements HealthCheck {
+public final class MetadataStoreCheck implements HealthCheck, MetricSource {
   private final NameRegistry registry;
+  private final RegistryCache cache;
 
   @Activate
-  public MetadataStoreCheck(@Reference NameRegistry registry) {
+  public MetadataStoreCheck(@Reference NameRegistry registry, @Reference TableDirectory tables) {
     this.registry = registry;
+    cache = tables.registrations();
   }
 
   @Override
   public Result execute() {
-    try {
-      registry.ping();
-      return new Result(
-          Result.Status.OK, "Responding on the home instance '" + registry.home() + "'");
-    } catch (StorageException | ServiceException e) {
-      return new Result(Result.Status.CRITICAL, e.getMessage());
+    String home = "the home instance '" + registry.home() + "'";
+    Optional<String> outage = cache.outage();
+    if (outage.isEmpty()) {
+      return new Result(Result.Status.OK, "Responding on " + home);
     }
+    return cache.isReady()
+        ? new Result(
+            Result.Status.WARN,
+            "Unavailable on "
+                + home
+                + ". Tables on other instances are served, but none can be created, deleted or"
+                + " listed, and jobs wait. "
+                + outage.get())
+        : new Result(Result.Status.CRITICAL, outage.get());
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    return List.of(
+        new Metric(
+            "metadata_store_up",
+            "1 if the metadata store responds",
+            Map.of(),
+            cache.outage().isEmpty() ? 1 : 0));
   }
 }

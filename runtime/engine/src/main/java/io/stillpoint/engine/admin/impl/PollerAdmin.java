@@ -40,7 +40,7 @@ public final class PollerAdmin implements Poller {
     try {
       operations =
           control.lifecycle().activeIntents(Deadline.after(TIMEOUT)).stream()
-              .map(PollerAdmin::operation)
+              .map(this::operation)
               .toList();
     } catch (StorageException | ServiceException e) {
       problem = "Cannot list table creations and deletions in progress: " + e.getMessage();
@@ -74,14 +74,15 @@ public final class PollerAdmin implements Poller {
         problem);
   }
 
-  private static PollerStatus.Operation operation(TableIntent intent) {
+  private PollerStatus.Operation operation(TableIntent intent) {
     return new PollerStatus.Operation(
-        intent.kind().operation(),
+        intent.operation(),
         intent.definition().account(),
         intent.definition().name(),
         intent.instance(),
         // A creation intent has no due time; the table definition holds it.
-        intent.due().equals(Instant.EPOCH) ? Optional.empty() : Optional.of(intent.due()));
+        intent.due().equals(Instant.EPOCH) ? Optional.empty() : Optional.of(intent.due()),
+        control.lifecycle().problem(intent));
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.NeedsRecoveryException;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -82,9 +84,32 @@ public final class TableAdmin implements Tables {
 
   @Override
   public List<TableSummary> list() {
+    List<TableRegistration> creating = beingCreated();
     List<TableRegistration> rows = registrations(Deadline.after(TIMEOUT));
     Deadline deadline = Deadline.after(rows.size() < MANY_TABLES ? SIZES_TIMEOUT : Duration.ZERO);
-    return summarize(rows, table -> control.sizes().of(table, deadline));
+    return Stream.concat(
+            summarize(rows, table -> control.sizes().of(table, deadline)).stream(),
+            creating.stream()
+                .filter(row -> rows.stream().noneMatch(other -> other.table().equals(row.table())))
+                .map(row -> withoutDetails(row, "CREATING", "")))
+        .toList();
+  }
+
+  /** Returns the registrations that the creations in progress will add. */
+  private List<TableRegistration> beingCreated() {
+    try {
+      return control.lifecycle().activeIntents(Deadline.after(TIMEOUT)).stream()
+          .filter(intent -> intent.kind() == TableIntent.Kind.CREATE)
+          .map(TableIntent::registration)
+          .toList();
+    } catch (StorageException | ServiceException e) {
+      throw unreadableNames(e);
+    }
+  }
+
+  private static AdminException unreadableNames(RuntimeException cause) {
+    return new AdminException(
+        "Cannot read the table names from the metadata store: " + cause.getMessage());
   }
 
   @Override
@@ -113,8 +138,7 @@ public final class TableAdmin implements Tables {
     try {
       return registry.listAll(deadline);
     } catch (StorageException | ServiceException e) {
-      throw new AdminException(
-          "Cannot read the table names from the metadata store: " + e.getMessage());
+      throw unreadableNames(e);
     }
   }
 

@@ -50,6 +50,9 @@ final class ContinuousBackupOperations {
   ContinuousBackupOperations(BackupService service, TableOperations tables) {
     this.service = service;
     this.tables = tables;
+    tables.defineUpdate(
+        "UpdateContinuousBackups",
+        (table, json) -> apply(table, UpdateContinuousBackups.from(json)));
   }
 
   Map<String, Operation> operations() {
@@ -73,11 +76,10 @@ final class ContinuousBackupOperations {
           if (request.enabled()) {
             service.requireSharedStore();
           }
-          TableInfo updated =
-              tables.alter(
-                  caller.account(), request.table(), deadline, table -> apply(table, request));
+          TableInfo updated = tables.alter(caller.account(), request, deadline);
           service.continuous().wake();
-          return description(updated.definition(), FIRST_WINDOW_WAIT);
+          return description(
+              updated.definition(), updated.isPending() ? Duration.ZERO : FIRST_WINDOW_WAIT);
         });
   }
 

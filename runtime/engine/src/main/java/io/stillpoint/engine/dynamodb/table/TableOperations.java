@@ -4,11 +4,8 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
-import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backup.JobRecords;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -23,18 +20,21 @@ import io.stillpoint.engine.json.JsonFields;
 import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.engine.lifecycle.ControlPlane;
 import io.stillpoint.engine.lifecycle.TableFinder;
+import io.stillpoint.engine.lifecycle.TableLifecycle;
 import io.stillpoint.engine.model.CreateTable;
 import io.stillpoint.engine.model.DeleteTable;
 import io.stillpoint.engine.model.DescribeTable;
 import io.stillpoint.engine.model.ListTables;
 import io.stillpoint.engine.model.NewIndex;
+import io.stillpoint.engine.model.TableChange;
 import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.engine.model.TagChange;
 import io.stillpoint.engine.model.UpdateTable;
+import io.stillpoint.engine.model.UpdateTimeToLive;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.settings.SettingsSource;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
 import java.time.Clock;
@@ -43,8 +43,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -64,7 +65,6 @@ public final class TableOperations {
 
   private final BackendDirectory backends;
   private final NameRegistry registry;
-  private final TableDirectory tables;
   private final ControlPlane control;
   private final SettingsSource settings;
   private final Clock clock;
@@ -90,11 +90,25 @@ public final class TableOperations {
       Clock clock) {
     this.backends = backends;
     this.registry = registry;
-    this.tables = tables;
     this.control = control;
     this.settings = settings;
     this.clock = clock;
     this.finder = new TableFinder(registry, tables, control.lifecycle());
+    defineUpdate("UpdateTable", (table, json) -> update(table, UpdateTable.from(json)));
+    defineUpdate(
+        "UpdateTimeToLive",
+        (table, json) -> TimeToLiveOperations.apply(table, UpdateTimeToLive.from(json)));
+    defineUpdate(
+        "TagResource",
+        (table, json) -> TagOperations.apply(table, TagChange.fromTagResource(json)));
+    defineUpdate(
+        "UntagResource",
+        (table, json) -> TagOperations.apply(table, TagChange.fromUntagResource(json)));
+  }
+
+  /** Sets the rule that {@link #alter} applies to the requests of an API operation. */
+  public void defineUpdate(String operation, TableLifecycle.UpdateRule rule) {
+    control.lifecycle().defineUpdate(operation, rule);
   }
 
   /** Creates a table and describes it with the status CREATING. */
@@ -105,9 +119,8 @@ public final class TableOperations {
         StreamRules.create(define(account, request, transitionDueAt(instance)), request.stream());
     definition = TagOperations.withTags(definition, request.tags());
 
-    StoredTable stored = control.lifecycle().create(definition, instance, deadline);
-    TableInfo created =
-        new TableInfo(definition, TableStatus.CREATING, stored.revision(), instance);
+    control.lifecycle().create(definition, instance, deadline);
+    TableInfo created = new TableInfo(definition, TableStatus.CREATING, 0, instance);
     return description("TableDescription", awaitIfInstant(created, deadline), UNKNOWN_SIZES);
   }
 
@@ -205,32 +218,38 @@ public final class TableOperations {
 
   /** Returns one page of the table names that the caller may see. */
   public Bytes listTables(Caller caller, ListTables request, Deadline deadline) {
-    String after =
+    String start =
         request.exclusiveStartTableName() == null ? "" : request.exclusiveStartTableName();
-    List<TableRegistration> rows = new ArrayList<>();
-    while (rows.size() <= request.limit()) {
+    List<String> creating = finder.namesBeingCreated(caller.account(), deadline);
+    // Table names are ASCII, so this is the order of the registry.
+    NavigableSet<String> names = new TreeSet<>();
+    String after = start;
+    while (names.size() <= request.limit()) {
       List<TableRegistration> read =
           registry.list(caller.account(), after, LIST_PAGE_SIZE, deadline);
-      read.stream().filter(row -> caller.maySee(row.name())).forEach(rows::add);
+      read.stream().map(TableRegistration::name).filter(caller::maySee).forEach(names::add);
       if (read.size() < LIST_PAGE_SIZE) {
         break;
       }
       after = read.get(read.size() - 1).name();
     }
-    boolean more = rows.size() > request.limit();
-    List<TableRegistration> page = more ? rows.subList(0, request.limit()) : rows;
+    creating.stream()
+        .filter(name -> name.compareTo(start) > 0 && caller.maySee(name))
+        .forEach(names::add);
+    boolean more = names.size() > request.limit();
+    List<String> page = names.stream().limit(request.limit()).toList();
     JsonWriter out = new JsonWriter().object();
     if (more) {
-      out.member("LastEvaluatedTableName", page.get(page.size() - 1).name());
+      out.member("LastEvaluatedTableName", page.get(page.size() - 1));
     }
     out.name("TableNames").array();
-    page.forEach(row -> out.value(row.name()));
+    page.forEach(out::value);
     return out.endArray().endObject().toBytes();
   }
 
   /** Updates a table and describes it with the status UPDATING. A new index is backfilled later. */
   public Bytes updateTable(String account, UpdateTable request, Deadline deadline) {
-    TableInfo updated = alter(account, request.table(), deadline, table -> update(table, request));
+    TableInfo updated = alter(account, request, deadline);
     return description(
         "TableDescription",
         awaitIfInstant(updated, deadline),
@@ -251,35 +270,16 @@ public final class TableOperations {
   }
 
   /**
-   * Changes a table's definition atomically and returns the result.
+   * Changes a table's definition atomically, as specified by {@link TableLifecycle#update}.
    *
-   * @param change validates the table, which may be in any status, and returns its next definition;
-   *     called again after a concurrent change
-   * @throws ServiceException RESOURCE_NOT_FOUND if the table does not exist, or RESOURCE_IN_USE
-   *     during a swap
+   * @throws ServiceException RESOURCE_NOT_FOUND if the table does not exist
    */
-  public TableInfo alter(
-      String account,
-      TableRef ref,
-      Deadline deadline,
-      Function<TableInfo, TableDefinition> change) {
+  public TableInfo alter(String account, TableChange change, Deadline deadline) {
     while (true) {
-      TableInfo table = find(account, ref, deadline);
-      requireNoSwap(table);
-      TableDefinition next = change.apply(table);
-      try (Lease<StorageEngine> lease = backends.lease(table.instance(), deadline)) {
-        StoredTable stored =
-            lease
-                .service()
-                .alter(
-                    next.id(),
-                    table.revision(),
-                    TableDocument.encode(next),
-                    next.spaces(),
-                    deadline);
-        tables.update(stored, table.instance());
-        control.transitions().watch(table.instance(), stored);
-        return new TableInfo(next, next.status(), stored.revision(), table.instance());
+      try {
+        return control
+            .lifecycle()
+            .update(find(account, change.table(), deadline), change, deadline);
       } catch (StaleRevisionException e) {
         // The table changed concurrently. Validate the request against the new definition.
         if (deadline.hasPassed()) {
@@ -339,7 +339,7 @@ public final class TableOperations {
     }
     TableSizes.Sizes sizes = control.sizes().of(table).orElse(UNKNOWN_SIZES);
     deletionGuard.accept(table.definition());
-    control.lifecycle().delete(table, transitionDueAt(table.instance()), deadline);
+    control.lifecycle().delete(table, transitionDueAt(table.instance()));
     control.sizes().invalidate(table.definition().id());
     return description(
         "TableDescription",
@@ -357,13 +357,13 @@ public final class TableOperations {
   }
 
   /**
-   * Finds a table in any status.
+   * Finds a table in any status, as an accepted operation will leave it.
    *
    * @throws ServiceException RESOURCE_NOT_FOUND if it does not exist
    */
   public TableInfo find(String account, TableRef ref, Deadline deadline) {
     return finder
-        .find(account, ref, deadline)
+        .findWithPending(account, ref, deadline)
         .orElseThrow(() -> TableDirectory.notFound(ref.name()));
   }
 

@@ -41,13 +41,11 @@ public record TagOperations(TableOperations tables) {
 
   /** Adds or removes tags atomically. The table's status does not change. */
   public Bytes change(String account, TagChange request, Deadline deadline) {
-    onResource(
-        request.table(),
-        () -> tables.alter(account, request.table(), deadline, table -> apply(table, request)));
+    onResource(request.table(), () -> tables.alter(account, request, deadline));
     return Bytes.utf8("{}");
   }
 
-  private static TableDefinition apply(TableInfo table, TagChange request) {
+  static TableDefinition apply(TableInfo table, TagChange request) {
     if (table.status() == TableStatus.DELETING) {
       throw TableErrors.inUse(table.name(), "deleted");
     }

@@ -38,8 +38,8 @@ public record TimeToLiveOperations(TableOperations tables) {
 
   /** Enables or disables TTL. After disabling, no further item expires. */
   public Bytes update(String account, UpdateTimeToLive request, Deadline deadline) {
-    tables.alter(account, request.table(), deadline, table -> apply(table, request));
-    if (request.enabled()) {
+    TableInfo updated = tables.alter(account, request, deadline);
+    if (request.enabled() && !updated.isPending()) {
       awaitBackfill(account, request.table(), deadline);
     }
     JsonWriter out = new JsonWriter().object().name("TimeToLiveSpecification").object();
@@ -47,7 +47,7 @@ public record TimeToLiveOperations(TableOperations tables) {
     return out.endObject().endObject().toBytes();
   }
 
-  private static TableDefinition apply(TableInfo table, UpdateTimeToLive request) {
+  static TableDefinition apply(TableInfo table, UpdateTimeToLive request) {
     if (table.status() == TableStatus.CREATING || table.status() == TableStatus.DELETING) {
       throw TableErrors.inUse(
           table.name(), table.status() == TableStatus.CREATING ? "created" : "deleted");

@@ -35,7 +35,7 @@ record TransitionWaiter(TableFinder finder) {
           && !Thread.currentThread().isInterrupted()) {
         LockSupport.parkNanos(POLL_NANOS);
         Optional<TableInfo> found =
-            finder.find(definition.account(), TableRef.of(table.name()), deadline);
+            finder.findWithPending(definition.account(), TableRef.of(table.name()), deadline);
         if (found.isEmpty() || !found.get().definition().id().equals(definition.id())) {
           break;
         }
