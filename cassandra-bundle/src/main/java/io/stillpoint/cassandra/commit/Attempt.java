@@ -34,8 +34,8 @@ final class Attempt implements AutoCloseable {
   private final Deadline deadline;
   private final Deadline lastDeadline;
 
-  /** The groups that may be locked. */
-  private final List<LockGroup> held = new ArrayList<>();
+  /** The lock sets that may be locked. */
+  private final List<LockSet> held = new ArrayList<>();
 
   private boolean mayHaveCommitted;
 
@@ -50,18 +50,18 @@ final class Attempt implements AutoCloseable {
 
   /** Tries to lock all rows concurrently, and returns false if another batch holds one. */
   boolean tryLock() {
-    held.addAll(LockGroup.of(batch, intents));
-    return !held.removeAll(LockGroup.execute(database, held, LockGroup::lockRequest, deadline));
+    held.addAll(LockSet.of(batch, intents));
+    return !held.removeAll(LockSet.execute(database, held, LockSet::lockRequest, deadline));
   }
 
   /** Locks the rows in order, so that waiting for other batches cannot deadlock. */
   void lock(LockResolver resolver) {
-    for (LockGroup group : LockGroup.of(batch, intents)) {
-      held.add(group);
+    for (LockSet lockSet : LockSet.of(batch, intents)) {
+      held.add(lockSet);
       // Only a refused request is repeated. One that timed out could arrive after the batch has
       // finished.
-      while (!database.execute(group.lockRequest(), deadline).wasApplied()) {
-        StoredRow.readAll(database, group.rows(), true, deadline)
+      while (!database.execute(lockSet.lockRequest(), deadline).wasApplied()) {
+        StoredRow.readAll(database, lockSet.rows(), true, deadline)
             .values()
             .forEach(row -> resolver.awaitUnlocked(row, deadline));
       }
@@ -114,7 +114,7 @@ final class Attempt implements AutoCloseable {
     }
     try {
       finisher.release(
-          batch, held.stream().flatMap(group -> group.rows().stream()).toList(), lastDeadline);
+          batch, held.stream().flatMap(lockSet -> lockSet.rows().stream()).toList(), lastDeadline);
     } catch (TransientException e) {
       LOG.debug("Left the locks of {} for the next writer to release: {}", batch, e.getMessage());
     }

@@ -100,13 +100,13 @@ record Finisher(Database database, TablePool pool) {
   }
 
   private void publish(BatchId batch, List<Intent> intents, Deadline deadline) {
-    List<LockGroup> groups = LockGroup.of(batch, intents);
-    for (LockGroup refused :
+    List<LockSet> lockSets = LockSet.of(batch, intents);
+    for (LockSet refused :
         database.retrying(
             deadline,
-            () -> LockGroup.execute(database, groups, LockGroup::publishRequest, deadline))) {
+            () -> LockSet.execute(database, lockSets, LockSet::publishRequest, deadline))) {
       if (refused.intents().size() > 1) {
-        // Another caller may have unlocked only some rows of the group.
+        // Another caller may have unlocked only some rows of the lock set.
         Map<RowKey, StoredRow> rows = StoredRow.readAll(database, refused.rows(), true, deadline);
         publish(
             batch,

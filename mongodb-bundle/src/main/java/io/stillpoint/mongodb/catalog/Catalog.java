@@ -25,8 +25,8 @@ import org.bson.BsonDocument;
  * table's fence.
  *
  * <p>A table has two documents: its {@link TableRecord}, and one that reserves its name. A deleted
- * table leaves a tombstone, which rejects a delayed retry of its creation. Thread-safe. Use it on
- * worker threads.
+ * table leaves a deleted-table record, which rejects a delayed retry of its creation. Thread-safe.
+ * Use it on worker threads.
  */
 public final class Catalog {
   private final Database database;
@@ -59,7 +59,7 @@ public final class Catalog {
     return "name:" + account + "/" + name;
   }
 
-  private static String tombstoneId(TableId table) {
+  private static String deletedTableId(TableId table) {
     return "deleted:" + table;
   }
 
@@ -76,12 +76,13 @@ public final class Catalog {
   private static TableRecord insert(Transaction transaction, NewTable request) {
     String nameId = nameId(request.account(), request.name());
     Map<String, BsonDocument> existing =
-        transaction.findByIds(CATALOG, List.of(nameId, tombstoneId(request.id())));
+        transaction.findByIds(CATALOG, List.of(nameId, deletedTableId(request.id())));
     if (existing.containsKey(nameId)) {
       throw new TableInUseException("Table already exists: " + request.name());
     }
-    BsonDocument tombstone = existing.get(tombstoneId(request.id()));
-    if (tombstone != null && tombstone.getNumber("revision").longValue() >= request.revision()) {
+    BsonDocument deletedTable = existing.get(deletedTableId(request.id()));
+    if (deletedTable != null
+        && deletedTable.getNumber("revision").longValue() >= request.revision()) {
       throw new TableInUseException(
           "Table " + request.name() + " was deleted after this request was made.");
     }
@@ -130,7 +131,10 @@ public final class Catalog {
         });
   }
 
-  /** Replaces a DELETING table's documents with a tombstone, unless another server has done so. */
+  /**
+   * Replaces a DELETING table's documents with a deleted-table record, unless another server has
+   * done so.
+   */
   static void remove(Transaction transaction, TableRecord deleting) {
     StoredTable table = deleting.table();
     if (find(transaction, table.id())
@@ -143,7 +147,7 @@ public final class Catalog {
           CATALOG,
           List.of(
               Transaction.upsert(
-                  document("_id", tombstoneId(table.id()), "revision", table.revision()))));
+                  document("_id", deletedTableId(table.id()), "revision", table.revision()))));
     }
   }
 

@@ -139,7 +139,7 @@ final class Catalog {
     }
   }
 
-  /** Deletes the table's row and leaves its fence as a tombstone. */
+  /** Deletes the table's row and leaves its fence as a deleted-table record. */
   static void remove(Session session, TableId id) throws SQLException {
     removeRow(session, id);
     markFenceDeleted(session, id);
@@ -152,7 +152,7 @@ final class Catalog {
     }
   }
 
-  /** Turns the table's fence into a tombstone. */
+  /** Turns the table's fence into a deleted-table record. */
   static void markFenceDeleted(Session session, TableId id) throws SQLException {
     try (PreparedStatement update =
         session.prepare("UPDATE fence SET state = ?, spaces = '{}' WHERE table_id = ?")) {

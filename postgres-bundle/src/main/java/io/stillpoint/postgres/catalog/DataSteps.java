@@ -100,10 +100,12 @@ final class DataSteps {
       throws SQLException {
     Fence fence = lockFence(session, deleting.id());
     if (fence.state() == null && !insertFence(session, deleting, Fence.GONE)) {
-      // Either a tombstone exists, or a delayed creation inserted the fence concurrently.
+      // Either a deleted-table record exists, or a delayed creation inserted the fence
+      // concurrently.
       fence = lockFence(session, deleting.id());
     }
-    // Nothing to drop: the tombstone rejects any delayed creation, and a higher revision is a newer
+    // Nothing to drop: the deleted-table record rejects any delayed creation, and a higher revision
+    // is a newer
     // table.
     if (fence.state() == null || fence.revision() > deleting.revision()) {
       return true;

@@ -15,22 +15,22 @@ import java.sql.SQLException;
  * The revision fence of a table: a row that every read and write joins to verify that the caller's
  * table definition is current.
  *
- * <p>After a delete the row remains as a tombstone, so a delayed create cannot resurrect the table.
- * Only a create with a higher revision can reuse the ID.
+ * <p>After a delete the row remains as a deleted-table record, so a delayed create cannot resurrect
+ * the table. Only a create with a higher revision can reuse the ID.
  *
  * @param revision the current revision, or 0 if the table does not exist
  * @param state the current state, or null if the table does not exist
  */
 public record Fence(TableId table, long revision, TableState state) {
-  /** The stored state of a tombstone. */
+  /** The stored state of a deleted-table record. */
   static final String GONE = "GONE";
 
   /** The columns that {@link #of} reads. The statement must use the alias {@code f}. */
   public static final String COLUMNS = "f.revision, f.state";
 
   /**
-   * Inserts a fence, or replaces a tombstone with a lower revision. Parameters: table ID, revision,
-   * state, spaces.
+   * Inserts a fence, or replaces a deleted-table record with a lower revision. Parameters: table
+   * ID, revision, state, spaces.
    */
   static final String INSERT =
       "INSERT INTO fence AS old VALUES (?, ?, ?, ?) ON CONFLICT (table_id) DO UPDATE"

@@ -139,7 +139,7 @@ public final class Orphans {
 
   /**
    * Reserves the ID with a placeholder row that is never committed. Returns false if the table has
-   * a row. A retried creation waits for this transaction and then finds the tombstone.
+   * a row. A retried creation waits for this transaction and then finds the deleted-table record.
    */
   private static boolean reserveId(Session session, TableId table) throws SQLException {
     // Read first, because the insert would wait for any transaction that is updating the row.

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Create: insert a hidden row; create the fence and relations; mark the row LIVE.
  *   <li>Alter: record a pending definition; update the fence and relations; update the row.
  *       Meanwhile the fence determines which definition is in effect.
- *   <li>Delete: mark the row DELETING; drop the relations and leave a tombstone; remove the row.
+ *   <li>Delete: mark the row DELETING; drop the relations and leave a deleted-table record; remove
+ *       the row.
  * </ul>
  *
  * <p>The poller completes interrupted alterations and deletions.

@@ -166,6 +166,6 @@ class FenceTest {
                         table.spaces(),
                         table.document()),
                     TestTable.defaultDeadline()),
-        "[DDB-1/tombstone] the ID of a deleted table is not reused");
+        "[DDB-1/deleted-id] the ID of a deleted table is not reused");
   }
 }

@@ -117,10 +117,6 @@ public final class LongReader {
     releaseIfIdle();
   }
 
-  boolean isReleased() {
-    return released.get();
-  }
-
   private void interruptOnce(String reason) {
     synchronized (handleLock) {
       if (endReason == null) {

@@ -82,7 +82,7 @@ class BackupsIT {
                     BackupClient.keysOnlyIndex()
                         .copy(index -> index.provisionedThroughput(units))));
     client.awaitActive("backup-overrides");
-    // A second generation shows that the overridden settings survive a backup.
+    // A second backup and restore shows that the overridden settings survive a backup.
     client.restore(client.backUp("backup-overrides"), "backup-second");
     var table = client.describe("backup-second");
     assertEquals(4, table.provisionedThroughput().writeCapacityUnits());

@@ -131,9 +131,9 @@ final class PostgresBatchMutants {
                 "state == TableState.LIVE && revision == expected.revision()",
                 "state == TableState.LIVE"),
         Mutant.ofPostgres(
-                "delete leaves no tombstone",
+                "delete leaves no deleted-table record",
                 FENCE + "rejectsDelayedCreateAfterDelete",
-                "DDB-1/tombstone")
+                "DDB-1/deleted-id")
             .edit(
                 "catalog/Catalog.java",
                 "\"UPDATE fence SET state = ?, spaces = '{}' WHERE table_id = ?\"",

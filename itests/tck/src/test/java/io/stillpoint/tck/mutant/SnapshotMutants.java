@@ -28,6 +28,7 @@ final class SnapshotMutants {
                     + "      PageQuery.Page some = page;\n"
                     + "      page = view.read(table, c -> query.read(c, some.last(),"
                     + " bounds));\n"
+                    + "      steps.afterFetch();\n"
                     + "      some.entries().addAll(page.entries());\n"
                     + "      page = new PageQuery.Page(some.entries(), page.last(), page.more());\n"
                     + "    }\n"

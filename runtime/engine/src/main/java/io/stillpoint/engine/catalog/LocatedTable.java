@@ -26,8 +26,8 @@ public record LocatedTable(String instance, StoredTable stored, TableDefinition 
     return stored.state() == TableState.LIVE;
   }
 
-  public long generation() {
-    return definition.lineage().generation();
+  public long cutoverNumber() {
+    return definition.lineage().cutoverNumber();
   }
 
   public boolean hasRole(Role role) {
@@ -46,28 +46,28 @@ public record LocatedTable(String instance, StoredTable stored, TableDefinition 
 
   /** Returns whether this copy has ever held the whole table. */
   public boolean isComplete() {
-    return !hasRole(Role.COPY) || swap().generation() > 0;
+    return !hasRole(Role.COPY) || swap().cutoverNumber() > 0;
   }
 
   /**
-   * Returns whether {@code old} has committed a cutover to this copy. The generations must match,
-   * because a restore can bring back a target that lacks some of the data.
+   * Returns whether {@code old} has committed a cutover to this copy. The cutover numbers must
+   * match, because a restore can bring back a target that lacks some of the data.
    */
   public boolean succeeds(LocatedTable old) {
     if (!isLive() || !old.hasRole(Role.MOVED) || !old.swap().peer().equals(instance)) {
       return false;
     }
-    long cutover = old.swap().generation();
+    long cutover = old.swap().cutoverNumber();
     return isActive()
-        ? generation() >= cutover
+        ? cutoverNumber() >= cutover
         : hasRole(Role.COPY)
             && swap().id().equals(old.swap().id())
-            && swap().generation() == cutover;
+            && swap().cutoverNumber() == cutover;
   }
 
   /** Returns whether this copy may hold writes that the serving copy does not supersede. */
   public boolean rivals(LocatedTable serving) {
-    return generation() > serving.generation()
-        || (isActive() && generation() == serving.generation());
+    return cutoverNumber() > serving.cutoverNumber()
+        || (isActive() && cutoverNumber() == serving.cutoverNumber());
   }
 }

@@ -147,13 +147,13 @@ public final class NameRegistry {
   }
 
   /**
-   * Points a registration at an instance, and rules out copies below a generation.
+   * Points a registration at an instance, and rules out copies below a cutover number.
    *
    * @param row the registration, read before the caller confirmed that the instance serves the
    *     table
    * @throws StaleRevisionException if the registration has changed since it was read
    */
-  public void move(TableRegistration row, String instance, long generation, Deadline deadline) {
+  public void move(TableRegistration row, String instance, long cutoverNumber, Deadline deadline) {
     try (Lease<CoordinationStore> lease = lease()) {
       lease
           .service()
@@ -163,7 +163,12 @@ public final class NameRegistry {
               key(row.account(), row.name()),
               row.revision(),
               new TableRegistration(
-                      row.account(), row.name(), row.table(), instance, generation, row.revision())
+                      row.account(),
+                      row.name(),
+                      row.table(),
+                      instance,
+                      cutoverNumber,
+                      row.revision())
                   .encode(),
               deadline);
     }

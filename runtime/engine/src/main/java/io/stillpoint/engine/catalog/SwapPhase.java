@@ -2,7 +2,7 @@ package io.stillpoint.engine.catalog;
 
 /**
  * How far one table of a swap has come. The job always works on the table in the earliest phase, so
- * no table of a group cuts over before all are verified. The constant names are stored.
+ * no table of a table group cuts over before all are verified. The constant names are stored.
  */
 public enum SwapPhase {
   PENDING,

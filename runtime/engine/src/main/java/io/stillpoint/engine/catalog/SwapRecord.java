@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The durable state of a swap of one table or a group. Operators' commands set the state. The swap
- * job carries it out and saves its checkpoints here.
+ * The durable state of a swap of one table or a table group. Operators' commands set the state. The
+ * swap job carries it out and saves its checkpoints here.
  *
  * @param members the tables, at least one; the set never changes
  * @param cutovers the number of completed moves, including those of {@code swap:back}

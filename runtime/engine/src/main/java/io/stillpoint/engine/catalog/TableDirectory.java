@@ -222,7 +222,7 @@ public final class TableDirectory {
       TableRegistration row = rows.get(handle.id());
       return row != null
           && row.instance().equals(handle.instance())
-          && row.generation() <= handle.generation();
+          && row.cutoverNumber() <= handle.cutoverNumber();
     };
   }
 
@@ -254,10 +254,10 @@ public final class TableDirectory {
 
   private static boolean replaces(TableHandle fresh, TableHandle old) {
     return fresh.id().equals(old.id())
-        && fresh.generation() >= old.generation()
+        && fresh.cutoverNumber() >= old.cutoverNumber()
         && (fresh.instance().equals(old.instance())
             ? fresh.revision() >= old.revision()
-            : old.definition().isPaused() && fresh.generation() > old.generation());
+            : old.definition().isPaused() && fresh.cutoverNumber() > old.cutoverNumber());
   }
 
   /** Discards the cached route, so that the next {@link #open} performs a lookup. */

@@ -18,8 +18,8 @@ public record TableHandle(TableDefinition definition, long revision, String inst
     Objects.requireNonNull(instance, "instance");
   }
 
-  long generation() {
-    return definition.lineage().generation();
+  long cutoverNumber() {
+    return definition.lineage().cutoverNumber();
   }
 
   public TableId id() {

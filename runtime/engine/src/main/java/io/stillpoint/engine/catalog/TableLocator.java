@@ -19,7 +19,7 @@ import java.util.function.Function;
 /**
  * Finds the copy of a table that may serve requests, and changes the roles of copies.
  *
- * <p>The registered copy serves if it is active and has at least the registered generation. The
+ * <p>The registered copy serves if it is active and has at least the registered cutover number. The
  * registry lags behind a cutover, so a copy in the role MOVED leads to its successor. The locator
  * promotes that successor if necessary, which keeps the table available when a server crashes
  * during cutover. Any other state needs an operator. Methods block. Thread-safe.
@@ -40,9 +40,9 @@ public final class TableLocator {
    * @return the copy that serves or awaits promotion; empty if none may serve
    */
   public static Optional<LocatedTable> resolve(
-      String instance, long generation, Function<String, Optional<LocatedTable>> copies) {
+      String instance, long cutoverNumber, Function<String, Optional<LocatedTable>> copies) {
     Optional<LocatedTable> registered =
-        copies.apply(instance).filter(copy -> copy.generation() >= generation);
+        copies.apply(instance).filter(copy -> copy.cutoverNumber() >= cutoverNumber);
     if (registered.isPresent() && registered.get().hasRole(Role.MOVED)) {
       return copies
           .apply(registered.get().swap().peer())
@@ -71,19 +71,19 @@ public final class TableLocator {
 
   /** Follows a cached route without the metadata store. Returns empty if the route is outdated. */
   public Optional<LocatedTable> follow(TableHandle route, Deadline deadline) {
-    return find(route.id(), route.instance(), route.generation(), deadline);
+    return find(route.id(), route.instance(), route.cutoverNumber(), deadline);
   }
 
   /** Follows a registration without the metadata store. Returns empty if no copy may serve. */
   Optional<LocatedTable> follow(TableRegistration row, Deadline deadline) {
-    return find(row.table(), row.instance(), row.generation(), deadline);
+    return find(row.table(), row.instance(), row.cutoverNumber(), deadline);
   }
 
   private Optional<LocatedTable> find(
-      TableId table, String instance, long generation, Deadline deadline) {
+      TableId table, String instance, long cutoverNumber, Deadline deadline) {
     while (true) {
       try {
-        return resolve(instance, generation, name -> describe(name, table, deadline))
+        return resolve(instance, cutoverNumber, name -> describe(name, table, deadline))
             .map(copy -> promote(copy, deadline));
       } catch (StaleRevisionException e) {
         // Another server changed the successor first.
@@ -105,7 +105,7 @@ public final class TableLocator {
     }
     TableLineage lineage =
         new TableLineage(
-            target.swap().generation(), target.definition().lineage().scanOrderSince());
+            target.swap().cutoverNumber(), target.definition().lineage().scanOrderSince());
     return alter(
         target, target.definition().withSwap(target.swap().with(Role.SERVES), lineage), deadline);
   }

@@ -13,11 +13,16 @@ import java.util.Objects;
  *
  * @param table the table ID
  * @param instance the backend instance that holds the table
- * @param generation the lowest generation of a copy that may serve the table
+ * @param cutoverNumber the lowest cutover number of a copy that may serve the table
  * @param revision the revision of this row (not of the table definition), or 0 if not yet stored
  */
 public record TableRegistration(
-    String account, String name, TableId table, String instance, long generation, long revision) {
+    String account,
+    String name,
+    TableId table,
+    String instance,
+    long cutoverNumber,
+    long revision) {
   private static final int FORMAT = 1;
 
   public TableRegistration {
@@ -39,7 +44,7 @@ public record TableRegistration(
     item.put("name", AttributeValue.s(name));
     item.put("table", AttributeValue.s(table.toString()));
     item.put("instance", AttributeValue.s(instance));
-    item.put("generation", AttributeValue.n(generation));
+    item.put("generation", AttributeValue.n(cutoverNumber));
     return CanonicalJson.encode(item);
   }
 

@@ -40,7 +40,7 @@ final class SequencerPass {
   private final LogHead head;
   private final Instant start;
   private final List<Change> changes = new ArrayList<>();
-  private final Map<Bytes, Change> tombstones = new HashMap<>();
+  private final Map<Bytes, Change> deletionNotes = new HashMap<>();
   private final List<LogRecord> chunk = new ArrayList<>();
   private long chunkBytes;
   private long nextChunk;
@@ -96,7 +96,7 @@ final class SequencerPass {
       // Another server ran a pass first.
       return keys.isEmpty() ? WriteTimes.of(start) : OutboxKey.of(keys.get(0)).time();
     }
-    deleteTombstones();
+    deleteDeletionNotes();
     return remaining;
   }
 
@@ -162,10 +162,11 @@ final class SequencerPass {
     ChangeRecord change = ChangeRecord.read(ByteBuffer.wrap(entry.value().array()));
     chunk.add(new LogRecord(Chunk.firstPosition(nextChunk) + chunk.size(), time, change));
     if (change.isRemoval()) {
-      tombstones.put(
+      deletionNotes.put(
           change.digest(),
           log.delete(
-              ChangeRecord.tombstoneKey(change.digest()), Expectation.writtenBy(change.batch())));
+              ChangeRecord.deletionNoteKey(change.digest()),
+              Expectation.writtenBy(change.batch())));
     }
     chunkBytes += change.length();
     if (chunkBytes >= Chunk.TARGET_BYTES) {
@@ -196,10 +197,11 @@ final class SequencerPass {
   }
 
   /**
-   * Deletes the tombstones of the sequenced removals. One that a crash leaves behind is harmless.
+   * Deletes the deletion notes of the sequenced removals. One that a crash leaves behind is
+   * harmless.
    */
-  private void deleteTombstones() {
-    List<Change> remaining = new ArrayList<>(tombstones.values());
+  private void deleteDeletionNotes() {
+    List<Change> remaining = new ArrayList<>(deletionNotes.values());
     while (!remaining.isEmpty()) {
       List<Change> batch = remaining.subList(0, Math.min(remaining.size(), MIN_RECORDS));
       if (!batch.removeAll(log.commit(batch))) {

@@ -24,19 +24,19 @@ public record CopyActivation(NameRegistry registry, TableDirectory tables) {
    * @throws StaleRevisionException if the table has changed since it was examined
    */
   public void activate(TableCopies table, LocatedTable chosen) {
-    // A new generation rules out the other copies, even those that are unreachable now.
-    long generation =
+    // A new cutover number rules out the other copies, even those that are unreachable now.
+    long cutoverNumber =
         table.isLossless(chosen)
-            ? chosen.generation()
-            : TableLineage.nextGeneration(table.highestGeneration());
+            ? chosen.cutoverNumber()
+            : TableLineage.nextCutoverNumber(table.highestCutoverNumber());
     TableDefinition definition = chosen.definition();
     if (table.registration() == null) {
       registry.add(
           new TableRegistration(
-              table.account(), table.name(), definition.id(), chosen.instance(), generation, 0),
+              table.account(), table.name(), definition.id(), chosen.instance(), cutoverNumber, 0),
           defaultDeadline());
     } else {
-      registry.move(table.registration(), chosen.instance(), generation, defaultDeadline());
+      registry.move(table.registration(), chosen.instance(), cutoverNumber, defaultDeadline());
     }
     if (chosen.hasRole(Role.COPY)) {
       // An interrupted catch-up may have written items without their index entries.
@@ -47,10 +47,10 @@ public record CopyActivation(NameRegistry registry, TableDirectory tables) {
                   .toList(),
               definition.nextSpace());
     }
-    TableLineage lineage = new TableLineage(generation, definition.lineage().scanOrderSince());
+    TableLineage lineage = new TableLineage(cutoverNumber, definition.lineage().scanOrderSince());
     tables.locator().alter(chosen, definition.withSwap(null, lineage), defaultDeadline());
     tables.invalidate(table.account(), table.name());
-    TableSwap retired = new TableSwap("recovery", Role.MOVED, generation, chosen.instance());
+    TableSwap retired = new TableSwap("recovery", Role.MOVED, cutoverNumber, chosen.instance());
     for (LocatedTable other : table.others(chosen).filter(LocatedTable::isActive).toList()) {
       tables.locator().alter(other, other.definition().withSwap(retired), defaultDeadline());
     }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A request detects most restores itself. It cannot detect that the registry and the registered
  * copy were both restored to before a cutover. The monitor then finds the newer copy and raises the
- * registered generation, which makes the table fail closed on every server. Thread-safe.
+ * registered cutover number, which makes the table fail closed on every server. Thread-safe.
  */
 public final class RestoreMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreMonitor.class);
@@ -78,7 +78,7 @@ public final class RestoreMonitor implements AutoCloseable {
       TableRegistration row = table.registration();
       boolean newerCopy = table.diagnose() == TableCopies.Diagnosis.NEWER_COPY;
       if (newerCopy) {
-        registry.move(row, row.instance(), table.highestGeneration(), defaultDeadline());
+        registry.move(row, row.instance(), table.highestCutoverNumber(), defaultDeadline());
         LOG.warn(
             "Table '{}' has a newer copy than the one on '{}'. Run backend:recover.",
             row.name(),

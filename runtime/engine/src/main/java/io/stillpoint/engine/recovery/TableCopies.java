@@ -38,9 +38,9 @@ public record TableCopies(
     UNREGISTERED,
     /** No copy may serve the table, and requests fail. */
     NO_SERVING_COPY,
-    /** The registered copy would serve, but another one has a higher generation. */
+    /** The registered copy would serve, but another one has a higher cutover number. */
     NEWER_COPY,
-    /** Two active copies have the same generation. The registered one serves. */
+    /** Two active copies have the same cutover number. The registered one serves. */
     DUPLICATE,
     /** The table serves, but is marked with a swap or a cutover that has no record. */
     UNRECORDED_SWAP,
@@ -64,7 +64,7 @@ public record TableCopies(
   public Optional<LocatedTable> serving() {
     return registration == null
         ? Optional.empty()
-        : TableLocator.resolve(registration.instance(), registration.generation(), this::on);
+        : TableLocator.resolve(registration.instance(), registration.cutoverNumber(), this::on);
   }
 
   public Diagnosis diagnose() {
@@ -74,7 +74,7 @@ public record TableCopies(
     LocatedTable serving = serving().orElse(null);
     if (serving == null) {
       return reachable.contains(expectedInstance()) ? Diagnosis.NO_SERVING_COPY : Diagnosis.UNKNOWN;
-    } else if (highestGeneration() > serving.generation()) {
+    } else if (highestCutoverNumber() > serving.cutoverNumber()) {
       return Diagnosis.NEWER_COPY;
     } else if (others(serving).anyMatch(other -> other.rivals(serving))) {
       return Diagnosis.DUPLICATE;
@@ -119,7 +119,7 @@ public record TableCopies(
   /** Returns whether serving a copy is known to discard no write that another copy accepted. */
   public boolean isLossless(LocatedTable copy) {
     if (!copy.isActive()
-        || copy.generation() < highestGeneration()
+        || copy.cutoverNumber() < highestCutoverNumber()
         || others(copy).anyMatch(other -> other.rivals(copy))) {
       return false;
     }
@@ -131,10 +131,10 @@ public record TableCopies(
             && on(registration.instance()).filter(LocatedTable::isActive).isEmpty());
   }
 
-  long highestGeneration() {
+  long highestCutoverNumber() {
     return copies.stream()
-        .mapToLong(LocatedTable::generation)
-        .reduce(registration == null ? 0 : registration.generation(), Math::max);
+        .mapToLong(LocatedTable::cutoverNumber)
+        .reduce(registration == null ? 0 : registration.cutoverNumber(), Math::max);
   }
 
   Stream<LocatedTable> others(LocatedTable copy) {

@@ -112,7 +112,7 @@ public final class LogicalCopy extends PagedSnapshot {
             .service()
             .describe(opened.stored().id(), TableData.defaultDeadline())
             .map(stored -> LocatedTable.of(opened.instance(), stored))
-            .filter(table -> table.serves() && table.generation() == opened.generation())
+            .filter(table -> table.serves() && table.cutoverNumber() == opened.cutoverNumber())
             .orElseThrow(
                 () ->
                     new SnapshotExpiredException(

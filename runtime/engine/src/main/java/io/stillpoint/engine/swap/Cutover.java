@@ -125,8 +125,8 @@ final class Cutover {
   }
 
   /**
-   * Stamps the target with a new generation, then retires the source with the same one. Stamping
-   * comes after the last key, so that every backup with the stamp is complete.
+   * Stamps the target with a new cutover number, then retires the source with the same one.
+   * Stamping comes after the last key, so that every backup with the stamp is complete.
    */
   private static boolean commit(SwappedTable table, Deadline limit) {
     if (!table.isAtCheckpoint() || limit.hasPassed()) {
@@ -134,8 +134,9 @@ final class Cutover {
     }
     LocatedTable source = table.source;
     LocatedTable target = table.target;
-    long generation =
-        TableLineage.nextGeneration(Math.max(source.generation(), target.swap().generation()));
+    long cutoverNumber =
+        TableLineage.nextCutoverNumber(
+            Math.max(source.cutoverNumber(), target.swap().cutoverNumber()));
     long scanOrderSince =
         table.sourceData().scansLike(table.targetData())
             ? source.definition().lineage().scanOrderSince()
@@ -147,14 +148,14 @@ final class Cutover {
             .definition()
             .with(ChangeLogSettings.SETTING, log)
             .withSwap(
-                target.swap().with(Role.COPY, generation),
-                new TableLineage(source.generation(), scanOrderSince));
+                target.swap().with(Role.COPY, cutoverNumber),
+                new TableLineage(source.cutoverNumber(), scanOrderSince));
     table.target = table.context.locator().alter(target, stamped, defaultDeadline());
     if (limit.hasPassed()) {
       return false;
     }
     table.onStep(SwapStep.DRAINED);
-    table.source = table.context.alter(source, source.swap().with(Role.MOVED, generation));
+    table.source = table.context.alter(source, source.swap().with(Role.MOVED, cutoverNumber));
     return true;
   }
 
@@ -203,7 +204,10 @@ final class Cutover {
         .context
         .registry()
         .move(
-            table.registration, table.targetInstance, table.target.generation(), defaultDeadline());
+            table.registration,
+            table.targetInstance,
+            table.target.cutoverNumber(),
+            defaultDeadline());
     table.onStep(SwapStep.REGISTERED);
     table.waitReason = "";
   }

@@ -106,7 +106,7 @@ final class SwappedTable {
       return Source.UNREGISTERED;
     } else if (source == null || !source.isLive()) {
       return Source.MISSING;
-    } else if (source.generation() < registration.generation() || source.hasRole(Role.COPY)) {
+    } else if (source.cutoverNumber() < registration.cutoverNumber() || source.hasRole(Role.COPY)) {
       return Source.OUTDATED;
     } else if (source.hasRole(Role.MOVED)) {
       return Source.MOVED;
@@ -128,7 +128,7 @@ final class SwappedTable {
     return switch (sourceState) {
       case UNREGISTERED -> isDisposable() ? Target.UNUSABLE : Target.PROTECTED;
       case MISSING ->
-          target.isActive() && target.generation() > registration.generation()
+          target.isActive() && target.cutoverNumber() > registration.cutoverNumber()
               ? Target.SUCCESSOR
               : Target.PROTECTED;
       case MOVED -> target.succeeds(source) ? Target.SUCCESSOR : Target.PROTECTED;
@@ -147,7 +147,7 @@ final class SwappedTable {
     if (goal != Goal.MOVE || target.isActive() || !isInSwap(target, record)) {
       return Target.UNUSABLE;
     } else if (progress.watermark == 0 || !isAtCheckpoint()) {
-      return source.succeeds(target) && source.generation() == target.swap().generation()
+      return source.succeeds(target) && source.cutoverNumber() == target.swap().cutoverNumber()
           ? Target.REUSABLE
           : Target.UNUSABLE;
     } else if (phase == SwapPhase.PENDING && target.isComplete()) {
@@ -166,8 +166,8 @@ final class SwappedTable {
   }
 
   private Watermark watermark(LocatedTable copy) {
-    // Including the generation invalidates the checkpoint when the direction changes.
-    return context.data(copy).watermark(WATERMARK, progress.run + "/" + source.generation());
+    // Including the cutover number invalidates the checkpoint when the direction changes.
+    return context.data(copy).watermark(WATERMARK, progress.run + "/" + source.cutoverNumber());
   }
 
   /** Invalidates the checkpoint. The next {@link #checkpoint} starts a new one. */
@@ -199,7 +199,8 @@ final class SwappedTable {
   }
 
   /**
-   * Cancels the move of the whole group. A table that is already moving back starts again instead.
+   * Cancels the move of the whole table group. A table that is already moving back starts again
+   * instead.
    */
   void abort(String reason) {
     if (record.state() == State.MOVING) {

@@ -232,7 +232,7 @@ final class TableMover {
 
   /** Returns whether the next attempt should follow without a delay. */
   private boolean cutOver(SwappedTable table, Deadline until) {
-    // Once one table of a group has moved, the others must follow.
+    // Once one table of a table group has moved, the others must follow.
     if (table.record.state() == State.MOVING
         && table.record.members().stream().noneMatch(other -> other.phase() == SwapPhase.DONE)) {
       List<SwapRecord> ready =

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Orders this server's writes to each key, and groups those that can share a commit. Correctness
+ * Orders this server's writes to each key, and combines those that can share a commit. Correctness
  * does not depend on this order: a batch's expectations detect conflicts, including those with
  * other servers.
  *
@@ -29,7 +29,7 @@ final class KeyQueues {
 
   /**
    * Adds a write, and returns true if it can start now. Otherwise a later removal returns it in a
-   * group.
+   * combined write.
    */
   synchronized boolean add(PendingWrite write) {
     boolean ready = true;
@@ -45,26 +45,28 @@ final class KeyQueues {
   }
 
   /**
-   * Closes a running group, after adding the writes that can still join it. Does nothing to a
-   * closed group.
+   * Closes a running combined write, after adding the writes that can still join it. Does nothing
+   * to a closed combined write.
    *
-   * @return whether the group has grown
+   * @return whether the combined write has grown
    */
-  synchronized boolean close(WriteGroup group) {
-    int size = group.members().size();
-    if (!group.isClosed()) {
-      extend(group);
-      group.close();
+  synchronized boolean close(CombinedWrite combined) {
+    int size = combined.members().size();
+    if (!combined.isClosed()) {
+      extend(combined);
+      combined.close();
     }
-    return group.members().size() > size;
+    return combined.members().size() > size;
   }
 
-  /** Removes a finished group, and returns the groups that the caller must start. */
-  synchronized List<WriteGroup> remove(WriteGroup group) {
-    List<WriteGroup> ready = new ArrayList<>();
-    for (ReadKey key : group.first().keys) {
+  /**
+   * Removes a finished combined write, and returns the combined writes that the caller must start.
+   */
+  synchronized List<CombinedWrite> remove(CombinedWrite combined) {
+    List<CombinedWrite> ready = new ArrayList<>();
+    for (ReadKey key : combined.first().keys) {
       Deque<PendingWrite> queue = queues.get(key);
-      group.members().forEach(queue::remove);
+      combined.members().forEach(queue::remove);
       if (queue.isEmpty()) {
         queues.remove(key);
       } else {
@@ -89,14 +91,14 @@ final class KeyQueues {
     return !waiting.isEmpty();
   }
 
-  private void collectReady(Deque<PendingWrite> queue, List<WriteGroup> ready) {
+  private void collectReady(Deque<PendingWrite> queue, List<CombinedWrite> ready) {
     for (PendingWrite write : queue) {
       if (waiting.contains(write)
           && write.keys.stream().allMatch(key -> isAtFront(queues.get(key), write))) {
         waiting.remove(write);
-        WriteGroup group = new WriteGroup(write);
-        extend(group);
-        ready.add(group);
+        CombinedWrite combined = new CombinedWrite(write);
+        extend(combined);
+        ready.add(combined);
       }
       if (!write.blindMultiItem) {
         return;
@@ -104,21 +106,21 @@ final class KeyQueues {
     }
   }
 
-  /** Adds to a group the waiting writes directly behind it that it combines with. */
-  private void extend(WriteGroup group) {
-    PendingWrite first = group.first();
+  /** Adds to a combined write the waiting writes directly behind it that it combines with. */
+  private void extend(CombinedWrite combined) {
+    PendingWrite first = combined.first();
     Deque<PendingWrite> queue = queues.get(first.keys.get(0));
-    if (queue.size() == group.members().size()) {
+    if (queue.size() == combined.members().size()) {
       return;
     }
     List<PendingWrite> joining =
         queue.stream()
             .limit(MAX_COMBINED)
-            .skip(group.members().size())
+            .skip(combined.members().size())
             .takeWhile(later -> waiting.contains(later) && first.combinesWith(later))
             .toList();
     joining.forEach(waiting::remove);
-    joining.forEach(group::add);
+    joining.forEach(combined::add);
   }
 
   private static boolean isAtFront(Deque<PendingWrite> queue, PendingWrite write) {

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Commits a {@link WriteGroup} with optimistic concurrency control: reads the items, plans a
+ * Commits a {@link CombinedWrite} with optimistic concurrency control: reads the items, plans a
  * conditional batch, commits it, and plans again after a conflict. After repeated conflicts it
  * locks the keys in the backend first, if the backend supports locks.
  *
@@ -46,7 +46,7 @@ final class OptimisticCommit {
    */
   private static final long MAX_INLINE_BYTES = 64 * 1024;
 
-  private final WriteGroup group;
+  private final CombinedWrite combined;
   private final KeyQueues queues;
   private final Executor workers;
   private final StorageEngine storage;
@@ -57,7 +57,7 @@ final class OptimisticCommit {
   /** The entry of each item; null where it is absent or was not read. */
   private final List<Entry> stored = new ArrayList<>();
 
-  private final Map<ReadKey, Entry> tombstones = new HashMap<>();
+  private final Map<ReadKey, Entry> deletionNotes = new HashMap<>();
 
   /**
    * Whether {@link #stored} may predate some of the requests, so that only a commit can confirm
@@ -67,17 +67,17 @@ final class OptimisticCommit {
 
   private int conflicts;
 
-  OptimisticCommit(WriteGroup group, KeyQueues queues, Executor workers) {
-    this.group = group;
+  OptimisticCommit(CombinedWrite combined, KeyQueues queues, Executor workers) {
+    this.combined = combined;
     this.queues = queues;
     this.workers = workers;
-    storage = group.first().storage;
-    firstWrites = group.first().writes;
+    storage = combined.first().storage;
+    firstWrites = combined.first().writes;
   }
 
   /**
-   * Starts the first attempt. Writes that arrive during its read join the group, unless the group
-   * is closed.
+   * Starts the first attempt. Writes that arrive during its read join the combined write, unless
+   * the combined write is closed.
    *
    * @return the plan that was committed or needed no commit. Fails with {@link
    *     WriteConflictException} if conflicts continue until the deadline, {@link
@@ -87,13 +87,13 @@ final class OptimisticCommit {
   CompletionStage<WritePlan> run() {
     List<ItemWrite> reading = new ArrayList<>(firstWrites);
     reading.removeIf(ItemWrite::isBlind);
-    return read(storage, reading, group.deadline())
+    return read(storage, reading, combined.deadline())
         .thenCompose(
             found -> {
               Iterator<Entry> entries = found.iterator();
               stored.clear();
               firstWrites.forEach(item -> stored.add(item.isBlind() ? null : entries.next()));
-              storedIsUnverified = queues.close(group);
+              storedIsUnverified = queues.close(combined);
               return attemptOnSuitableThread();
             });
   }
@@ -136,19 +136,19 @@ final class OptimisticCommit {
   private long bytesToEvaluate() {
     long bytes = 0;
     for (Entry entry : stored) {
-      bytes += entry == null ? 0 : (long) entry.value().length() * group.members().size();
+      bytes += entry == null ? 0 : (long) entry.value().length() * combined.members().size();
     }
-    for (ItemWrite write : group.writes()) {
+    for (ItemWrite write : combined.writes()) {
       bytes += write.action() instanceof PutAction put ? put.item().size() : 0;
     }
     return bytes;
   }
 
   private WritePlan plan() {
-    List<ItemWrite> writes = group.writes();
+    List<ItemWrite> writes = combined.writes();
     // A single write cannot be split, so its size is left to the backend to check.
     long maxBytes = writes.size() == 1 ? Long.MAX_VALUE : storage.limits().maxBatchBytes();
-    return WritePlan.of(writes, stored, tombstones, group.first().token, maxBytes);
+    return WritePlan.of(writes, stored, deletionNotes, combined.first().token, maxBytes);
   }
 
   private CompletionStage<WritePlan> attempt() {
@@ -160,7 +160,7 @@ final class OptimisticCommit {
     return lock != null
         ? attemptLocked(lock)
         : storage
-            .commit(plan.batch(), group.deadline())
+            .commit(plan.batch(), combined.deadline())
             .thenCompose(outcome -> conclude(plan, outcome));
   }
 
@@ -172,7 +172,7 @@ final class OptimisticCommit {
    */
   private KeyLock tryLock(Batch batch) {
     List<ReadKey> keys = batch.changes().stream().map(WritePlan::address).toList();
-    long nanos = Math.min(MAX_LOCK_NANOS, group.deadline().remainingNanos());
+    long nanos = Math.min(MAX_LOCK_NANOS, combined.deadline().remainingNanos());
     try {
       return storage
           .lock(batch.tables(), keys, new Deadline(System.nanoTime() + nanos))
@@ -197,7 +197,7 @@ final class OptimisticCommit {
     }
     // Only a transient failure under locks is retried: the commit may have yielded to a writer
     // that holds other keys of the batch.
-    return outcome instanceof CommitOutcome.Transient && !group.deadline().hasPassed()
+    return outcome instanceof CommitOutcome.Transient && !combined.deadline().hasPassed()
         ? attemptOnSuitableThread()
         : conclude(plan, outcome);
   }
@@ -208,7 +208,7 @@ final class OptimisticCommit {
       return Stages.completed(plan);
     } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
       Set<Integer> changed = refresh(plan, mismatch);
-      if (group.deadline().hasPassed()) {
+      if (combined.deadline().hasPassed()) {
         throw new WriteConflictException(changed);
       }
       conflicts++;
@@ -221,8 +221,8 @@ final class OptimisticCommit {
   }
 
   /**
-   * Updates the items, the tombstones and the token from a mismatch, and returns the positions of
-   * the items that changed.
+   * Updates the items, the deletion notes and the token from a mismatch, and returns the positions
+   * of the items that changed.
    */
   private Set<Integer> refresh(WritePlan plan, CommitOutcome.Mismatch mismatch) {
     Set<Integer> changed = new HashSet<>();
@@ -235,7 +235,7 @@ final class OptimisticCommit {
                 stored.set(position, current.entry());
                 changed.add(position);
               } else if (change.space() == Spaces.STREAM) {
-                tombstones.put(WritePlan.address(change), current.entry());
+                deletionNotes.put(WritePlan.address(change), current.entry());
               } else {
                 // Tokens are the only other derived changes that carry an expectation.
                 plan.token().observe(change.table(), current.entry());

@@ -59,8 +59,8 @@ final class PendingWrite {
   }
 
   /**
-   * A group commits by its earliest deadline, so a write that is about to expire must not join
-   * fresh ones.
+   * A combined write commits by its earliest deadline, so a write that is about to expire must not
+   * join fresh ones.
    */
   private boolean hasSimilarDeadline(PendingWrite other) {
     long difference = Math.abs(deadline.nanoTime() - other.deadline.nanoTime());

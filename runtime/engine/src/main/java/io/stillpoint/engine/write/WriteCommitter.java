@@ -48,7 +48,7 @@ public final class WriteCommitter {
     requireNotPaused(writes);
     PendingWrite write = new PendingWrite(storage, writes, token, deadline);
     if (queues.add(write)) {
-      run(new WriteGroup(write));
+      run(new CombinedWrite(write));
     } else {
       timer.arm();
     }
@@ -70,55 +70,55 @@ public final class WriteCommitter {
         table.revision());
   }
 
-  private void run(WriteGroup group) {
-    commit(group, () -> release(group));
+  private void run(CombinedWrite combined) {
+    commit(combined, () -> release(combined));
   }
 
   /**
-   * Commits a group, in parts if it is too large for one batch, and completes its members.
+   * Commits a combined write, in parts if it is too large for one batch, and completes its members.
    *
    * @param next called after the last commit, whether or not it succeeded
    */
-  private void commit(WriteGroup group, Runnable next) {
-    Stages.call(() -> new OptimisticCommit(group, queues, workers).run())
+  private void commit(CombinedWrite combined, Runnable next) {
+    Stages.call(() -> new OptimisticCommit(combined, queues, workers).run())
         .whenComplete(
             (plan, failure) -> {
               if (failure == null) {
                 next.run();
-                group.complete(plan);
-              } else if (group.isCombined()
+                combined.complete(plan);
+              } else if (combined.hasSeveralMembers()
                   && Stages.unwrap(failure) instanceof LimitExceededException) {
-                List<WriteGroup> halves = group.halves();
+                List<CombinedWrite> halves = combined.halves();
                 commit(halves.get(0), () -> commit(halves.get(1), next));
               } else {
                 next.run();
-                group.fail(failure);
+                combined.fail(failure);
               }
             });
   }
 
   /**
-   * Starts the writes that waited for a group. They run on workers, so that a busy key cannot
-   * monopolize this thread.
+   * Starts the writes that waited for a combined write. They run on workers, so that a busy key
+   * cannot monopolize this thread.
    */
-  private void release(WriteGroup finished) {
-    List<WriteGroup> ready = queues.remove(finished);
+  private void release(CombinedWrite finished) {
+    List<CombinedWrite> ready = queues.remove(finished);
     for (int i = 0; i < ready.size(); i++) {
-      WriteGroup group = ready.get(i);
+      CombinedWrite combined = ready.get(i);
       try {
-        workers.execute(() -> run(group));
+        workers.execute(() -> run(combined));
       } catch (RuntimeException | OutOfMemoryError e) {
-        ready.addAll(queues.remove(group));
-        group.fail(e);
+        ready.addAll(queues.remove(combined));
+        combined.fail(e);
       }
     }
   }
 
   private boolean failExpired() {
     for (PendingWrite write : queues.takeExpired()) {
-      WriteGroup group = new WriteGroup(write);
-      release(group);
-      group.fail(
+      CombinedWrite combined = new CombinedWrite(write);
+      release(combined);
+      combined.fail(
           new TransientException(
               "Other writers of the same item were still ahead in the queue when the request"
                   + " timed out. Nothing was written; send it again."));

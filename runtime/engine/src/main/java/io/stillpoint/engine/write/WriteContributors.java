@@ -25,7 +25,7 @@ public final class WriteContributors {
           new ExpiryContributor(),
           new TokenContributor(),
           new ChangeRecordContributor(),
-          new TombstoneContributor(),
+          new DeletionNoteContributor(),
           new DirtyKeyContributor());
 
   private WriteContributors() {}

@@ -47,7 +47,7 @@ final class WritePlan {
 
   private final WriteId writeId;
   private final boolean recorded;
-  private final Map<ReadKey, Entry> tombstones;
+  private final Map<ReadKey, Entry> deletionNotes;
   private final boolean combined;
   private final List<Step> steps = new ArrayList<>();
   private final List<NetChange> items = new ArrayList<>();
@@ -65,13 +65,13 @@ final class WritePlan {
   private WritePlan(
       List<ItemWrite> writes,
       List<Entry> stored,
-      Map<ReadKey, Entry> tombstones,
+      Map<ReadKey, Entry> deletionNotes,
       IdempotencyGuard token,
       long maxBytes) {
-    this.tombstones = tombstones;
+    this.deletionNotes = deletionNotes;
     this.combined = writes.size() > stored.size();
     this.recorded = anyRecording(writes);
-    this.writeId = recorded ? timedId(writes, stored, tombstones.values()) : WriteId.fresh();
+    this.writeId = recorded ? timedId(writes, stored, deletionNotes.values()) : WriteId.fresh();
     this.token = token;
     this.maxBytes = maxBytes;
   }
@@ -90,8 +90,8 @@ final class WritePlan {
    * floor of any of its change logs, even if clocks differ.
    */
   private static WriteId timedId(
-      List<ItemWrite> writes, List<Entry> items, Collection<Entry> tombstones) {
-    long earliest = Math.max(latestTime(items), latestTime(tombstones)) + 1;
+      List<ItemWrite> writes, List<Entry> items, Collection<Entry> deletionNotes) {
+    long earliest = Math.max(latestTime(items), latestTime(deletionNotes)) + 1;
     for (ItemWrite write : writes) {
       earliest = Math.max(earliest, ChangeLogSettings.of(write.table().definition()).floor());
     }
@@ -113,17 +113,17 @@ final class WritePlan {
    *     writes to one item, which are evaluated in order and succeed or fail separately
    * @param stored the stored entry for each item; null where it is absent or its first write is
    *     blind
-   * @param tombstones those that earlier attempts have found; any other is expected to be absent
+   * @param deletionNotes those that earlier attempts have found; any other is expected to be absent
    * @param token the transaction's idempotency token, or null
    * @throws LimitExceededException as soon as the batch is too large, before the rest is allocated
    */
   static WritePlan of(
       List<ItemWrite> writes,
       List<Entry> stored,
-      Map<ReadKey, Entry> tombstones,
+      Map<ReadKey, Entry> deletionNotes,
       IdempotencyGuard token,
       long maxBytes) {
-    WritePlan plan = new WritePlan(writes, stored, tombstones, token, maxBytes);
+    WritePlan plan = new WritePlan(writes, stored, deletionNotes, token, maxBytes);
     for (int i = 0; i < stored.size(); i++) {
       plan.addItem(plan.combined ? writes : List.of(writes.get(i)), stored.get(i));
     }
@@ -218,8 +218,8 @@ final class WritePlan {
     return Math.min(MAX_ITEM_BYTES, maxBytes / 2);
   }
 
-  Map<ReadKey, Entry> tombstones() {
-    return tombstones;
+  Map<ReadKey, Entry> deletionNotes() {
+    return deletionNotes;
   }
 
   /** Returns the writes that succeed, in order. There may be several for one item. */

@@ -103,7 +103,8 @@ class ChangeLogTest {
     delete("a");
     put("a", 2);
     assertEquals(List.of("MODIFY", "REMOVE", "INSERT"), events(), "[DDB-6/order]");
-    assertEquals(2, entries(Spaces.STREAM).size(), "the head and a chunk remain, but no tombstone");
+    assertEquals(
+        2, entries(Spaces.STREAM).size(), "the head and a chunk remain, but no deletion note");
   }
 
   @Test

@@ -240,7 +240,7 @@ class WriteCombiningTest {
   }
 
   @Test
-  void splitsGroupThatExceedsBackendLimit() {
+  void splitsCombinedWriteThatExceedsBackendLimit() {
     addDerivedData();
     var responses =
         queue(
@@ -259,7 +259,7 @@ class WriteCombiningTest {
   }
 
   @Test
-  void limitsGroupByItemSize() {
+  void limitsCombinedWriteByItemSize() {
     Write large =
         new Write(
             "PutItem",
@@ -332,10 +332,10 @@ class WriteCombiningTest {
 
   @Test
   @Tag("DDB-6")
-  void leavesTombstoneOfItemThatWasNeverStored() {
+  void leavesDeletionNoteOfItemThatWasNeverStored() {
     addDerivedData();
     results(queue(DELETE, Commits::commit, put(1), DELETE));
-    assertEquals(1, keys(Spaces.STREAM).size(), "[DDB-6/combined-tombstone]");
+    assertEquals(1, keys(Spaces.STREAM).size(), "[DDB-6/combined-deletion]");
     assertEquals(2, records().size());
   }
 

@@ -38,7 +38,7 @@ final class ChangeLogMutants {
                 LOG + "keepsOrderAcrossDeletionWhenAnotherClockIsAhead",
                 "DDB-6/order")
             .edit(
-                "write/TombstoneContributor.java",
+                "write/DeletionNoteContributor.java",
                 "Expectation.unchanged(known)",
                 "Expectation.any()"),
         Mutant.ofEngine(

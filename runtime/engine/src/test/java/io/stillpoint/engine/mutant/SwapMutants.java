@@ -106,8 +106,8 @@ final class SwapMutants {
                 "promotes a restored incomplete copy",
                 RECOVERY + "doesNotPromoteTargetRestoredAtCommitPoint",
                 "RT-5/fails-closed")
-            .edit("catalog/LocatedTable.java", "swap().generation() == cutover", "true")
-            .edit("catalog/LocatedTable.java", "generation() >= cutover", "true"),
+            .edit("catalog/LocatedTable.java", "swap().cutoverNumber() == cutover", "true")
+            .edit("catalog/LocatedTable.java", "cutoverNumber() >= cutover", "true"),
         Mutant.ofEngine(
                 "keeps routes forever",
                 RECOVERY + "idleServerDoesNotUseSourceRestoredAfterFinish",
@@ -118,10 +118,10 @@ final class SwapMutants {
                 "new Route(toHandle(located), Deadline.after(Duration.ofDays(1)))")
             .edit("catalog/TableDirectory.java", "new Route(route.handle(), expiry)", "route"),
         Mutant.ofEngine(
-                "serves a copy below the registered generation",
+                "serves a copy below the registered cutover number",
                 RECOVERY + "failsClosedOnCopyFromBeforeRoundTrip",
                 "RT-5/fails-closed")
-            .edit("catalog/TableLocator.java", "copy.generation() >= generation", "true"),
+            .edit("catalog/TableLocator.java", "copy.cutoverNumber() >= cutoverNumber", "true"),
         Mutant.ofEngine(
                 "ignores the watermarks",
                 RECOVERY + "startsAgainIfTargetFallsBehindCheckpoint",

@@ -29,7 +29,7 @@ final class WriteMutants {
             .edit(
                 COMMIT,
                 RESOLVE,
-                "Commits.commit(storage, plan().batch(), group.deadline()); " + RESOLVE),
+                "Commits.commit(storage, plan().batch(), combined.deadline()); " + RESOLVE),
         Mutant.ofEngine("accepts any entry as proof", OTHER_ATTEMPT, "DDB-12/own-id")
             .edit(PROOF, " && entry.writeId().equals(batch.writeId())", ""),
         Mutant.ofEngine("reuses one write ID for all attempts", OTHER_ATTEMPT, "DDB-12/own-id")
@@ -61,11 +61,11 @@ final class WriteMutants {
                 COMMIT,
                 "KeyLock lock =",
                 """
-                for (int i = 0; i < group.members().size(); i++) {
+                for (int i = 0; i < combined.members().size(); i++) {
                   try {
                     plan.results(i, i + 1);
                   } catch (ActionsFailedException e) {
-                    group.members().get(i).result.completeExceptionally(e);
+                    combined.members().get(i).result.completeExceptionally(e);
                   }
                 }
                 KeyLock lock ="""),
@@ -76,9 +76,9 @@ final class WriteMutants {
             .edit(
                 COMMIT,
                 "conflicts++;",
-                "if (group.isCombined()) { return attempt().thenApply(next -> plan); }"),
+                "if (combined.hasSeveralMembers()) { return attempt().thenApply(next -> plan); }"),
         Mutant.ofEngine(
-                "splits a group after an unknown outcome",
+                "splits a combined write after an unknown outcome",
                 COMBINING + "returns500ToAllAfterUnknownOutcome",
                 "DDB-12/combined-unknown")
             .edit("write/WriteCommitter.java", "instanceof LimitExceededException", "!= null"),
@@ -86,21 +86,22 @@ final class WriteMutants {
                 "fails conditions on an item that it has not read",
                 COMBINING + "readsBeforeFailingEveryCondition",
                 "DDB-11/combined-fresh")
-            .edit(COMMIT, "storedIsUnverified = queues.close(group);", "queues.close(group);"),
+            .edit(
+                COMMIT, "storedIsUnverified = queues.close(combined);", "queues.close(combined);"),
         Mutant.ofEngine(
-                "commits a group after a member's deadline",
+                "commits a combined write after a member's deadline",
                 COMBINING + "neverAppliesWriteThatExpiredInQueue",
                 "DDB-12/combined-deadline")
-            .edit("write/WriteGroup.java", "deadline = member.deadline;", ""),
+            .edit("write/CombinedWrite.java", "deadline = member.deadline;", ""),
         Mutant.ofEngine(
                 "records only the last combined write",
                 COMBINING + "limitsRecordsPerBatch",
                 "DDB-6/combined-records")
             .edit(PLAN, "return steps;", "return steps.subList(steps.size() - 1, steps.size());"),
         Mutant.ofEngine(
-                "leaves no tombstone for a combined insert and delete",
-                COMBINING + "leavesTombstoneOfItemThatWasNeverStored",
-                "DDB-6/combined-tombstone")
+                "leaves no deletion note for a combined insert and delete",
+                COMBINING + "leavesDeletionNoteOfItemThatWasNeverStored",
+                "DDB-6/combined-deletion")
             .edit(
                 "write/NetChange.java",
                 "removes = newImage != null",

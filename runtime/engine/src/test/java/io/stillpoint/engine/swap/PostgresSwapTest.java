@@ -105,7 +105,7 @@ class PostgresSwapTest {
     }
   }
 
-  /** PostgreSQL keeps tombstones for the IDs of deleted tables. */
+  /** PostgreSQL keeps deleted-table records for the IDs of deleted tables. */
   @Test
   void returnsToInstanceThatDeletedItsCopy() {
     server.createWithItems("Music");

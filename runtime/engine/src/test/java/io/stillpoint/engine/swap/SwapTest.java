@@ -318,9 +318,9 @@ class SwapTest {
         server.get("Music", 5).contains("while frozen"), "[RT-5/lost] after the job resumed");
     assertTrue(summary.pauses() >= 2, summary::toString);
     assertNotEquals(
-        copied.generation(),
-        LocatedTable.of("left", server.stored("left", "Music")).swap().generation(),
-        "[RT-5/incomplete-served] each cutover attempt uses a new generation");
+        copied.cutoverNumber(),
+        LocatedTable.of("left", server.stored("left", "Music")).swap().cutoverNumber(),
+        "[RT-5/incomplete-served] each cutover attempt uses a new cutover number");
   }
 
   private static void awaitLatch(CountDownLatch latch) {

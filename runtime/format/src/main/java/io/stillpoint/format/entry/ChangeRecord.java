@@ -46,7 +46,7 @@ public record ChangeRecord(
   }
 
   /** Returns the key of the entry that holds the time of an item's deletion. */
-  public static EntryKey tombstoneKey(Bytes digest) {
+  public static EntryKey deletionNoteKey(Bytes digest) {
     return new EntryKey(Bytes.utf8("deleted/").concat(digest), Bytes.EMPTY);
   }
 

@@ -64,7 +64,7 @@ public final class TableDocument {
       item.put("swap", swap(table.swap()));
     }
     if (table.swap() != null || !table.lineage().equals(TableLineage.INITIAL)) {
-      item.put("generation", AttributeValue.n(table.lineage().generation()));
+      item.put("generation", AttributeValue.n(table.lineage().cutoverNumber()));
       item.put("scanOrderSince", AttributeValue.n(table.lineage().scanOrderSince()));
     }
     if (!table.settings().equals(TableSettings.NONE)) {
@@ -89,7 +89,7 @@ public final class TableDocument {
     Map<String, AttributeValue> item = new LinkedHashMap<>();
     item.put("id", AttributeValue.s(swap.id()));
     item.put("role", AttributeValue.s(swap.role().name()));
-    item.put("generation", AttributeValue.n(swap.generation()));
+    item.put("generation", AttributeValue.n(swap.cutoverNumber()));
     item.put("peer", AttributeValue.s(swap.peer()));
     if (swap.pauseDoublings() > 0) {
       item.put("pauseDoublings", AttributeValue.n(swap.pauseDoublings()));
@@ -153,8 +153,8 @@ public final class TableDocument {
     if (item.has("generation")) {
       return new TableLineage(item.number("generation"), item.number("scanOrderSince"));
     }
-    // Version 0.1 stored a generation only as part of the swap state.
-    return new TableLineage(swap != null && swap.serves() ? swap.generation() : 0, 0);
+    // Version 0.1 stored a cutover number only as part of the swap state.
+    return new TableLineage(swap != null && swap.serves() ? swap.cutoverNumber() : 0, 0);
   }
 
   private static AttributeValue index(IndexDefinition index) {

@@ -7,12 +7,12 @@ import java.util.Objects;
  * the same ID, and each copy records its own role. See docs/operating/swap.md.
  *
  * @param id the swap ID
- * @param generation in role MOVED, the cutover that retired this copy. In role COPY, the only
+ * @param cutoverNumber in role MOVED, the cutover that retired this copy. In role COPY, the only
  *     cutover that may promote it, or 0 if it has never been complete
  * @param peer the name of the other instance
  * @param pauseDoublings in role PAUSED, how often the pause budget is doubled; otherwise 0
  */
-public record TableSwap(String id, Role role, long generation, String peer, int pauseDoublings) {
+public record TableSwap(String id, Role role, long cutoverNumber, String peer, int pauseDoublings) {
   /** The role of one copy. The constant names are stored. */
   public enum Role {
     /** Serves reads and writes. Each write also records dirty keys. */
@@ -31,13 +31,13 @@ public record TableSwap(String id, Role role, long generation, String peer, int 
     Objects.requireNonNull(peer, "peer");
   }
 
-  public TableSwap(String id, Role role, long generation, String peer) {
-    this(id, role, generation, peer, 0);
+  public TableSwap(String id, Role role, long cutoverNumber, String peer) {
+    this(id, role, cutoverNumber, peer, 0);
   }
 
   /** Returns the state during a write pause whose budget is doubled the given number of times. */
   public TableSwap paused(int doublings) {
-    return new TableSwap(id, Role.PAUSED, generation, peer, doublings);
+    return new TableSwap(id, Role.PAUSED, cutoverNumber, peer, doublings);
   }
 
   /** Returns whether this copy serves reads. */
@@ -46,10 +46,10 @@ public record TableSwap(String id, Role role, long generation, String peer, int 
   }
 
   public TableSwap with(Role newRole) {
-    return new TableSwap(id, newRole, generation, peer);
+    return new TableSwap(id, newRole, cutoverNumber, peer);
   }
 
-  public TableSwap with(Role newRole, long newGeneration) {
-    return new TableSwap(id, newRole, newGeneration, peer);
+  public TableSwap with(Role newRole, long newCutoverNumber) {
+    return new TableSwap(id, newRole, newCutoverNumber, peer);
   }
 }

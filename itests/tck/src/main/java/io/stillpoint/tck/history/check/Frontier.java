@@ -18,7 +18,7 @@ final class Frontier {
   /**
    * One possible configuration of the linearizability search.
    *
-   * @param state the image of each key in the group
+   * @param state the image of each key in the key set
    * @param done the in-flight actions that have taken effect, one bit per slot
    * @param used the optional actions that have taken effect, one bit each
    */

@@ -22,10 +22,12 @@ import java.util.Set;
  */
 public final class HistoryChecker {
   private final long stepLimit;
-  private final int maxGroupKeys;
+  private final int maxJointKeys;
   private final Duration explanationBudget;
 
-  /** Creates a checker limited to 20,000,000 steps, 16 keys per group and 3 s for explanations. */
+  /**
+   * Creates a checker limited to 20,000,000 steps, 16 keys per key set and 3 s for explanations.
+   */
   public HistoryChecker() {
     this(20_000_000, 16, Duration.ofSeconds(3));
   }
@@ -33,16 +35,16 @@ public final class HistoryChecker {
   /**
    * Creates a checker with custom limits.
    *
-   * @param stepLimit the maximum number of configuration comparisons per key group; 20,000,000 take
-   *     a few seconds
-   * @param maxGroupKeys the maximum number of keys that are searched together
+   * @param stepLimit the maximum number of configuration comparisons per key set; 20,000,000 take a
+   *     few seconds
+   * @param maxJointKeys the maximum number of keys that are searched together
    * @param explanationBudget the total time for minimizing violations; later findings have less
    *     evidence
    */
-  public HistoryChecker(long stepLimit, int maxGroupKeys, Duration explanationBudget) {
+  public HistoryChecker(long stepLimit, int maxJointKeys, Duration explanationBudget) {
     this.explanationBudget = explanationBudget;
     this.stepLimit = stepLimit;
-    this.maxGroupKeys = maxGroupKeys;
+    this.maxJointKeys = maxJointKeys;
   }
 
   /**
@@ -59,12 +61,12 @@ public final class HistoryChecker {
     ViolationExplainer explainer =
         new ViolationExplainer(all, new ViolationMinimizer(explanationBudget));
     Set<Key> keys = new HashSet<>();
-    for (KeyGroup group : KeyGroup.partition(AtomicAction.of(all))) {
-      keys.addAll(group.keys());
-      if (!checkJointly(group, explainer, findings)) {
-        weaklyChecked.add(group.keys());
-        findings.addAll(PartialTransactionChecker.check(group));
-        group.splitByKey().forEach(key -> addFinding(key, search(key), explainer, findings));
+    for (KeySet keySet : KeySet.partition(AtomicAction.of(all))) {
+      keys.addAll(keySet.keys());
+      if (!checkJointly(keySet, explainer, findings)) {
+        weaklyChecked.add(keySet.keys());
+        findings.addAll(PartialTransactionChecker.check(keySet));
+        keySet.splitByKey().forEach(key -> addFinding(key, search(key), explainer, findings));
       }
     }
     return new Report(findings, all.size(), keys.size(), weaklyChecked);
@@ -83,41 +85,43 @@ public final class HistoryChecker {
     return new Report(findings, report.operations(), report.keys(), report.weaklyChecked());
   }
 
-  /** Searches a group as a whole. Returns false if a multi-key group exceeds the limits. */
+  /**
+   * Searches a key set as a whole. Returns false if a key set of several keys exceeds the limits.
+   */
   private boolean checkJointly(
-      KeyGroup group, ViolationExplainer explainer, List<Finding> findings) {
-    boolean single = group.keys().size() == 1;
-    if (group.keys().size() > maxGroupKeys) {
+      KeySet keySet, ViolationExplainer explainer, List<Finding> findings) {
+    boolean single = keySet.keys().size() == 1;
+    if (keySet.keys().size() > maxJointKeys) {
       return false;
     }
-    LinearizabilitySearch.Result result = search(group);
+    LinearizabilitySearch.Result result = search(keySet);
     if (result instanceof LinearizabilitySearch.Undecided && !single) {
       return false;
     }
-    addFinding(group, result, explainer, findings);
+    addFinding(keySet, result, explainer, findings);
     return true;
   }
 
-  private LinearizabilitySearch.Result search(KeyGroup group) {
-    return new LinearizabilitySearch(group, stepLimit).run();
+  private LinearizabilitySearch.Result search(KeySet keySet) {
+    return new LinearizabilitySearch(keySet, stepLimit).run();
   }
 
   private static void addFinding(
-      KeyGroup group,
+      KeySet keySet,
       LinearizabilitySearch.Result result,
       ViolationExplainer explainer,
       List<Finding> findings) {
     if (result instanceof LinearizabilitySearch.Violation violation) {
-      findings.add(explainer.explain(group, violation));
+      findings.add(explainer.explain(keySet, violation));
     } else if (result instanceof LinearizabilitySearch.Undecided undecided) {
       findings.add(
           new Finding(
               Finding.Kind.UNDECIDED,
-              group.keys(),
+              keySet.keys(),
               "search abandoned: "
                   + undecided.reason()
                   + " over "
-                  + group.actions().size()
+                  + keySet.actions().size()
                   + " operations; neither accepted nor refuted. Spread the load over more keys, or"
                   + " give the checker a higher step limit",
               List.of()));

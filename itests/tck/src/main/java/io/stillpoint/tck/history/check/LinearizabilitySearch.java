@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides whether the actions of a key group are linearizable (Herlihy and Wing, 1990).
+ * Decides whether the actions of a key set are linearizable (Herlihy and Wing, 1990).
  *
  * <p>The algorithm is Lowe's just-in-time linearization ("Testing for linearizability", 2017). It
  * visits invocations and returns in time order and tracks every possible configuration. An action
@@ -39,7 +39,7 @@ final class LinearizabilitySearch {
    * No valid order exists.
    *
    * @param action the first action whose response no order can produce
-   * @param states the possible states of the group's keys while that action was in flight
+   * @param states the possible states of the key set's keys while that action was in flight
    */
   record Violation(AtomicAction action, List<List<Image>> states) implements Result {}
 
@@ -82,7 +82,7 @@ final class LinearizabilitySearch {
     }
   }
 
-  private final KeyGroup group;
+  private final KeySet keySet;
   private final long limit;
   private final Transition[] inFlight = new Transition[SLOTS];
 
@@ -95,13 +95,13 @@ final class LinearizabilitySearch {
   private final Map<List<KeyAccess>, Integer> latestByEffect = new HashMap<>();
   private long steps;
 
-  LinearizabilitySearch(KeyGroup group, long limit) {
-    this.group = group;
+  LinearizabilitySearch(KeySet keySet, long limit) {
+    this.keySet = keySet;
     this.limit = limit;
   }
 
   Result run() {
-    List<Image> initialState = Collections.nCopies(group.keys().size(), Image.ABSENT);
+    List<Image> initialState = Collections.nCopies(keySet.keys().size(), Image.ABSENT);
     List<Config> configs = List.of(new Config(initialState, 0, BigInteger.ZERO));
     for (Event event : events()) {
       if (!event.isReturn) {
@@ -265,12 +265,12 @@ final class LinearizabilitySearch {
 
   private List<Event> events() {
     Map<Key, Integer> positions = new HashMap<>();
-    for (Key key : group.keys()) {
+    for (Key key : keySet.keys()) {
       positions.put(key, positions.size());
     }
-    Observations observations = new Observations(group.actions());
-    List<Event> events = new ArrayList<>(2 * group.actions().size());
-    for (AtomicAction action : group.actions()) {
+    Observations observations = new Observations(keySet.actions());
+    List<Event> events = new ArrayList<>(2 * keySet.actions().size());
+    for (AtomicAction action : keySet.actions()) {
       if (action.optional() && observations.isIrrelevant(action)) {
         continue;
       }

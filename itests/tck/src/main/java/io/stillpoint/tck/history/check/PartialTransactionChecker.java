@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks transaction atomicity in key groups that are too large for a joint search. It reports a
+ * Checks transaction atomicity in key sets that are too large for a joint search. It reports a
  * transactional read that sees a transaction's value at one key and a provably older value at
  * another.
  *
@@ -21,10 +21,10 @@ final class PartialTransactionChecker {
 
   private record Put(Key key, Image image) {}
 
-  static List<Finding> check(KeyGroup group) {
+  static List<Finding> check(KeySet keySet) {
     Map<Key, List<AtomicAction>> writers = new HashMap<>();
     Map<Put, AtomicAction> puts = new HashMap<>();
-    for (AtomicAction action : group.actions()) {
+    for (AtomicAction action : keySet.actions()) {
       for (KeyAccess part : action.parts()) {
         if (part instanceof KeyAccess.AppliedWrite written && !part.isReadOnly()) {
           writers.computeIfAbsent(part.key(), k -> new ArrayList<>()).add(action);
@@ -35,7 +35,7 @@ final class PartialTransactionChecker {
       }
     }
     List<Finding> findings = new ArrayList<>();
-    for (AtomicAction action : group.actions()) {
+    for (AtomicAction action : keySet.actions()) {
       Map<Key, KeyAccess.ItemRead> snapshot = new HashMap<>();
       for (KeyAccess part : action.parts()) {
         if (part instanceof KeyAccess.ItemRead seen) {

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
  * @param findings the problems found; empty if the history is accepted
  * @param operations the number of operations checked
  * @param keys the number of keys checked
- * @param weaklyChecked key groups too large for a joint search; their keys were searched
- *     separately, and transaction atomicity was only partly checked
+ * @param weaklyChecked key sets too large for a joint search; their keys were searched separately,
+ *     and transaction atomicity was only partly checked
  */
 public record Report(
     List<Finding> findings, int operations, int keys, List<List<Key>> weaklyChecked) {
@@ -40,7 +40,7 @@ public record Report(
   public String toString() {
     String scope = operations + " operations on " + keys + " keys";
     String weak =
-        weaklyChecked.isEmpty() ? "" : "; " + weaklyChecked.size() + " key groups weakly checked";
+        weaklyChecked.isEmpty() ? "" : "; " + weaklyChecked.size() + " key sets weakly checked";
     return accepted()
         ? scope + ": accepted" + weak
         : findings.stream()

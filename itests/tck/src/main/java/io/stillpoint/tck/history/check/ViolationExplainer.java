@@ -31,13 +31,13 @@ final class ViolationExplainer {
     this.minimizer = minimizer;
   }
 
-  Finding explain(KeyGroup group, LinearizabilitySearch.Violation violation) {
+  Finding explain(KeySet keySet, LinearizabilitySearch.Violation violation) {
     AtomicAction failing = violation.action();
-    KeyAccess part = findContradictedAccess(group, violation);
+    KeyAccess part = findContradictedAccess(keySet, violation);
     List<AtomicAction> core =
         part == null
-            ? minimizer.minimize(group, failing)
-            : minimizer.minimize(group, failing, part.key());
+            ? minimizer.minimize(keySet, failing)
+            : minimizer.minimize(keySet, failing, part.key());
     Set<Entry> evidence = new LinkedHashSet<>();
     core.forEach(a -> evidence.add(a.entry()));
     if (part == null) {
@@ -49,16 +49,16 @@ final class ViolationExplainer {
               + describeKind(failing)
               + " is possible, but not at one instant. Together the keys could hold "
               + formatAlternatives(
-                  violation.states().stream().map(s -> formatState(group, s)).toList()),
+                  violation.states().stream().map(s -> formatState(keySet, s)).toList()),
           List.copyOf(evidence));
     }
-    int position = group.keys().indexOf(part.key());
+    int position = keySet.keys().indexOf(part.key());
     List<String> possible =
         violation.states().stream().map(s -> s.get(position).toString()).distinct().toList();
     String reason = describeCause(failing, part, evidence);
     return new Finding(
         Finding.Kind.NOT_LINEARIZABLE,
-        group.keys().size() == 1 ? group.keys() : List.of(part.key()),
+        keySet.keys().size() == 1 ? keySet.keys() : List.of(part.key()),
         describeObservation(failing, part)
             + reason
             + ". While it ran the key could hold "
@@ -68,9 +68,9 @@ final class ViolationExplainer {
 
   /** Returns the first key access that no possible state allows, or null if each is valid alone. */
   private static KeyAccess findContradictedAccess(
-      KeyGroup group, LinearizabilitySearch.Violation violation) {
+      KeySet keySet, LinearizabilitySearch.Violation violation) {
     for (KeyAccess part : violation.action().parts()) {
-      int position = group.keys().indexOf(part.key());
+      int position = keySet.keys().indexOf(part.key());
       if (violation.states().stream().noneMatch(s -> part.apply(s.get(position)) != null)) {
         return part;
       }
@@ -186,10 +186,10 @@ final class ViolationExplainer {
     return action.isReadOnly() ? "the read" : "the transaction";
   }
 
-  private static String formatState(KeyGroup group, List<Image> state) {
+  private static String formatState(KeySet keySet, List<Image> state) {
     List<String> parts = new ArrayList<>();
     for (int i = 0; i < state.size(); i++) {
-      parts.add(group.keys().get(i) + " = " + state.get(i));
+      parts.add(keySet.keys().get(i) + " = " + state.get(i));
     }
     return parts.toString();
   }

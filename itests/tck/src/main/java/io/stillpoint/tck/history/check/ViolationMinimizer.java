@@ -25,26 +25,28 @@ final class ViolationMinimizer {
 
   private record Candidate(AtomicAction action, boolean kept) {}
 
-  /** Minimizes within one key if that key's history fails by itself, otherwise within the group. */
-  List<AtomicAction> minimize(KeyGroup group, AtomicAction failing, Key key) {
-    if (group.keys().size() == 1) {
-      return minimize(group, failing);
+  /**
+   * Minimizes within one key if that key's history fails by itself, otherwise within the key set.
+   */
+  List<AtomicAction> minimize(KeySet keySet, AtomicAction failing, Key key) {
+    if (keySet.keys().size() == 1) {
+      return minimize(keySet, failing);
     }
-    for (KeyGroup part : group.splitByKey()) {
+    for (KeySet part : keySet.splitByKey()) {
       if (part.keys().contains(key)
           && new LinearizabilitySearch(part, STEPS_PER_ATTEMPT).run()
               instanceof LinearizabilitySearch.Violation violation) {
         return minimize(part, violation.action());
       }
     }
-    return minimize(group, failing);
+    return minimize(keySet, failing);
   }
 
   /** Returns a smaller history that fails at the same action, with that action last. */
-  List<AtomicAction> minimize(KeyGroup group, AtomicAction failing) {
+  List<AtomicAction> minimize(KeySet keySet, AtomicAction failing) {
     long end = failing.entry().returned();
     List<Candidate> candidates = new ArrayList<>();
-    for (AtomicAction action : group.actions()) {
+    for (AtomicAction action : keySet.actions()) {
       if (!action.equals(failing) && action.entry().invoked() <= end) {
         // An action that returned later imposes no constraint, so it starts out optional.
         boolean constrains = !action.optional() && action.entry().returned() <= end;
@@ -85,7 +87,7 @@ final class ViolationMinimizer {
     actions.add(failing);
     long start = System.nanoTime();
     LinearizabilitySearch.Result result =
-        new LinearizabilitySearch(KeyGroup.containing(actions), STEPS_PER_ATTEMPT).run();
+        new LinearizabilitySearch(KeySet.containing(actions), STEPS_PER_ATTEMPT).run();
     spentNanos += System.nanoTime() - start;
     return result instanceof LinearizabilitySearch.Violation violation
         && violation.action().equals(failing);

@@ -52,7 +52,7 @@ final class CatalogPrefetch {
   Optional<TableInfo> find(TableRegistration row) {
     return TableLocator.resolve(
             row.instance(),
-            row.generation(),
+            row.cutoverNumber(),
             instance ->
                 Optional.ofNullable(tables.get(new Location(instance, row.table())))
                     .map(stored -> LocatedTable.of(instance, stored)))

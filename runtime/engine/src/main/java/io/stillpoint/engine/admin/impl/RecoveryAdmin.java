@@ -111,20 +111,20 @@ public final class RecoveryAdmin implements Recovery {
 
   private static String describe(LocatedTable copy) {
     if (copy.isActive()) {
-      return copy.generation() == 0
+      return copy.cutoverNumber() == 0
           ? "the original copy"
-          : "a copy that took over at " + time(copy.generation());
+          : "a copy that took over at " + time(copy.cutoverNumber());
     } else if (!copy.isComplete()) {
       return "an incomplete copy";
     }
     // The data can be older than this time: recovery also retires restored copies.
     return "an old copy that was retired at "
-        + time(copy.swap().generation())
+        + time(copy.swap().cutoverNumber())
         + (copy.hasRole(Role.COPY) ? ", possibly with parts of later writes" : "");
   }
 
-  private static Instant time(long generation) {
-    return Instant.ofEpochMilli(generation).truncatedTo(ChronoUnit.SECONDS);
+  private static Instant time(long cutoverNumber) {
+    return Instant.ofEpochMilli(cutoverNumber).truncatedTo(ChronoUnit.SECONDS);
   }
 
   private static List<LocatedTable> completeCopies(TableCopies table) {

@@ -22,12 +22,10 @@ import java.util.UUID;
  *
  * @param id the start time in epoch milliseconds and a random suffix
  * @param version increases with each update
- * @param latest the generations hold every write before this time, and no such write can still
- *     commit
- * @param generations at least one, oldest first
+ * @param latest the cycles hold every write before this time, and no such write can still commit
+ * @param cycles at least one, oldest first; stored under the name "generations"
  */
-record Archive(
-    String id, long version, TableDefinition table, Instant latest, List<Generation> generations) {
+record Archive(String id, long version, TableDefinition table, Instant latest, List<Cycle> cycles) {
   static final String ROOT = "continuous/";
   static final String MANIFEST = "archive.json";
   private static final int FORMAT = 1;
@@ -37,11 +35,7 @@ record Archive(
 
   static Archive start(TableDefinition table, Instant now) {
     return new Archive(
-        now.toEpochMilli() + "-" + UUID.randomUUID(),
-        0,
-        table,
-        now,
-        List.of(Generation.start(now)));
+        now.toEpochMilli() + "-" + UUID.randomUUID(), 0, table, now, List.of(Cycle.start(now)));
   }
 
   static String tableFolder(String account, String table) {
@@ -52,13 +46,13 @@ record Archive(
     return tableFolder(table.account(), table.name()) + id + "/";
   }
 
-  Generation newest() {
-    return generations.get(generations.size() - 1);
+  Cycle newest() {
+    return cycles.get(cycles.size() - 1);
   }
 
   /** Returns empty until the first base is usable, and after the whole archive has expired. */
   Optional<RecoveryWindow> window(Instant now) {
-    Instant earliest = Collections.max(List.of(generations.get(0).ready(), periodStart(now)));
+    Instant earliest = Collections.max(List.of(cycles.get(0).ready(), periodStart(now)));
     return earliest.isAfter(latest)
         ? Optional.empty()
         : Optional.of(new RecoveryWindow(folder(), table, earliest, latest));
@@ -73,16 +67,15 @@ record Archive(
     return latest.isBefore(periodStart(now).minus(GRACE));
   }
 
-  /** Returns a mutable list of the generations that the recovery period still needs. */
-  List<Generation> retained(Instant now) {
+  /** Returns a mutable list of the cycles that the recovery period still needs. */
+  List<Cycle> retained(Instant now) {
     return new ArrayList<>(
-        generations.subList(
-            Math.max(0, generationAt(periodStart(now).minus(GRACE))), generations.size()));
+        cycles.subList(Math.max(0, cycleAt(periodStart(now).minus(GRACE))), cycles.size()));
   }
 
-  /** Returns the index of the newest generation whose base serves a time, or -1. */
-  int generationAt(Instant time) {
-    return (int) generations.stream().takeWhile(each -> !each.ready().isAfter(time)).count() - 1;
+  /** Returns the index of the newest cycle whose base serves a time, or -1. */
+  int cycleAt(Instant time) {
+    return (int) cycles.stream().takeWhile(each -> !each.ready().isAfter(time)).count() - 1;
   }
 
   void publish(BackupStore store) {
@@ -114,7 +107,7 @@ record Archive(
         .member("latest", latest.toString())
         .name("generations")
         .array();
-    generations.forEach(generation -> generation.write(body));
+    cycles.forEach(cycle -> cycle.write(body));
     Bytes content = body.endArray().endObject().toBytes();
     return out.object()
         .member("format", FORMAT)
@@ -137,6 +130,6 @@ record Archive(
         in.number("version"),
         TableDocument.decode(Bytes.utf8(in.text("table"))),
         in.time("latest"),
-        in.children("generations").stream().map(Generation::read).toList());
+        in.children("generations").stream().map(Cycle::read).toList());
   }
 }

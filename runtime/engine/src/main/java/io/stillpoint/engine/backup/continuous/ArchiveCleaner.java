@@ -38,10 +38,10 @@ final class ArchiveCleaner {
   }
 
   private static void clean(BackupStore store, Archive archive, boolean expired) {
-    String oldest = archive.folder() + archive.generations().get(0).started();
+    String oldest = archive.folder() + archive.cycles().get(0).started();
     store.folders(archive.folder()).stream()
-        .filter(generation -> expired || generation.compareTo(oldest) < 0)
-        .forEach(generation -> delete(store, generation));
+        .filter(cycle -> expired || cycle.compareTo(oldest) < 0)
+        .forEach(cycle -> delete(store, cycle));
     if (expired) {
       // The manifest goes last, so that the next run finishes an interrupted deletion.
       delete(store, archive.folder());

@@ -63,21 +63,19 @@ final class ArchivePass {
    */
   ArchiverState run(String location, String server, int maxItems, Instant now) {
     Archive archive = previous.archive();
-    List<Generation> generations = archive.retained(now);
-    Generation current =
-        archive.newest().needsSuccessor(now)
-            ? Generation.start(now)
-            : generations.remove(generations.size() - 1);
+    List<Cycle> cycles = archive.retained(now);
+    Cycle current =
+        archive.newest().needsSuccessor(now) ? Cycle.start(now) : cycles.remove(cycles.size() - 1);
     Instant ready = current.isCopying() ? withLog(log -> copy(log, maxItems)) : current.ready();
     caughtUp = withLog(this::readChanges);
-    generations.add(
-        new Generation(
+    cycles.add(
+        new Cycle(
             current.started(),
             ready,
             current.base().append(store, archive.folder(), items),
             current.log().append(store, archive.folder(), changes)));
     Archive next =
-        new Archive(archive.id(), archive.version() + 1, table, toMillis(latest), generations);
+        new Archive(archive.id(), archive.version() + 1, table, toMillis(latest), cycles);
     return new ArchiverState(next, location, server, ready.equals(Instant.MAX) ? cursor : null);
   }
 
@@ -115,7 +113,7 @@ final class ArchivePass {
         });
   }
 
-  /** Reads items and returns the generation's {@link Generation#ready} time. */
+  /** Reads items and returns the cycle's {@link Cycle#ready} time. */
   private Instant copy(ChangeLog log, int maxItems) {
     Deadline until = Deadline.after(SLICE);
     while (!copied && items.size() < maxItems && hasRoom(items) && !until.hasPassed()) {

@@ -129,10 +129,10 @@ final class Archiver implements TablePoller.Task {
    * Distinguishes a manifest that was not published from a store that has lost its newest files.
    */
   private void requireFiles(Archive archive, BackupStore store) {
-    for (Generation generation : archive.generations()) {
-      if (!published.generations().contains(generation)) {
-        generation.base().files(store, archive.folder());
-        generation.log().files(store, archive.folder());
+    for (Cycle cycle : archive.cycles()) {
+      if (!published.cycles().contains(cycle)) {
+        cycle.base().files(store, archive.folder());
+        cycle.log().files(store, archive.folder());
       }
     }
   }

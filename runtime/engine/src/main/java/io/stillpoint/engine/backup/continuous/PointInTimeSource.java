@@ -35,17 +35,16 @@ final class PointInTimeSource implements ItemSource {
     end = WriteTimes.of(time);
     Archive archive =
         Archive.load(store, folder)
-            .filter(found -> found.generationAt(time) >= 0 && !time.isAfter(found.latest()))
+            .filter(found -> found.cycleAt(time) >= 0 && !time.isAfter(found.latest()))
             .orElseThrow(
                 () ->
                     new BackupException(
                         "The archive " + folder + " no longer covers " + time + "."));
-    int first = archive.generationAt(time);
-    files.addAll(archive.generations().get(first).base().files(store, folder));
-    // While a backlog is archived, records can land in any later generation.
-    for (Generation generation :
-        archive.generations().subList(first, archive.generations().size())) {
-      List<ArchiveFile> log = generation.log().files(store, folder);
+    int first = archive.cycleAt(time);
+    files.addAll(archive.cycles().get(first).base().files(store, folder));
+    // While a backlog is archived, records can land in any later cycle.
+    for (Cycle cycle : archive.cycles().subList(first, archive.cycles().size())) {
+      List<ArchiveFile> log = cycle.log().files(store, folder);
       log.stream().filter(file -> file.time() < end).forEach(files::add);
       if (log.stream().anyMatch(file -> file.time() >= end)) {
         break;

@@ -15,13 +15,13 @@ import io.stillpoint.format.table.TableDefinition;
 import java.util.List;
 
 /**
- * Keeps an item's change records in order across its deletion. A deletion leaves a tombstone whose
- * write ID carries its time. A write that finds no item checks the tombstone, and so takes a later
- * time. The sequencer removes the tombstone once the deletion is in the log.
+ * Keeps an item's change records in order across its deletion. A deletion leaves a deletion note
+ * whose write ID carries its time. A write that finds no item checks the deletion note, and so
+ * takes a later time. The sequencer removes the deletion note once the deletion is in the log.
  *
- * <p>Tombstones share their space with the log itself.
+ * <p>Deletion notes share their space with the log itself.
  */
-final class TombstoneContributor implements WriteContributor {
+final class DeletionNoteContributor implements WriteContributor {
   @Override
   public Descriptor descriptor() {
     return new Descriptor("change log entries", Treatment.COPY, Treatment.SKIP);
@@ -43,8 +43,8 @@ final class TombstoneContributor implements WriteContributor {
       TableHandle table = item.table();
       if ((item.oldImage() == null || item.removed())
           && ChangeLogSettings.of(table.definition()).isRecording()) {
-        EntryKey key = ChangeRecord.tombstoneKey(KeyCodec.digest(item.key()));
-        Entry known = plan.tombstones().get(new ReadKey(table.id(), Spaces.STREAM, key));
+        EntryKey key = ChangeRecord.deletionNoteKey(KeyCodec.digest(item.key()));
+        Entry known = plan.deletionNotes().get(new ReadKey(table.id(), Spaces.STREAM, key));
         Expectation expected =
             item.oldImage() == null ? Expectation.unchanged(known) : Expectation.any();
         if (item.removed()) {

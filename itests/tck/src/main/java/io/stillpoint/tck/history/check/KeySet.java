@@ -11,12 +11,12 @@ import java.util.TreeSet;
 
 /**
  * Keys that must be checked together because transactions connect them, with all actions on those
- * keys. Most groups have one key.
+ * keys. Most key sets have one key.
  */
-record KeyGroup(List<Key> keys, List<AtomicAction> actions) {
+record KeySet(List<Key> keys, List<AtomicAction> actions) {
 
-  /** Partitions actions into independent groups with union-find. */
-  static Collection<KeyGroup> partition(List<AtomicAction> actions) {
+  /** Partitions actions into independent key sets with union-find. */
+  static Collection<KeySet> partition(List<AtomicAction> actions) {
     Map<Key, Key> parents = new HashMap<>();
     for (AtomicAction action : actions) {
       Key first = findRoot(parents, action.parts().get(0).key());
@@ -24,24 +24,24 @@ record KeyGroup(List<Key> keys, List<AtomicAction> actions) {
         parents.put(findRoot(parents, part.key()), first);
       }
     }
-    Map<Key, List<AtomicAction>> groups = new LinkedHashMap<>();
+    Map<Key, List<AtomicAction>> keySets = new LinkedHashMap<>();
     for (AtomicAction action : actions) {
-      groups
+      keySets
           .computeIfAbsent(findRoot(parents, action.parts().get(0).key()), k -> new ArrayList<>())
           .add(action);
     }
-    return groups.values().stream().map(KeyGroup::containing).toList();
+    return keySets.values().stream().map(KeySet::containing).toList();
   }
 
-  /** Returns a single group with exactly these actions. */
-  static KeyGroup containing(List<AtomicAction> actions) {
+  /** Returns a single key set with exactly these actions. */
+  static KeySet containing(List<AtomicAction> actions) {
     TreeSet<Key> keys = new TreeSet<>();
     actions.forEach(a -> a.parts().forEach(p -> keys.add(p.key())));
-    return new KeyGroup(List.copyOf(keys), actions);
+    return new KeySet(List.copyOf(keys), actions);
   }
 
-  /** Returns one group per key. Checking these groups does not verify transaction atomicity. */
-  Collection<KeyGroup> splitByKey() {
+  /** Returns one key set per key. Checking these key sets does not verify transaction atomicity. */
+  Collection<KeySet> splitByKey() {
     return partition(actions.stream().flatMap(a -> a.split().stream()).toList());
   }
 

@@ -6,17 +6,18 @@ import java.util.List;
 
 /**
  * The requests that share one commit: either one request, or several that each write only the same
- * item. A group accepts more members until it is closed, which happens before its first plan.
+ * item. A combined write accepts more members until it is closed, which happens before its first
+ * plan.
  *
  * <p>Not thread-safe. The steps of its commit run one after another.
  */
-final class WriteGroup {
+final class CombinedWrite {
   private final List<PendingWrite> members = new ArrayList<>(1);
   private final List<ItemWrite> writes;
   private Deadline deadline;
   private boolean closed;
 
-  WriteGroup(PendingWrite first) {
+  CombinedWrite(PendingWrite first) {
     members.add(first);
     writes = new ArrayList<>(first.writes);
     deadline = first.deadline;
@@ -48,7 +49,7 @@ final class WriteGroup {
     return members.get(0);
   }
 
-  boolean isCombined() {
+  boolean hasSeveralMembers() {
     return members.size() > 1;
   }
 
@@ -62,14 +63,14 @@ final class WriteGroup {
     return deadline;
   }
 
-  /** Splits a combined group into two closed groups. */
-  List<WriteGroup> halves() {
+  /** Splits a combined write into two closed combined writes. */
+  List<CombinedWrite> halves() {
     int middle = members.size() / 2;
     return List.of(part(0, middle), part(middle, members.size()));
   }
 
-  private WriteGroup part(int from, int to) {
-    WriteGroup part = new WriteGroup(members.get(from));
+  private CombinedWrite part(int from, int to) {
+    CombinedWrite part = new CombinedWrite(members.get(from));
     members.subList(from + 1, to).forEach(part::add);
     part.close();
     return part;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** The intents for one partition that one lightweight transaction locks or unlocks. */
-record LockGroup(Bytes lock, List<Intent> intents) {
+record LockSet(Bytes lock, List<Intent> intents) {
   private static final int MAX_ROWS = 100;
   private static final long MAX_BYTES = 1 << 20;
 
@@ -38,45 +38,45 @@ record LockGroup(Bytes lock, List<Intent> intents) {
   /** Releasing the lock of an absent entry leaves tombstones too. */
   private static final Cql RELEASE_AND_MARK = Cql.lwt("release", MARK + "lock = null" + IF_HELD);
 
-  /** Groups intents that are sorted by row. */
-  static List<LockGroup> of(BatchId batch, List<Intent> intents) {
+  /** Partitions intents that are sorted by row. */
+  static List<LockSet> of(BatchId batch, List<Intent> intents) {
     Bytes lock = batch.encode();
-    List<LockGroup> groups = new ArrayList<>();
-    LockGroup group = null;
+    List<LockSet> lockSets = new ArrayList<>();
+    LockSet lockSet = null;
     long bytes = 0;
     for (Intent intent : intents) {
-      if (group == null
-          || !group.partition().equals(intent.row().partition())
-          || group.intents.size() == MAX_ROWS
+      if (lockSet == null
+          || !lockSet.partition().equals(intent.row().partition())
+          || lockSet.intents.size() == MAX_ROWS
           || bytes >= MAX_BYTES) {
-        group = new LockGroup(lock, new ArrayList<>());
-        groups.add(group);
+        lockSet = new LockSet(lock, new ArrayList<>());
+        lockSets.add(lockSet);
         bytes = 0;
       }
-      group.intents.add(intent);
+      lockSet.intents.add(intent);
       bytes += intent.bytes();
     }
-    return groups;
+    return lockSets;
   }
 
   /**
-   * Executes a request for each group, and returns the groups whose condition failed. Groups run
-   * concurrently unless they share a partition.
+   * Executes a request for each lock set, and returns the lock sets whose condition failed. Lock
+   * sets run concurrently unless they share a partition.
    */
-  static List<LockGroup> execute(
+  static List<LockSet> execute(
       Database database,
-      List<LockGroup> groups,
-      Function<LockGroup, Request> request,
+      List<LockSet> lockSets,
+      Function<LockSet, Request> request,
       Deadline deadline) {
-    List<LockGroup> refused = new ArrayList<>();
-    for (int from = 0, to = 1; to <= groups.size(); to++) {
-      if (to == groups.size()
-          || groups.get(to).partition().equals(groups.get(to - 1).partition())) {
+    List<LockSet> refused = new ArrayList<>();
+    for (int from = 0, to = 1; to <= lockSets.size(); to++) {
+      if (to == lockSets.size()
+          || lockSets.get(to).partition().equals(lockSets.get(to - 1).partition())) {
         for (AsyncResultSet reply :
             database.executeAll(
-                groups.subList(from, to).stream().map(request).toList(), deadline)) {
+                lockSets.subList(from, to).stream().map(request).toList(), deadline)) {
           if (!reply.wasApplied()) {
-            refused.add(groups.get(from));
+            refused.add(lockSets.get(from));
           }
           from++;
         }

@@ -12,15 +12,15 @@ import java.time.Instant;
  * @param ready a time after every write that the copy may contain, or {@link Instant#MAX} while
  *     copying
  */
-record Generation(long started, Instant ready, FileChain base, FileChain log) {
+record Cycle(long started, Instant ready, FileChain base, FileChain log) {
   private static final Duration INTERVAL = Duration.ofDays(1);
 
   /** A log beyond this length gets a new base early, once it is also longer than its base. */
   private static final long LONG_LOG = 10_000_000;
 
-  static Generation start(Instant now) {
+  static Cycle start(Instant now) {
     long started = now.toEpochMilli();
-    return new Generation(
+    return new Cycle(
         started,
         Instant.MAX,
         new FileChain(started + "/base/", "", 0),
@@ -44,9 +44,9 @@ record Generation(long started, Instant ready, FileChain base, FileChain log) {
     out.endObject();
   }
 
-  static Generation read(JsonFields in) {
+  static Cycle read(JsonFields in) {
     long started = in.number("started");
-    return new Generation(
+    return new Cycle(
         started,
         in.time("ready"),
         FileChain.read(started + "/base/", in.child("base")),
