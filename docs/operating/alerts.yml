@@ -38,6 +38,69 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot read the metadata store. It serves only tables on other instances."
 
+      - alert: StillpointWritesFailing
+        expr: rate(stillpoint_backend_write_failures_total[2m]) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Writes to {{ $labels.backend_instance }} keep failing on {{ $labels.instance }}. See the server log."
+
+      - alert: StillpointDiskLow
+        expr: stillpoint_disk_free_bytes / stillpoint_disk_size_bytes < 0.1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.path }} on {{ $labels.instance }} is over 90% full."
+
+      - alert: StillpointDiskUnusable
+        expr: stillpoint_disk_writable == 0 or stillpoint_disk_free_bytes < 1024 * 1024
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The disk of {{ $labels.path }} on {{ $labels.instance }} is full or read-only."
+
+      - alert: StillpointCertificateExpiring
+        expr: stillpoint_tls_certificate_remaining_seconds < 14 * 86400
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A certificate of the {{ $labels.listener }} listener on {{ $labels.instance }} expires within 14 days."
+
+      - alert: StillpointCertificateInvalid
+        expr: stillpoint_tls_certificate_remaining_seconds <= 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A certificate of the {{ $labels.listener }} listener on {{ $labels.instance }} has expired or is not valid yet."
+
+      - alert: StillpointCertificateFilesUnusable
+        expr: stillpoint_tls_files_usable == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The TLS files of the {{ $labels.listener }} listener on {{ $labels.instance }} cannot be loaded."
+
+      - alert: StillpointConnectionsNearLimit
+        expr: stillpoint_connections_open / stillpoint_connections_limit >= 0.9
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Nearly all connections of the {{ $labels.listener }} listener on {{ $labels.instance }} are in use."
+
+      - alert: StillpointConnectionsRejected
+        expr: rate(stillpoint_connections_rejected_total[2m]) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Clients are being turned away by the {{ $labels.listener }} listener on {{ $labels.instance }}."
+
+      - alert: StillpointMasterKeyUnusable
+        expr: stillpoint_master_key_usable == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The master key on {{ $labels.instance }} is wrong or unreadable. Restore it before any restart."
+
       - alert: StillpointServerErrors
         expr: >-
           sum by (instance) (rate(stillpoint_request_errors_total{status=~"5.."}[5m]))

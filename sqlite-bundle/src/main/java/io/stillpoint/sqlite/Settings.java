@@ -3,6 +3,8 @@ package io.stillpoint.sqlite;
 import io.stillpoint.support.config.InstanceSettings;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * The validated settings of a SQLite instance.
@@ -56,6 +58,15 @@ public record Settings(
   @Override
   public boolean purgesDeletedEntries() {
     return true;
+  }
+
+  @Override
+  public Map<String, ?> serviceProperties() {
+    Map<String, Object> properties = new HashMap<>(InstanceSettings.super.serviceProperties());
+    if (!inMemory()) {
+      properties.put(PATH_PROPERTY, path.toAbsolutePath().toString());
+    }
+    return properties;
   }
 
   @Override

@@ -7,7 +7,9 @@ import java.util.Objects;
  * each one to a DynamoDB error; adding a subclass requires a new contract version (VEND-3).
  *
  * <p>Operators read the messages. Name the table, the instance and the remedy, and never include a
- * secret. The cause may be null.
+ * secret. Clients also read the messages of {@link LimitExceededException}, {@link
+ * UnsupportedException} and {@link TableInUseException}, so those must not name a host, schema or
+ * path. The cause may be null.
  */
 public abstract sealed class StorageException extends RuntimeException
     permits TableNotFoundException,

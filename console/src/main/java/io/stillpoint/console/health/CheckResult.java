@@ -29,6 +29,11 @@ public record CheckResult(String check, boolean ok, Status status, String detail
     }
   }
 
+  /** Returns this finding with an empty detail. */
+  public CheckResult withoutDetail() {
+    return new CheckResult(check, ok, status, "");
+  }
+
   static CheckResult of(String check, Result.Status reported, String detail) {
     Status status =
         switch (reported) {

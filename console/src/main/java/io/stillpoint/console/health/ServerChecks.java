@@ -9,6 +9,7 @@ import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Disagreement;
+import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.admin.Poller;
 import io.stillpoint.engine.admin.PollerStatus;
 import io.stillpoint.engine.admin.Recovery;
@@ -17,11 +18,12 @@ import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.plugins.Plugins;
 import io.stillpoint.plugins.RejectedFile;
+import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
 import org.apache.felix.hc.api.HealthCheck;
@@ -31,6 +33,8 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -42,14 +46,8 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = ServerChecks.class, immediate = true)
 public final class ServerChecks {
-  /** The HTTP bundle's service, referenced by name to avoid a dependency on that bundle. */
-  private static final String ENDPOINT_SERVICE = "io.stillpoint.http.Endpoint";
-
   /** The launcher publishes this service property until the server is ready. */
   private static final String WAITING_FOR = "stillpoint.startup.waitingFor";
-
-  /** Leaves time to react before a full disk makes an embedded database reject writes. */
-  private static final long MIN_FREE_BYTES = 1L << 30;
 
   private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
   private final Shell shell;
@@ -66,7 +64,16 @@ public final class ServerChecks {
     register("tables", this::checkTables);
     register("name registry", this::checkRegistry);
     register("background work", this::checkBackgroundWork);
-    register("disk space", this::checkDiskSpace);
+    register("secret files", this::checkSecretFiles);
+
+    DiskChecks disks = new DiskChecks(shell);
+    ListenerChecks listeners = new ListenerChecks(shell);
+    register("disk space", disks::check);
+    register("connections", listeners::checkConnections);
+    register("certificates", listeners::checkCertificates);
+    for (MetricSource source : List.of(disks, listeners)) {
+      registrations.add(shell.context().registerService(MetricSource.class, source, null));
+    }
   }
 
   private void register(String name, HealthCheck check, String... tags) {
@@ -111,7 +118,8 @@ public final class ServerChecks {
   }
 
   private Result checkEndpoint() {
-    ServiceReference<?> endpoint = shell.context().getServiceReference(ENDPOINT_SERVICE);
+    ServiceReference<?> endpoint =
+        shell.context().getServiceReference(ListenerChecks.ENDPOINT_SERVICE);
     if (endpoint == null) {
       return new Result(CRITICAL, "The HTTP bundle is not running.");
     }
@@ -213,20 +221,38 @@ public final class ServerChecks {
                 Formats.count(status.backfills().size(), "index backfill")));
   }
 
-  private Result checkDiskSpace() {
-    String dataFolder = shell.context().getProperty("stillpoint.data");
-    if (dataFolder == null) {
-      return new Result(OK, "This server has no data folder");
-    }
+  /** Open connections outlive a password file, so its loss shows only when they are replaced. */
+  private Result checkSecretFiles() {
+    Configuration[] configurations;
     try {
-      long free = Files.getFileStore(Path.of(dataFolder)).getUsableSpace();
-      String detail = Formats.bytes(free) + " free in " + dataFolder;
-      return free < MIN_FREE_BYTES
-          ? new Result(WARN, "Only " + detail + ". Free some space before writes fail.")
-          : new Result(OK, detail);
-    } catch (IOException e) {
-      return new Result(
-          CRITICAL, "Cannot read the free space of " + dataFolder + ": " + e.getMessage());
+      configurations = shell.service(ConfigurationAdmin.class).listConfigurations(null);
+    } catch (IOException | InvalidSyntaxException e) {
+      throw new IllegalStateException(e);
     }
+    ResultLog log = new ResultLog();
+    int files = 0;
+    for (int i = 0; configurations != null && i < configurations.length; i++) {
+      Dictionary<String, Object> values = configurations[i].getProperties();
+      for (String key : Collections.list(values.keys())) {
+        if (!key.startsWith("felix.")
+            && values.get(key) instanceof String text
+            && text.matches("file:.+")) {
+          files++;
+          try {
+            String unused = SecretReference.parse(key, text).resolve();
+          } catch (IOException e) {
+            log.add(
+                new ResultLog.Entry(
+                    WARN,
+                    "%s in etc/%s.cfg: %s. Restore it; new connections and the next start need it."
+                        .formatted(
+                            key, configurations[i].getPid().replace('~', '-'), e.getMessage())));
+          }
+        }
+      }
+    }
+    return log.iterator().hasNext()
+        ? new Result(log)
+        : new Result(OK, Formats.count(files, "file") + " readable");
   }
 }

@@ -3,12 +3,14 @@ package io.stillpoint.console.web;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.support.config.InstanceConfiguration;
+import io.stillpoint.support.net.ListenerStatus;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.osgi.framework.FrameworkUtil;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 @Component(service = AdminListener.class, configurationPid = AdminSettings.PID, immediate = true)
 @Designate(ocd = AdminConfiguration.class)
-public final class AdminListener {
+public final class AdminListener implements Supplier<Map<String, Object>> {
   private static final Logger LOG = LoggerFactory.getLogger(AdminListener.class);
   private static final String ADDRESS = "stillpoint.admin.address";
   private static final String PROBLEM = "stillpoint.admin.problem";
@@ -133,6 +135,13 @@ public final class AdminListener {
       throw new AdminException("The admin listener is not running: " + problem);
     }
     return running.address();
+  }
+
+  /** Returns {@link ListenerStatus#toMap}, or an empty map if the listener is not running. */
+  @Override
+  public Map<String, Object> get() {
+    AdminServer running = server;
+    return running == null ? Map.of() : running.status().toMap();
   }
 
   Sessions sessions() {

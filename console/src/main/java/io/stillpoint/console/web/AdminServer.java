@@ -5,15 +5,23 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.net.ListenerStatus;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Listens on one address with the JDK's HTTP server. It shares no threads or limits with the
@@ -39,6 +47,7 @@ final class AdminServer implements AutoCloseable {
 
   private final AdminSettings settings;
   private final HttpServer server;
+  private final AtomicLong rejected = new AtomicLong();
   private final ExecutorService workers =
       new ThreadPoolExecutor(
           0,
@@ -46,7 +55,11 @@ final class AdminServer implements AutoCloseable {
           IDLE_THREAD_SECONDS,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
-          Threads.numberedFactory("stillpoint-admin"));
+          Threads.numberedFactory("stillpoint-admin"),
+          (request, pool) -> {
+            rejected.incrementAndGet();
+            throw new RejectedExecutionException("All threads of the admin listener are busy");
+          });
 
   /**
    * Starts listening.
@@ -73,7 +86,7 @@ final class AdminServer implements AutoCloseable {
       return HttpServer.create();
     }
     HttpsServer secure = HttpsServer.create();
-    secure.setHttpsConfigurator(new HttpsConfigurator(settings.tls().get()));
+    secure.setHttpsConfigurator(new HttpsConfigurator(settings.tls().get().context()));
     return secure;
   }
 
@@ -99,6 +112,27 @@ final class AdminServer implements AutoCloseable {
 
   int port() {
     return server.getAddress().getPort();
+  }
+
+  /** Returns the load and the certificates. Reads the TLS files. */
+  ListenerStatus status() {
+    return ListenerStatus.of(
+        countConnections(), MAX_CONNECTIONS, rejected.get(), settings.tls().orElse(null));
+  }
+
+  /** Asks Linux, because the JDK's server does not tell. Returns 0 on other systems. */
+  private int countConnections() {
+    // The columns are the row number, local address, remote address and state; see proc(5).
+    Pattern established = Pattern.compile(" *\\d+: \\w+:%04X \\S+ 01 .*".formatted(port()));
+    int count = 0;
+    for (String table : List.of("/proc/self/net/tcp", "/proc/self/net/tcp6")) {
+      try (Stream<String> rows = Files.lines(Path.of(table))) {
+        count += (int) rows.filter(established.asMatchPredicate()).count();
+      } catch (IOException | UncheckedIOException e) {
+        // Not Linux, or no IPv6.
+      }
+    }
+    return count;
   }
 
   /** Returns a URL that works on this machine. */

@@ -17,7 +17,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +31,7 @@ record AdminSettings(
     InetAddress host,
     List<Integer> ports,
     Set<String> hosts,
-    Optional<SSLContext> tls,
+    Optional<ReloadingTls> tls,
     SecretReference metricsToken) {
   static final String PID = "io.stillpoint.admin";
 
@@ -92,15 +91,14 @@ record AdminSettings(
     return List.of(port);
   }
 
-  private static Optional<SSLContext> loadTls(Path dataFolder, String certificate, String key)
+  private static Optional<ReloadingTls> loadTls(Path dataFolder, String certificate, String key)
       throws IOException {
     if (certificate.isEmpty() != key.isEmpty()) {
       throw new IllegalArgumentException("set both tlsCertificate and tlsKey, or neither");
     }
     return key.isEmpty()
         ? Optional.empty()
-        : Optional.of(
-            new ReloadingTls(dataFolder.resolve(certificate), dataFolder.resolve(key)).context());
+        : Optional.of(new ReloadingTls(dataFolder.resolve(certificate), dataFolder.resolve(key)));
   }
 
   /**

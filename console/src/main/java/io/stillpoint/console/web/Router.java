@@ -75,9 +75,14 @@ final class Router implements HttpHandler {
   private void sendHealth(WebExchange exchange, String tag) throws IOException {
     List<CheckResult> results = shell.service(HealthMonitor.class).checkTagged(tag);
     boolean up = results.stream().noneMatch(result -> result.status() == CheckResult.Status.FAILED);
-    exchange.sendJson(
-        up ? 200 : 503,
-        new HealthReport(up ? "UP" : "DOWN", access.mayRead(exchange) ? results : List.of()));
+    if (access.user(exchange).isEmpty()) {
+      // Load balancers pass the body on, and the details name hosts, schemas and paths.
+      results =
+          access.mayRead(exchange)
+              ? results.stream().map(CheckResult::withoutDetail).toList()
+              : List.of();
+    }
+    exchange.sendJson(up ? 200 : 503, new HealthReport(up ? "UP" : "DOWN", results));
   }
 
   private void sendMetrics(WebExchange exchange) throws IOException {

@@ -1,7 +1,9 @@
 package io.stillpoint.http;
 
 import java.net.URI;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -10,7 +12,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * import this package.
  */
 @ProviderType
-public interface Endpoint {
+public interface Endpoint extends Supplier<Map<String, Object>> {
   /** Service property: {@link #LISTENING}, {@link #WAITING} or {@link #FAILED}. */
   String STATUS = "stillpoint.http.status";
 
@@ -42,4 +44,11 @@ public interface Endpoint {
 
   /** Returns the listener's URL, or empty if it is not listening. Thread-safe and non-blocking. */
   Optional<URI> address();
+
+  /**
+   * Returns the listener's load and certificates, as {@code ListenerStatus.toMap} encodes them, or
+   * an empty map if it is not listening. Thread-safe; reads the TLS files.
+   */
+  @Override
+  Map<String, Object> get();
 }

@@ -94,8 +94,11 @@ class PluginsIT {
   @Tag("VEND-1")
   void reportsFailedActivationUntilUpdateFixesIt() throws Exception {
     Path withoutLibraries = jar.resolveSibling("broken.jar");
+    // The dynamic import keeps verification from noticing the missing libraries.
     ModifiedSqliteJar.write(
-        withoutLibraries, Map.of("Bundle-Version", "0.1.6", "Bundle-ClassPath", "."));
+        withoutLibraries,
+        Map.of(
+            "Bundle-Version", "0.1.6", "Bundle-ClassPath", ".", "DynamicImport-Package", "none"));
     serve();
     String cause = ".* failed: java\\.lang\\.ClassNotFoundException: .* Embed the jar .*";
     assertShows(
@@ -157,7 +160,8 @@ class PluginsIT {
         folder.toRealPath().resolve("installation/bundles/2-storage/stillpoint-sqlite.jar");
     serve();
     ModifiedSqliteJar.write(
-        shippedJar, Map.of("Bundle-Version", "0.1.6", "Bundle-Activator", "com.example.Missing"));
+        shippedJar,
+        Map.of("Bundle-Version", "0.1.6", "Bundle-Activator", "io.stillpoint.sqlite.Settings"));
     String broken = shell(1, "backend:update sqlite").err().get(0);
     assertTrue(
         broken.startsWith(SQLITE + " 0.1.6 was rejected. The new bundle failed to start")

@@ -58,7 +58,7 @@ class SlowStartIT {
     assertEquals(200, get(admin.group(1) + "/health/live").statusCode());
     HttpResponse<String> ready = get(admin.group(1) + "/health/ready");
     assertEquals(503, ready.statusCode());
-    assertTrue(ready.body().contains(MISSING), ready::body);
+    assertTrue(ready.body().contains("\"startup\",\"ok\":false"), ready::body);
     stillpoint.start("health:check", "--data", "d").awaitLine(MISSING);
   }
 

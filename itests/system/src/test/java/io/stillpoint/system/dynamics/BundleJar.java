@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -55,6 +57,26 @@ final class BundleJar {
   /** Writes the bundle with the given manifest headers replaced. */
   static Path withHeaders(Path to, Map<String, String> headers) throws IOException {
     return withHeaders(SQLITE, to, headers, component -> component);
+  }
+
+  /** Writes the bundle with a new version and an additional entry of zeros. */
+  static Path withPadding(Path to, String version, int megabytes) throws IOException {
+    try (FileSystem jar = FileSystems.newFileSystem(withVersion(to, version));
+        OutputStream out = Files.newOutputStream(jar.getPath("padding"))) {
+      byte[] megabyte = new byte[1 << 20];
+      for (int i = 0; i < megabytes; i++) {
+        out.write(megabyte);
+      }
+    }
+    return to;
+  }
+
+  /** Writes the bundle with a new version and without one entry. */
+  static Path without(Path to, String version, String entry) throws IOException {
+    try (FileSystem jar = FileSystems.newFileSystem(withVersion(to, version))) {
+      Files.delete(jar.getPath(entry));
+    }
+    return to;
   }
 
   private static Path withHeaders(

@@ -65,7 +65,7 @@ class DeployIT {
       assertEquals(List.of(SQLITE + ".jar"), names(deploy));
       BundleJar.withHeaders(
           deploy.resolve(SQLITE + ".jar"),
-          Map.of("Bundle-Version", "0.1.8", "Bundle-Activator", "com.example.Missing"));
+          Map.of("Bundle-Version", "0.1.8", "Bundle-Activator", "io.stillpoint.sqlite.Settings"));
       Waits.until("the jar that cannot start is rejected", () -> !rejectedFiles(server).isEmpty());
       Files.delete(deploy.resolve(SQLITE + ".jar"));
       Waits.until(

@@ -122,9 +122,11 @@ class FaultyBackendIT {
     DynamoDbException rejection = assertThrows(DynamoDbException.class, instance::get);
     assertEquals(503, rejection.statusCode());
     assertTrue(
-        rejection.getMessage().contains("'" + instance.name() + "' is in quarantine for ")
-            && rejection.getMessage().contains(cause),
+        rejection.getMessage().contains("'" + instance.name() + "' is in quarantine.")
+            && !rejection.getMessage().contains(cause),
         rejection::getMessage);
+    String recorded = (String) quarantineSummary(instance.name()).call("cause");
+    assertTrue(recorded.contains(cause), recorded);
     assertTrue(((Duration) quarantineSummary(instance.name()).call("remaining")).toMillis() > 0);
   }
 

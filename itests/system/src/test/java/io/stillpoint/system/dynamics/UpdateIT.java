@@ -186,10 +186,11 @@ class UpdateIT {
 
   @Test
   void rollsBackFailedUpdateAndRejectsIncompatibleBundle() throws Exception {
+    // The class exists, so the jar passes verification, but it is not an activator.
     Path broken =
         BundleJar.withHeaders(
             jars.resolve("broken.jar"),
-            Map.of("Bundle-Version", "0.1.3", "Bundle-Activator", "com.example.Missing"));
+            Map.of("Bundle-Version", "0.1.3", "Bundle-Activator", "io.stillpoint.sqlite.Settings"));
     Path unresolvable =
         BundleJar.withHeaders(
             jars.resolve("lacking.jar"),
@@ -214,7 +215,7 @@ class UpdateIT {
               rollback.startsWith(SQLITE + " 0.1.3 was rejected. The new bundle failed to start"),
               rollback);
           assertTrue(
-              rollback.contains("com.example.Missing")
+              rollback.contains("io.stillpoint.sqlite.Settings")
                   && rollback.endsWith(before + " is serving again."),
               rollback);
           assertEquals(

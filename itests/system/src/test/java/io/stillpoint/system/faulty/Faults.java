@@ -3,6 +3,7 @@ package io.stillpoint.system.faulty;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import java.lang.reflect.InvocationTargetException;
@@ -10,6 +11,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 
@@ -41,6 +43,10 @@ final class Faults {
       // Open an extra snapshot that is never closed.
       case "leak snapshots: openTableSnapshot" -> method.invoke(target, arguments);
       case "throw in next: next" -> throw new IndexOutOfBoundsException("injected fault");
+      case "reject writes: commit" -> {
+        return CompletableFuture.completedStage(
+            new CommitOutcome.Transient("db7.internal:5432 is read-only"));
+      }
       default -> {}
     }
     Object result;

@@ -36,7 +36,7 @@ public final class FaultyBackend implements BundleActivator {
   private String lifecycleFault;
 
   @Override
-  public void start(BundleContext context) {
+  public void start(BundleContext context) throws ReflectiveOperationException {
     Dictionary<String, String> headers = context.getBundle().getHeaders();
     String instance = headers.get(INSTANCE);
     lifecycleFault = String.valueOf(headers.get(LIFECYCLE_FAULT));
@@ -44,7 +44,12 @@ public final class FaultyBackend implements BundleActivator {
       throw new IllegalStateException("injected fault");
     }
     if (lifecycleFault.equals(LEAKS_THREAD)) {
-      new LeakedThread().start();
+      // By name, because the server rejects the other jars if they refer to a class that they lack.
+      Class.forName(getClass().getPackageName() + ".LeakedThread")
+          .asSubclass(Thread.class)
+          .getDeclaredConstructor()
+          .newInstance()
+          .start();
     }
     MemoryStorage storage = new MemoryStorage();
     Faults faults = new Faults();

@@ -79,7 +79,7 @@ public final class FaultyJar {
 
   private static void add(JarOutputStream jar, String folder, Path from, String lifecycleFault)
       throws IOException {
-    String leakedThread = LeakedThread.class.getSimpleName() + ".class";
+    String leakedThread = "LeakedThread.class";
     try (Stream<Path> classes = Files.list(from)) {
       for (Path each : classes.sorted().toList()) {
         String name = each.getFileName().toString();

@@ -69,6 +69,8 @@ class PromtoolIT {
               .matcher(Files.readString(RULES))
               .results()
               .map(MatchResult::group)
+              // This server has no TLS. HealthIT covers those metrics.
+              .filter(metric -> !metric.startsWith("stillpoint_tls_"))
               .toList()) {
         Pattern series = Pattern.compile("\n" + name + "[{ ]");
         Workloads.await(

@@ -52,6 +52,10 @@ class DiskIT {
       Workloads.await(
           "the server reports the full disk",
           () -> server.output().contains("is full: free some space"));
+      // The instance reopens and reports no problem, and the data folder is on another disk.
+      String health = server.shell("health:check");
+      assertTrue(health.matches("(?s)1\n.*disk space +(FAILED|WARNING) [^\n]*local.*"), health);
+
       Files.delete(ballast);
       Workloads.await("a put succeeds again", () -> puts.tryPut());
       puts.assertDurable(sdk);

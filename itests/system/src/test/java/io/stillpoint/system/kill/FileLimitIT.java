@@ -28,7 +28,7 @@ class FileLimitIT {
 
   @Test
   void reservesFileDescriptorsForDatabasesAndShell(@TempDir Path data) throws Exception {
-    int queue = Integer.parseInt(Files.readString(BACKLOG_LIMIT).strip());
+    int queue = Integer.parseInt(Files.readAllLines(BACKLOG_LIMIT).get(0));
     assumeTrue(
         queue >= 2 * FILE_LIMIT,
         "not run: the listen backlog is limited to " + queue + " connections");
@@ -52,7 +52,8 @@ class FileLimitIT {
         client.getOutputStream().write(REQUEST);
         assertEquals('H', client.getInputStream().read(), "an accepted connection gets a response");
       }
-      String health = server.command("health:check");
+      String health = server.shell("health:check");
+      assertTrue(health.contains("150 of 150"), health);
       assertFalse(health.contains("FAILED"), health);
       String log = Files.readString(data.resolve("log/stillpoint.log"));
       assertFalse(log.contains("Too many open files"), log);

@@ -169,7 +169,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Runs a shell command and returns its exit status on the first line, followed by its output. */
-  String shell(String... words) throws IOException, InterruptedException {
+  public String shell(String... words) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(script());
     command.addAll(List.of(words));
     Process shell = builder(command).start();

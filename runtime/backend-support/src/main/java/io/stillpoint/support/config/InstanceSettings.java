@@ -8,6 +8,12 @@ import java.util.Map;
  * The settings that database backends have in common. A backend's settings record implements it.
  */
 public interface InstanceSettings {
+  /**
+   * An optional service property: the absolute path of a local file or folder that the instance
+   * writes. The server reports when its disk is full or read-only.
+   */
+  String PATH_PROPERTY = "stillpoint.path";
+
   int DEFAULT_CONCURRENCY = 64;
   Duration DEFAULT_CONTROL_PLANE_DELAY = Duration.ofMillis(250);
 

@@ -50,7 +50,7 @@ public final class ReloadingTls {
   private int generation;
   private List<String> loadedContents;
   private long checkedNanos = System.nanoTime();
-  private String loggedProblem;
+  private String problem = "";
 
   /**
    * Loads a certificate chain, leaf first, and its unencrypted RSA or EC key. One file may hold
@@ -101,19 +101,30 @@ public final class ReloadingTls {
     return Files.readString(file, StandardCharsets.ISO_8859_1);
   }
 
+  /** Reads the files now, and returns why they are unusable, or an empty string. */
+  public synchronized String reload() {
+    try {
+      load();
+      problem = "";
+    } catch (IOException e) {
+      if (!e.getMessage().equals(problem)) {
+        LOG.warn("{} The previous certificate stays in use.", e.getMessage());
+      }
+      problem = e.getMessage();
+    }
+    checkedNanos = System.nanoTime();
+    return problem;
+  }
+
+  /** Returns the certificates that new sessions receive, leaf first. */
+  public synchronized List<X509Certificate> chain() {
+    return identities.get(Integer.toString(generation)).chain();
+  }
+
   /** Returns the alias of the current identity, or null if its key is of another type. */
   private synchronized String currentAlias(String keyType) {
     if (System.nanoTime() - checkedNanos > CHECK_INTERVAL_NANOS) {
-      try {
-        load();
-        loggedProblem = null;
-      } catch (IOException e) {
-        if (!e.toString().equals(loggedProblem)) {
-          LOG.warn("{} The previous certificate stays in use.", e.getMessage());
-        }
-        loggedProblem = e.toString();
-      }
-      checkedNanos = System.nanoTime();
+      reload();
     }
     String alias = Integer.toString(generation);
     return identities.get(alias).key().getAlgorithm().equals(keyType) ? alias : null;

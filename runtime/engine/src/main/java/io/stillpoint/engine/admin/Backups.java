@@ -63,4 +63,10 @@ public interface Backups {
 
   /** Starts importing files into a new table. */
   String importTable(ImportRequest request);
+
+  /**
+   * Returns the local folders that backups and exports write to, which may not exist yet. Leaves
+   * out read-only buckets, since those can serve imports.
+   */
+  List<Path> folders();
 }

@@ -101,6 +101,28 @@ public final class KeyRing {
     return current != null && current.usable().isEmpty() && !current.undecryptable().isEmpty();
   }
 
+  /**
+   * Reads the master key again, and returns a message for the operator if it no longer decrypts the
+   * keys in use. Those keep working, but only until the server restarts.
+   */
+  public Optional<String> masterKeyProblem() {
+    return isLoaded() ? masterKeyProblem(state.usable()) : Optional.empty();
+  }
+
+  private Optional<String> masterKeyProblem(Map<String, Credential> usable) {
+    Optional<StoredKey> sample = usable.values().stream().map(Credential::key).findFirst();
+    try {
+      if (sample.isPresent()) {
+        folder.masterKey().decrypt(sample.get());
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          "The master key has changed, so signed requests will fail after a restart. Restore it. Cannot decrypt the key '%s': %s."
+              .formatted(sample.get().name(), e.getMessage()));
+    }
+  }
+
   /** Returns whether requests must be signed. Blocks only until the keys are loaded. */
   public boolean signaturesRequired() {
     return state().signaturesRequired();
@@ -274,6 +296,7 @@ public final class KeyRing {
         problems.add(cannotDecrypt(key, e));
       }
     }
+    masterKeyProblem(usable).ifPresent(problems::add);
     problems.stream().filter(problem -> !problems().contains(problem)).forEach(LOG::error);
     state = new State(required, usable, undecryptable, List.copyOf(problems));
   }

@@ -116,7 +116,8 @@ public final class BackendDirectory {
     }
     String problem = registration.problem();
     if (problem != null) {
-      throw unavailable(problem);
+      throw new ServiceException(
+          ErrorType.SERVICE_UNAVAILABLE, problem, registration.problemForClients());
     }
     if (!registration.gate().tryEnter()) {
       throw unavailable("The backend instance '" + instance + "' is being stopped.");

@@ -6,10 +6,12 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.guard.BackendMonitor;
 import io.stillpoint.engine.backend.guard.ContractViolation;
 import io.stillpoint.engine.backend.guard.GuardedStorage;
+import io.stillpoint.engine.backend.guard.WriteFailures;
 import io.stillpoint.support.concurrent.Threads;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -127,6 +129,14 @@ public final class BackendServices {
     return monitors.computeIfAbsent(
         instance,
         name -> new BackendMonitor(name, violation -> violationListener.accept(violation)));
+  }
+
+  /** Returns the write failures of each registered instance, ordered by name. */
+  public Map<String, WriteFailures> writeFailures() {
+    Map<String, WriteFailures> failures = new TreeMap<>();
+    monitors.forEach((name, monitor) -> failures.put(name, monitor.writeFailures()));
+    failures.keySet().removeIf(name -> storage(name) == null);
+    return failures;
   }
 
   Collection<BackendMonitor> monitors() {

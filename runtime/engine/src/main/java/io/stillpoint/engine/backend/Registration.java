@@ -1,5 +1,6 @@
 package io.stillpoint.engine.backend;
 
+import io.stillpoint.api.backend.InstanceStatus;
 import java.util.Objects;
 
 /** Holds one registered backend service and tracks whether it may be called. Thread safe. */
@@ -55,6 +56,16 @@ final class Registration<S> {
     return problem;
   }
 
+  /** Summarizes the problem without its reason, which may name hosts, schemas or paths. */
+  String problemForClients() {
+    return "The backend instance '"
+        + properties.name()
+        + "' "
+        + (rejection != null
+            ? "was rejected by the server."
+            : quarantineReason != null ? "is in quarantine." : describeStatus());
+  }
+
   boolean isAdmitted() {
     return admitted;
   }
@@ -98,18 +109,17 @@ final class Registration<S> {
       return;
     }
     problem =
-        switch (properties.status()) {
-          case SERVING ->
-              admitted
-                  ? null
-                  : "The backend instance '" + properties.name() + "' is joining the cluster.";
-          case CONNECTING ->
-              "The backend instance '"
-                  + properties.name()
-                  + "' is connecting to its database."
-                  + detail();
-          case FAILED -> "The backend instance '" + properties.name() + "' has failed." + detail();
-        };
+        properties.status() != InstanceStatus.SERVING
+            ? problemForClients() + detail()
+            : admitted ? null : problemForClients();
+  }
+
+  private String describeStatus() {
+    return switch (properties.status()) {
+      case SERVING -> "is joining the cluster.";
+      case CONNECTING -> "is connecting to its database.";
+      case FAILED -> "has failed.";
+    };
   }
 
   private String detail() {

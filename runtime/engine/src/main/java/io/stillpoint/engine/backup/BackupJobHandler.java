@@ -6,6 +6,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.backup.JobStatus.State;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobHandler.Step;
@@ -99,6 +100,7 @@ abstract class BackupJobHandler implements JobHandler {
       LOG.error("Job {} failed unexpectedly", job.id(), failure);
       reason = failure.toString();
     }
+    reason = ClientMessages.withCause(failure, reason);
     if (isRetryable(failure) && status().attempts() < MAX_ATTEMPTS) {
       if (!stopping) {
         save(status().withState(State.RUNNING, reason));

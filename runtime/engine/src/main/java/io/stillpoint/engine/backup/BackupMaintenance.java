@@ -4,6 +4,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.backup.config.StoreLocation;
 import io.stillpoint.engine.backup.files.BackupInfo;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.store.BackupException;
 import io.stillpoint.support.concurrent.Threads;
@@ -111,8 +112,8 @@ public final class BackupMaintenance {
           ? cause
           : new IllegalStateException(e.getCause());
     } catch (TimeoutException e) {
-      throw new TransientException(
-          "The server is still reading the backup store. Try again shortly.", e);
+      throw ClientMessages.retryable(
+          "The server is still reading the backup store. Try again shortly.");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new TransientException("The server is stopping.", e);

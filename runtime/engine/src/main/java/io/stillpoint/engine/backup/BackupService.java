@@ -19,6 +19,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.job.JobHandler;
@@ -242,7 +243,7 @@ public final class BackupService implements AutoCloseable {
     } catch (ServiceException | TransientException e) {
       if (!(e instanceof ServiceException service
           && service.type() == ErrorType.INTERNAL_SERVER_ERROR)) {
-        jobs().stop(job.id(), e.getMessage());
+        jobs().stop(job.id(), ClientMessages.withCause(e, e.getMessage()));
       }
       throw e;
     } finally {

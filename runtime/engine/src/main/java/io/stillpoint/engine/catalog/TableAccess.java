@@ -1,11 +1,11 @@
 package io.stillpoint.engine.catalog;
 
 import io.stillpoint.api.error.StaleRevisionException;
-import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.TableRef;
@@ -283,7 +283,7 @@ public final class TableAccess {
     if (current.equals(table)) {
       // The revision has advanced, but the new definition is not readable yet.
       if (deadline.hasPassed()) {
-        throw new TransientException(
+        throw ClientMessages.retryable(
             "The definition of table '"
                 + table.definition().name()
                 + "' was still being changed at the deadline. The request was not applied; send "

@@ -1,11 +1,11 @@
 package io.stillpoint.engine.catalog;
 
 import io.stillpoint.api.error.StorageException;
-import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.format.table.TableDefinition;
@@ -192,7 +192,8 @@ public final class TableDirectory {
         List.of(name),
         () -> {
           if (registrations.isHanging()) {
-            throw new TransientException("The metadata store does not respond.");
+            throw ClientMessages.retryable(
+                "The metadata store on '" + registry.home() + "' does not respond.");
           }
           Deadline deadline = Deadline.after(RegistryCache.TIMEOUT);
           return registry.find(name.account(), name.table(), deadline).stream().toList();

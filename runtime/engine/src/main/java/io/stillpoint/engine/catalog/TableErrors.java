@@ -1,5 +1,6 @@
 package io.stillpoint.engine.catalog;
 
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 
@@ -37,13 +38,15 @@ public final class TableErrors {
 
   /** Reports an operation that may have taken effect and that the poller will resolve. */
   public static ServiceException outcomeUnknown(String operation, String table, String reason) {
-    return new ServiceException(
-        ErrorType.INTERNAL_SERVER_ERROR,
+    String outcome =
         "The outcome of "
             + operation
             + " on "
             + table
-            + " is not known yet. The server will resolve it; check with DescribeTable. Cause: "
-            + reason);
+            + " is not known yet. The server will resolve it; check with DescribeTable.";
+    return new ServiceException(
+        ErrorType.INTERNAL_SERVER_ERROR,
+        outcome + " Cause: " + reason,
+        outcome + " " + ClientMessages.unavailable(reason));
   }
 }

@@ -9,6 +9,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableSwap;
@@ -126,7 +127,7 @@ final class WriteBarrier {
   }
 
   private static TransientException timedOut(TableHandle paused) {
-    return new TransientException(
+    return ClientMessages.retryable(
         "Table '"
             + paused.definition().name()
             + "' is paused for a swap and the request timed out. The request was not applied;"

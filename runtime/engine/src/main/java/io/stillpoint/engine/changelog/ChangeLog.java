@@ -16,6 +16,7 @@ import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.engine.write.MaintenanceWrites;
 import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.table.ChangeLogSettings;
@@ -67,7 +68,7 @@ public record ChangeLog(TableHandle table, StorageEngine storage, Supplier<Deadl
       }
     }
     if (chunks.isEmpty()) {
-      throw new TransientException(
+      throw ClientMessages.retryable(
           "The change log of table '"
               + table.definition().name()
               + "' no longer has chunk "

@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.StreamDefinition;
@@ -91,7 +92,7 @@ public final class Sequencer {
     long startedEarlier = queue.started.get();
     try {
       if (!queue.lock.tryLock(log.deadlines().get().remainingNanos(), TimeUnit.NANOSECONDS)) {
-        throw new TransientException(
+        throw ClientMessages.retryable(
             "The change log of table '"
                 + log.table().definition().name()
                 + "' is busy. Send the request again.");

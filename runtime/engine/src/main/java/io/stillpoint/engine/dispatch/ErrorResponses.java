@@ -10,6 +10,7 @@ import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.engine.error.ConditionFailedException;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
@@ -39,9 +40,8 @@ final class ErrorResponses {
       return service;
     }
     if (failure instanceof BackupException backup) {
-      return error(
-          backup.isRetryable() ? ErrorType.SERVICE_UNAVAILABLE : ErrorType.VALIDATION,
-          backup.getMessage());
+      return ServiceException.of(
+          backup.isRetryable() ? ErrorType.SERVICE_UNAVAILABLE : ErrorType.VALIDATION, backup);
     }
     if (failure instanceof StorageException storage) {
       return translateStorage(request, storage);
@@ -54,7 +54,7 @@ final class ErrorResponses {
 
   private static ServiceException translateStorage(Request request, StorageException failure) {
     if (failure instanceof TransientException) {
-      return error(ErrorType.SERVICE_UNAVAILABLE, failure.getMessage());
+      return ServiceException.of(ErrorType.SERVICE_UNAVAILABLE, failure);
     }
     if (failure instanceof StaleRevisionException) {
       return error(
@@ -99,7 +99,7 @@ final class ErrorResponses {
     JsonWriter out = new JsonWriter().object().member("__type", type.wireName());
 
     if (!failure.getMessage().isEmpty()) {
-      out.member(type.messageMember(), failure.getMessage());
+      out.member(type.messageMember(), ClientMessages.of(failure));
     }
     if (failure instanceof ConditionFailedException condition && condition.item() != null) {
       out.name("Item").raw(condition.item());

@@ -10,14 +10,33 @@ import java.util.Objects;
  * the request was not applied and can be retried (DDB-12). The exception has no stack trace because
  * it is an expected result.
  */
-public class ServiceException extends RuntimeException {
+public class ServiceException extends RuntimeException implements ClientMessages.Source {
   private static final long serialVersionUID = 1L;
 
   private final ErrorType type;
 
+  private final String clientMessage;
+
+  /** Creates an error whose message clients may read. It must not quote a backend or a store. */
   public ServiceException(ErrorType type, String message) {
+    this(type, message, message);
+  }
+
+  /** Creates an error with one message for the log and the shell, and another for clients. */
+  public ServiceException(ErrorType type, String message, String clientMessage) {
     super(Objects.requireNonNull(message, "message"), null, false, false);
     this.type = Objects.requireNonNull(type, "type");
+    this.clientMessage = Objects.requireNonNull(clientMessage, "clientMessage");
+  }
+
+  /** Converts a failure to an error, keeping its messages for operators and clients apart. */
+  public static ServiceException of(ErrorType type, RuntimeException failure) {
+    return new ServiceException(type, failure.getMessage(), ClientMessages.choose(failure));
+  }
+
+  @Override
+  public String clientMessage() {
+    return clientMessage;
   }
 
   public ErrorType type() {

@@ -44,7 +44,7 @@ public final class TransactionCanceledException extends ServiceException {
             case INTERNAL_SERVER_ERROR -> "InternalServerError";
             default -> error.type().name();
           };
-      return new Reason(code, error.getMessage(), null);
+      return new Reason(code, ClientMessages.of(error), null);
     }
   }
 

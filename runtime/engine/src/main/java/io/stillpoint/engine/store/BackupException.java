@@ -1,19 +1,38 @@
 package io.stillpoint.engine.store;
 
-/** Reports a failing store or unusable files. The message is written for the user. */
-public final class BackupException extends RuntimeException {
+import io.stillpoint.engine.error.ClientMessages;
+
+/** Reports a failing store or unusable files. */
+public final class BackupException extends RuntimeException implements ClientMessages.Source {
   private static final long serialVersionUID = 1L;
   private final boolean retryable;
+  private final String clientMessage;
 
-  /** Creates a failure that a retry will not fix. */
+  /** Creates a failure that a retry will not fix, and whose message clients may read. */
   public BackupException(String message) {
-    this(message, false, null);
+    this(message, null);
   }
 
-  /** Creates a failure. The cause may be null. */
+  /** Like {@link #BackupException(String)}, with a cause that may be null. */
+  public BackupException(String message, Throwable cause) {
+    super(message, cause);
+    retryable = false;
+    clientMessage = message;
+  }
+
+  /**
+   * Creates a failure of the store itself. Only operators read the message, so it may name hosts
+   * and paths. The cause may be null.
+   */
   public BackupException(String message, boolean retryable, Throwable cause) {
     super(message, cause);
     this.retryable = retryable;
+    clientMessage = "The backup store or bucket is unavailable.";
+  }
+
+  @Override
+  public String clientMessage() {
+    return clientMessage;
   }
 
   /** Returns whether the failure may end without an operator, as a network outage does. */

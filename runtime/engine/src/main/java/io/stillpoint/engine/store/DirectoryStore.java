@@ -75,7 +75,9 @@ public final class DirectoryStore implements BackupStore {
     // Some network file systems report no size.
     if (total > 0 && disk.getUsableSpace() - bytes < Math.min(RESERVED_BYTES, total / 20)) {
       throw new BackupException(
-          "The disk that holds " + root + " is full. Free some space or choose another store.");
+          "The disk that holds " + root + " is full. Free some space or choose another store.",
+          false,
+          null);
     }
   }
 

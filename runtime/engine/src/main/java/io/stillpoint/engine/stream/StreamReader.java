@@ -7,6 +7,7 @@ import io.stillpoint.engine.changelog.Chunk;
 import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.LogRecord;
 import io.stillpoint.engine.changelog.Sequencer;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.GetShardIterator;
@@ -114,7 +115,7 @@ public final class StreamReader {
 
   private long latestPosition() {
     if (!sequencer.catchUp(log, log.deadlines().get())) {
-      throw new TransientException(
+      throw ClientMessages.retryable(
           "The stream has not caught up with its table. Send the request again.");
     }
     head = log.head();

@@ -2,10 +2,10 @@ package io.stillpoint.engine.write;
 
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.StaleRevisionException;
-import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.support.concurrent.ExpiryTimer;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
@@ -119,7 +119,7 @@ public final class WriteCommitter {
       CombinedWrite combined = new CombinedWrite(write);
       release(combined);
       combined.fail(
-          new TransientException(
+          ClientMessages.retryable(
               "Other writers of the same item were still ahead in the queue when the request"
                   + " timed out. Nothing was written; send it again."));
     }

@@ -212,7 +212,9 @@ class OutcomesTest {
     Client.Reply response = server.send("PutItem", PUT);
     assertEquals(503, response.status());
     assertEquals("ServiceUnavailable", response.type());
-    assertEquals("the disk is full", response.message());
+    assertEquals(
+        "The backend instance 'local' is unavailable or busy. See the server log.",
+        response.message());
     assertEquals(1, storage.commits.get());
     assertEquals("{}", server.ok("GetItem", GET));
   }

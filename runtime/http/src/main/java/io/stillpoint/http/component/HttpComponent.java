@@ -206,5 +206,11 @@ public final class HttpComponent {
     public Optional<URI> address() {
       return Optional.ofNullable(server).map(HttpServer::address);
     }
+
+    @Override
+    public Map<String, Object> get() {
+      HttpServer running = server;
+      return running == null ? Map.of() : running.status().toMap();
+    }
   }
 }

@@ -11,6 +11,7 @@ import io.stillpoint.http.config.TlsFiles;
 import io.stillpoint.http.protocol.DirectResponse;
 import io.stillpoint.http.protocol.MediaType;
 import io.stillpoint.support.net.HostNames;
+import io.stillpoint.support.net.ListenerStatus;
 import io.stillpoint.support.tls.ReloadingTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,7 @@ public final class HttpServer implements AutoCloseable {
   private final int descriptorLimit = OpenFiles.connectionLimit();
   private final QueueBudget budget = new QueueBudget();
   private final AtomicInteger open = new AtomicInteger();
+  private final AtomicLong rejected = new AtomicLong();
   private final CountDownLatch allClosed = new CountDownLatch(1);
   private final EventLoops loops;
   private final Channel listener;
@@ -170,6 +173,11 @@ public final class HttpServer implements AutoCloseable {
     return open.get();
   }
 
+  /** Returns the load and the certificates. Reads the TLS files. */
+  public ListenerStatus status() {
+    return ListenerStatus.of(open.get(), maxConnections(), rejected.get(), tls);
+  }
+
   List<EventLoopContext> loops() {
     return loops.all();
   }
@@ -215,6 +223,7 @@ public final class HttpServer implements AutoCloseable {
     if (open.incrementAndGet() <= limit) {
       return true;
     }
+    rejected.incrementAndGet();
     connectionClosed();
     return false;
   }

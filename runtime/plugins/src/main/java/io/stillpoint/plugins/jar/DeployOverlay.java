@@ -39,6 +39,9 @@ public final class DeployOverlay {
       return distribution;
     }
     requireContract(jars.values(), distribution);
+    for (PluginJar jar : jars.values()) {
+      JarVerifier.verify(jar);
+    }
     List<BundleFile> bundles = new ArrayList<>();
     for (BundleFile shipped : distribution) {
       String name = PluginJar.symbolicName(shipped.jar());

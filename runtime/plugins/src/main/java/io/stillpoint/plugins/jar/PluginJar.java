@@ -59,11 +59,7 @@ public record PluginJar(
       headers = headers(file);
       sha256 = sha256(file);
     } catch (IOException e) {
-      throw new RejectedJarException(
-          displayName
-              + " cannot be read as a jar ("
-              + e.getMessage()
-              + "). It may be incomplete; copy it again.");
+      throw unreadable(displayName, e);
     }
     List<Clause> name = Clause.parse(headers.getValue("Bundle-SymbolicName"));
     if (name.isEmpty()) {
@@ -102,6 +98,16 @@ public record PluginJar(
         Clause.parse(headers.getValue("Require-Bundle")));
   }
 
+  static RejectedJarException unreadable(String displayName, IOException cause) {
+    return new RejectedJarException(
+        cause instanceof JarLimits.ExceededException
+            ? displayName + " is too large: " + cause.getMessage() + "."
+            : displayName
+                + " cannot be read as a jar ("
+                + cause.getMessage()
+                + "). It may be incomplete; copy it again.");
+  }
+
   /** Returns the symbolic name, or an empty string if the file is unreadable or not a bundle. */
   public static String symbolicName(Path file) {
     try {
@@ -114,7 +120,7 @@ public record PluginJar(
 
   /** Returns the main manifest attributes; empty if there is no manifest. */
   static Attributes headers(Path file) throws IOException {
-    try (JarFile jar = new JarFile(file.toFile(), false)) {
+    try (JarFile jar = JarLimits.open(file)) {
       Manifest manifest = jar.getManifest();
       return manifest == null ? new Attributes() : manifest.getMainAttributes();
     }

@@ -165,7 +165,7 @@ public final class TrustPolicy {
    * Returns whether an entry is part of the signature and therefore unsigned (JAR specification,
    * "Signed JAR File").
    */
-  private static boolean isSignature(String name) {
+  static boolean isSignature(String name) {
     String upper = name.toUpperCase(Locale.ROOT);
     return upper.matches("META-INF/(MANIFEST\\.MF|SIG-[^/]*|[^/]*\\.(SF|RSA|DSA|EC))");
   }

@@ -1,5 +1,6 @@
 package io.stillpoint.plugins.lifecycle;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,6 +23,8 @@ import org.osgi.framework.Bundle;
  * the original jar has been overwritten.
  */
 final class BundleContent {
+  private static final int CHUNK_BYTES = 1 << 16;
+
   private BundleContent() {}
 
   /** Returns whether a bundle and a jar contain exactly the same files. */
@@ -43,7 +46,7 @@ final class BundleContent {
 
   /** Writes the files of a bundle to a new jar. */
   static void write(Bundle bundle, Path jar) throws IOException {
-    try (OutputStream file = Files.newOutputStream(jar);
+    try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(jar));
         ZipOutputStream out = new ZipOutputStream(file)) {
       out.setLevel(Deflater.BEST_SPEED);
       for (String path : files(bundle, "/")) {
@@ -58,7 +61,14 @@ final class BundleContent {
   private static boolean isSame(URL installed, JarFile file, ZipEntry entry) throws IOException {
     try (InputStream installedBytes = installed.openStream();
         InputStream jarBytes = file.getInputStream(entry)) {
-      return Arrays.equals(installedBytes.readAllBytes(), jarBytes.readAllBytes());
+      byte[] chunk;
+      do {
+        chunk = installedBytes.readNBytes(CHUNK_BYTES);
+        if (!Arrays.equals(chunk, jarBytes.readNBytes(CHUNK_BYTES))) {
+          return false;
+        }
+      } while (chunk.length > 0);
+      return true;
     }
   }
 

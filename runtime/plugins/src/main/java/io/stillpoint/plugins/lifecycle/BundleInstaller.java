@@ -4,6 +4,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.InstanceControl.Instance;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.PluginChange;
+import io.stillpoint.plugins.jar.JarVerifier;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import java.io.IOException;
@@ -279,6 +280,7 @@ final class BundleInstaller {
       throw new RejectedJarException(
           jar.title() + " cannot run in this server. " + String.join(" ", missing));
     }
+    JarVerifier.verify(jar);
   }
 
   private void requireNoDataLoss(Bundle bundle, boolean discard, String loss)

@@ -79,6 +79,7 @@ final class JarStore {
     try {
       Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
+      delete(copy);
       throw new RejectedJarException(file + " cannot be copied to " + copy + ": " + e.getMessage());
     }
     try {

@@ -1,7 +1,11 @@
 package io.stillpoint.engine.admin.impl;
 
+import io.stillpoint.engine.admin.Metric;
+import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.auth.KeyRing;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.osgi.service.component.annotations.Activate;
@@ -10,9 +14,9 @@ import org.osgi.service.component.annotations.Reference;
 
 /** Reports access keys that this server cannot use, usually because its master key differs. */
 @Component(
-    service = HealthCheck.class,
+    service = {HealthCheck.class, MetricSource.class},
     property = {"hc.name=access keys", "hc.tags=ready"})
-public final class AccessKeyCheck implements HealthCheck {
+public final class AccessKeyCheck implements HealthCheck, MetricSource {
   private final KeyRing ring;
 
   @Activate
@@ -21,7 +25,22 @@ public final class AccessKeyCheck implements HealthCheck {
   }
 
   @Override
+  public List<Metric> metrics() {
+    boolean usable = !ring.lacksMasterKey() && ring.masterKeyProblem().isEmpty();
+    return List.of(
+        new Metric(
+            "master_key_usable",
+            "Whether the master key decrypts the access keys, if there are any",
+            Map.of(),
+            usable ? 1 : 0));
+  }
+
+  @Override
   public Result execute() {
+    Optional<String> replaced = ring.masterKeyProblem();
+    if (replaced.isPresent()) {
+      return new Result(Result.Status.WARN, replaced.get());
+    }
     List<String> problems = ring.problems();
     if (!problems.isEmpty()) {
       return new Result(

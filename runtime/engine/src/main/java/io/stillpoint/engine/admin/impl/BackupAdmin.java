@@ -11,6 +11,7 @@ import io.stillpoint.engine.backup.BackupJob;
 import io.stillpoint.engine.backup.BackupJob.Kind;
 import io.stillpoint.engine.backup.BackupJob.Parameter;
 import io.stillpoint.engine.backup.BackupService;
+import io.stillpoint.engine.backup.config.BackupSettings;
 import io.stillpoint.engine.backup.files.BackupInfo;
 import io.stillpoint.engine.backup.files.BackupReader;
 import io.stillpoint.engine.backup.files.ItemSource;
@@ -22,9 +23,11 @@ import io.stillpoint.engine.json.JsonFields;
 import io.stillpoint.engine.model.CreateBackup;
 import io.stillpoint.engine.model.ImportFormat;
 import io.stillpoint.engine.model.RestoreTarget;
+import io.stillpoint.engine.store.BackupException;
 import io.stillpoint.engine.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +38,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -219,5 +223,20 @@ public final class BackupAdmin implements Backups {
         origin.map(BackupInfo.Origin::time).orElse(info.created()),
         info.items(),
         info.bytes());
+  }
+
+  @Override
+  public List<Path> folders() {
+    try {
+      BackupSettings settings = service.stores().settings();
+      Stream<Path> buckets =
+          settings.buckets().values().stream()
+              .map(bucket -> bucket.location().directory())
+              .filter(folder -> folder != null && Files.isWritable(folder));
+      return Stream.concat(Stream.ofNullable(settings.store().directory()), buckets).toList();
+    } catch (BackupException e) {
+      // The check "backups" reports an invalid configuration.
+      return List.of();
+    }
   }
 }

@@ -26,6 +26,7 @@ public final class BackendMonitor {
   private final String instance;
   private final Consumer<ContractViolation> listener;
   private final Set<RunningCall> running = ConcurrentHashMap.newKeySet();
+  private final WriteFailures writeFailures = new WriteFailures();
   private final ExpiryTimer timer = new ExpiryTimer(this::timeOutLateStages);
 
   /**
@@ -47,6 +48,17 @@ public final class BackendMonitor {
   void reportViolation(String description, Throwable cause) {
     LOG.error("The backend instance '{}' {}", instance, description, cause);
     listener.accept(new ContractViolation(instance, description));
+  }
+
+  public WriteFailures writeFailures() {
+    return writeFailures;
+  }
+
+  /** Adds the instance's name to a backend's message, since clients learn nothing else from it. */
+  String withInstanceName(String reason) {
+    return reason.contains("nstance '" + instance + "'")
+        ? reason
+        : "Instance '" + instance + "': " + reason;
   }
 
   RunningCall begin(String operation, Deadline deadline) {

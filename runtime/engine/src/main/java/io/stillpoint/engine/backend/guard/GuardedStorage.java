@@ -89,6 +89,8 @@ public final class GuardedStorage implements StorageEngine {
   private <T> T guarded(String operation, Supplier<T> call, boolean mutating, RunningCall running) {
     try {
       return call.get();
+    } catch (TransientException e) {
+      throw named(e);
     } catch (StorageException | OutOfMemoryError e) {
       // Not violations: the contract allows the first, and the second affects the whole process.
       throw e;
@@ -97,6 +99,44 @@ public final class GuardedStorage implements StorageEngine {
         monitor.reportViolation("threw " + e + " in " + operation, e);
       }
       throw translate(operation, e, mutating);
+    }
+  }
+
+  private TransientException named(TransientException failure) {
+    String message = monitor.withInstanceName(failure.getMessage());
+    return message.equals(failure.getMessage())
+        ? failure
+        : new TransientException(message, failure);
+  }
+
+  /** Records the outcome of a commit, and returns it with the instance's name in its reason. */
+  private CommitOutcome record(CommitOutcome outcome) {
+    if (outcome instanceof CommitOutcome.Applied) {
+      monitor.writeFailures().recordSuccess();
+    } else if (outcome instanceof CommitOutcome.Unknown unknown) {
+      monitor.writeFailures().recordFailure(unknown.reason());
+    } else if (outcome instanceof CommitOutcome.Transient rejected) {
+      monitor.writeFailures().recordFailure(rejected.reason());
+      return new CommitOutcome.Transient(monitor.withInstanceName(rejected.reason()));
+    }
+    return outcome;
+  }
+
+  /** Records the failure of a step of a write, unless the request itself was at fault. */
+  private void recordFailure(Throwable failure) {
+    if (failure instanceof TransientException
+        || failure instanceof OutcomeUnknownException
+        || failure instanceof InternalException) {
+      monitor.writeFailures().recordFailure(failure.getMessage());
+    }
+  }
+
+  private <T> T recordingFailure(Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (StorageException e) {
+      recordFailure(e);
+      throw e;
     }
   }
 
@@ -127,6 +167,8 @@ public final class GuardedStorage implements StorageEngine {
           Throwable cause = Stages.unwrap(failure);
           if (cause == null && result != null) {
             response.complete(result);
+          } else if (cause instanceof TransientException rejected) {
+            response.completeExceptionally(named(rejected));
           } else if (cause instanceof StorageException || cause instanceof OutOfMemoryError) {
             response.completeExceptionally(cause);
           } else {
@@ -151,13 +193,14 @@ public final class GuardedStorage implements StorageEngine {
     }
   }
 
-  private static <T> void timeOut(CompletableFuture<T> response, T unknown) {
+  private <T> void timeOut(CompletableFuture<T> response, T unknown) {
     if (unknown != null) {
       response.complete(unknown);
     } else {
       response.completeExceptionally(
           new TransientException(
-              "The backend did not complete a read by its deadline. Send the request again."));
+              monitor.withInstanceName(
+                  "The backend did not complete a read by its deadline. Send the request again.")));
     }
   }
 
@@ -235,13 +278,20 @@ public final class GuardedStorage implements StorageEngine {
 
   @Override
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
-    return start("commit", deadline, () -> storage.commit(batch, deadline), TIMED_OUT);
+    return start("commit", deadline, () -> storage.commit(batch, deadline), TIMED_OUT)
+        .whenComplete((outcome, failure) -> recordFailure(failure))
+        .thenApply(this::record);
   }
 
   @Override
   public Optional<KeyLock> lock(List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
     Optional<KeyLock> held =
-        read("lock", deadline, () -> Objects.requireNonNull(storage.lock(tables, keys, deadline)));
+        recordingFailure(
+            () ->
+                read(
+                    "lock",
+                    deadline,
+                    () -> Objects.requireNonNull(storage.lock(tables, keys, deadline))));
     return held.map(locked -> new GuardedKeys(locked, keys, deadline));
   }
 
@@ -273,7 +323,9 @@ public final class GuardedStorage implements StorageEngine {
 
     @Override
     public CommitOutcome commit(Batch batch) {
-      return mutate("commit", deadline, () -> Objects.requireNonNull(held.commit(batch)));
+      return record(
+          recordingFailure(
+              () -> mutate("commit", deadline, () -> Objects.requireNonNull(held.commit(batch)))));
     }
 
     @Override

@@ -113,7 +113,7 @@ public final class AmazonManifests {
       return files;
     } catch (IllegalArgumentException e) {
       throw new BackupException(
-          "The manifests in '" + folder + "' cannot be used: " + e.getMessage() + ".", false, e);
+          "The manifests in '" + folder + "' cannot be used: " + e.getMessage() + ".", e);
     }
   }
 }

@@ -60,9 +60,7 @@ abstract class FileItems implements ItemSource.Items {
       throw cause instanceof BackupException known
           ? known
           : new BackupException(
-              key + ", line " + (parser == null ? 1 : parser.line()) + ": " + describe(e),
-              false,
-              e);
+              key + ", line " + (parser == null ? 1 : parser.line()) + ": " + describe(e), e);
     }
   }
 

@@ -62,7 +62,7 @@ public record Manifest(BackupInfo info, List<DataFile> files) {
       return store.get(key).map(Manifest::decode);
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw new BackupException(
-          "The manifest " + key + " cannot be used: " + e.getMessage() + ".", false, e);
+          "The manifest " + key + " cannot be used: " + e.getMessage() + ".", e);
     }
   }
 

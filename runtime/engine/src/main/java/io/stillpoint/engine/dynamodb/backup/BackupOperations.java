@@ -12,6 +12,7 @@ import io.stillpoint.engine.backup.files.BackupInfo;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
@@ -256,7 +257,7 @@ public final class BackupOperations {
               String reason =
                   transfers
                       .find(caller, arn, Kind.BACKUP)
-                      .map(job -> job.status().problem())
+                      .map(job -> ClientMessages.withoutCause(job.status().problem()))
                       .orElse("");
               return new ServiceException(
                   ErrorType.BACKUP_NOT_FOUND,

@@ -9,6 +9,7 @@ import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
@@ -155,7 +156,7 @@ final class ContinuousBackupOperations {
         LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       }
     } catch (BackupException e) {
-      problem = " " + e.getMessage();
+      problem = " " + ClientMessages.of(e);
     }
     throw new ServiceException(
         ErrorType.SERVICE_UNAVAILABLE,

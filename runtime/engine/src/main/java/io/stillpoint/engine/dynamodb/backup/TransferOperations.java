@@ -12,6 +12,7 @@ import io.stillpoint.engine.backup.files.Digests;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.json.Json;
@@ -257,7 +258,7 @@ final class TransferOperations {
             .member("ClientToken", job.get(Parameter.TOKEN));
     if (failed) {
       out.member("FailureCode", export ? "ExportFailed" : "ImportFailed")
-          .member("FailureMessage", job.status().problem());
+          .member("FailureMessage", ClientMessages.withoutCause(job.status().problem()));
     }
     if (export) {
       out.member("S3Bucket", job.get(Parameter.BUCKET))

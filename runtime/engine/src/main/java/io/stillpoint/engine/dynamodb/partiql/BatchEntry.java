@@ -14,6 +14,7 @@ import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
+import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.engine.error.ErrorType;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.error.TransactionCanceledException.Reason;
@@ -96,7 +97,7 @@ final class BatchEntry {
     return attempt(
         () -> {
           if (deadline.hasPassed()) {
-            throw new TransientException(
+            throw ClientMessages.retryable(
                 "The batch timed out before this statement. Send it again.");
           }
           boolean mayReturnItem =
@@ -144,7 +145,7 @@ final class BatchEntry {
     if (e instanceof ServiceException service) {
       return service;
     } else if (e instanceof TransientException || e instanceof StaleRevisionException) {
-      return new ServiceException(ErrorType.SERVICE_UNAVAILABLE, e.getMessage());
+      return ServiceException.of(ErrorType.SERVICE_UNAVAILABLE, e);
     } else if (e instanceof LimitExceededException || e instanceof UnsupportedException) {
       return ServiceException.validation(e.getMessage());
     } else if (e instanceof TableNotFoundException) {

@@ -1,0 +1,49 @@
+package io.stillpoint.support.net;
+
+import io.stillpoint.support.tls.ReloadingTls;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The load and the certificates of a listener.
+ *
+ * @param connections the number of open connections
+ * @param limit the number at which the listener rejects further connections
+ * @param rejected the connections that it has rejected for overload since it started
+ * @param certificates the chain that clients receive, leaf first; empty without TLS
+ * @param tlsProblem why the TLS files cannot replace that chain, or an empty string
+ */
+public record ListenerStatus(
+    int connections,
+    int limit,
+    long rejected,
+    List<X509Certificate> certificates,
+    String tlsProblem) {
+  /** Describes a listener, and reads its TLS files again. {@code tls} is null for plain HTTP. */
+  public static ListenerStatus of(int connections, int limit, long rejected, ReloadingTls tls) {
+    String problem = tls == null ? "" : tls.reload();
+    return new ListenerStatus(
+        connections, limit, rejected, tls == null ? List.of() : tls.chain(), problem);
+  }
+
+  /** Converts the status to JDK types, because this class cannot cross a bundle boundary. */
+  public Map<String, Object> toMap() {
+    return Map.of(
+        "connections", connections,
+        "limit", limit,
+        "rejected", rejected,
+        "certificates", certificates,
+        "tlsProblem", tlsProblem);
+  }
+
+  /** Reverses {@link #toMap}. */
+  public static ListenerStatus fromMap(Map<?, ?> values) {
+    return new ListenerStatus(
+        (Integer) values.get("connections"),
+        (Integer) values.get("limit"),
+        (Long) values.get("rejected"),
+        ((List<?>) values.get("certificates")).stream().map(X509Certificate.class::cast).toList(),
+        (String) values.get("tlsProblem"));
+  }
+}
