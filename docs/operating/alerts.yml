@@ -133,12 +133,19 @@ groups:
         annotations:
           summary: "A deleted table has not been dropped for an hour. poller:status shows the lock holder."
 
+      - alert: StillpointJobStalled
+        expr: max by (queue) (stillpoint_jobs_stalled) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A job of the queue {{ $labels.queue }} makes no progress. health:check shows its last error."
+
       - alert: StillpointJobStuck
         expr: max(stillpoint_jobs_with_problems) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "A backup, restore, import or export cannot proceed. Run job:list."
+          summary: "A job has been waiting or retrying for 15 minutes. Run job:list."
 
       - alert: StillpointSwapLeftOpen
         expr: max by (account, table) (stillpoint_swap_age_seconds) > 7 * 86400

@@ -7,7 +7,9 @@ import { badge, bar, card, chip, el, empty, problem, table, withData } from './u
 const MAX_ENDED_JOBS = 100;
 const ACTIONS_BY_STATE = { MOVING: ['abort'], CUT_OVER: ['back', 'finish'] };
 
-const kindOf = (job) => (job.kind === 'delete' ? 'Backup deletion' : format.words(job.kind));
+const KINDS = { delete: 'Backup deletion', backfill: 'Index backfill', ttl: 'TTL deletion' };
+
+const kindOf = (job) => KINDS[job.kind] ?? format.words(job.kind);
 const caption = (...parts) => el('.caption', parts.filter(Boolean).join(' · '));
 
 function progressBar(label, { done, total, perSecond, secondsLeft }) {
@@ -66,7 +68,10 @@ export function activity() {
     const rows = [
       ...swaps.filter((swap) => swap.state !== 'ENDED').map((swap) => swapRow(swap, swaps)),
       ...jobs.filter((job) => !job.finished).map(jobRow),
-      ...poller.backfills.map(backfillRow),
+      // A backfill with a problem is also a job, on every server.
+      ...poller.backfills
+        .filter((backfill) => !jobs.some((job) => job.kind === 'backfill' && job.table === backfill.table))
+        .map(backfillRow),
     ];
     return rows.length > 0 ? rows : empty('Nothing is running',
       'Swaps, backups, restores and index backfills appear here. Start a swap under ',

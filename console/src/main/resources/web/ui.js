@@ -15,7 +15,7 @@ export function el(selector, ...rest) {
 
 const TONES = {
   good: ['OK', 'SERVING', 'ACTIVE', 'CUT_OVER', 'COMPLETED'],
-  warn: ['WARNING', 'CONNECTING', 'WAITING', 'ABORTING', 'STOPPING', 'DEGRADED'],
+  warn: ['WARNING', 'CONNECTING', 'WAITING', 'ABORTING', 'STOPPING', 'DEGRADED', 'RETRYING', 'STALLED'],
   bad: ['FAILED', 'REFUSED', 'ABSENT', 'UNAVAILABLE', 'NEEDS_RECOVERY'],
   plain: ['IDLE', 'ENDED', 'QUEUED', 'CANCELED'],
 };

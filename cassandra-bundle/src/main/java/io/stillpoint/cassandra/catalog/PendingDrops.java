@@ -16,14 +16,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Removes the data of deleted tables and indexes. The catalog keeps a space until its data is gone,
  * so any server can resume. Space IDs are not reused, so a late delete cannot reach another table's
  * rows. Thread-safe.
  */
-public record PendingDrops(Database database, CatalogRows rows, Catalog catalog, TablePool pool)
-    implements DropQueue {
+public final class PendingDrops implements DropQueue {
   private static final int PAGE_PARTITIONS = 500;
 
   /**
@@ -40,6 +41,21 @@ public record PendingDrops(Database database, CatalogRows rows, Catalog catalog,
               + PAGE_PARTITIONS
               + " ALLOW FILTERING");
   private static final Cql DELETE = Cql.plain("delete partition", "DELETE FROM %s WHERE k = ?");
+
+  private final Database database;
+  private final CatalogRows rows;
+  private final Catalog catalog;
+  private final TablePool pool;
+
+  /** The ranges that failed attempts have left, so that the next one need not start over. */
+  private final Map<Space, Deque<RowRange.Tokens>> unfinished = new ConcurrentHashMap<>();
+
+  public PendingDrops(Database database, CatalogRows rows, Catalog catalog, TablePool pool) {
+    this.database = database;
+    this.rows = rows;
+    this.catalog = catalog;
+    this.pool = pool;
+  }
 
   @Override
   public List<PendingDrop> pendingDrops(Deadline deadline) {
@@ -67,19 +83,36 @@ public record PendingDrops(Database database, CatalogRows rows, Catalog catalog,
   }
 
   private void drop(Space space, Deadline deadline) {
-    Deque<RowRange.Tokens> remaining = new ArrayDeque<>(List.of(RowRange.Tokens.of(space, null)));
+    Deque<RowRange.Tokens> remaining = unfinished.remove(space);
+    if (remaining == null) {
+      remaining = new ArrayDeque<>(List.of(RowRange.Tokens.of(space, null)));
+    }
+    try {
+      drop(space, remaining, deadline);
+    } catch (TransientException e) {
+      unfinished.put(space, remaining);
+      throw e;
+    }
+  }
+
+  private void drop(Space space, Deque<RowRange.Tokens> remaining, Deadline deadline) {
     while (!pool.isRetired(space.cqlTable(), deadline)) {
       if (remaining.isEmpty()) {
         return;
       }
       RowRange.Tokens range = remaining.pop();
       try {
-        remaining.addAll(deletePage(range, deadline));
+        deletePage(range, deadline).forEach(remaining::push);
       } catch (TransientException e) {
-        if (!CqlErrors.isRangeTooWide(e) || range.first() == range.last()) {
+        if (range.first() == range.last()) {
+          remaining.push(range);
           throw e;
         }
+        // A narrower range also helps after a timeout, in the next attempt.
         range.splitTokens().forEach(remaining::push);
+        if (!CqlErrors.isRangeTooWide(e)) {
+          throw e;
+        }
       }
     }
     database.changeSchema("DROP TABLE IF EXISTS " + database.qualified(space.cqlTable()), deadline);

@@ -16,7 +16,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "job:list",
     header = "Lists running and recent backups, restores, imports and exports.",
-    description = "For swaps, see swap:status. For index builds, see poller:status.",
+    description =
+        "Also lists index backfills and TTL jobs that have a problem. For swaps, see swap:status.",
     footer = "  job:list --json")
 public final class JobList extends ReadOnlyCommand {
   @Mixin OutputFormat output;

@@ -8,6 +8,7 @@ import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.Documents;
 import io.stillpoint.mongodb.database.Transaction;
 import io.stillpoint.mongodb.entry.EntryDocuments;
+import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.drop.DropAttempt;
 import io.stillpoint.support.drop.DropQueue;
 import io.stillpoint.support.drop.DropQueue.PendingDrop;
@@ -28,6 +29,7 @@ public final class PendingDrops implements DropQueue {
 
   private final Database database;
   private final FencedTables tables;
+  private final BatchSizer deletes = new BatchSizer(ENTRIES_PER_TRANSACTION);
 
   public PendingDrops(Database database, FencedTables tables) {
     this.database = database;
@@ -61,9 +63,14 @@ public final class PendingDrops implements DropQueue {
                   dropTable(record, deadline);
                   return DropAttempt.COMPLETE;
                 }
+                int limit = deletes.size();
                 if (record == null
-                    || !database.transact(
-                        deadline, transaction -> deleteSomeEntries(transaction, table))) {
+                    || !deletes.call(
+                        limit,
+                        () ->
+                            database.transact(
+                                deadline,
+                                transaction -> deleteSomeEntries(transaction, table, limit)))) {
                   return DropAttempt.COMPLETE;
                 }
               }
@@ -82,7 +89,7 @@ public final class PendingDrops implements DropQueue {
   }
 
   /** Deletes entries of one removed space. Returns false if there is no such space. */
-  private boolean deleteSomeEntries(Transaction transaction, TableId table) {
+  private boolean deleteSomeEntries(Transaction transaction, TableId table, int limit) {
     TableRecord record = Catalog.find(transaction, table).orElse(null);
     if (record == null || record.isDeleting() || record.removedSpaces().isEmpty()) {
       return false;
@@ -100,9 +107,9 @@ public final class PendingDrops implements DropQueue {
                     "projection",
                     document("_id", 1),
                     "limit",
-                    ENTRIES_PER_TRANSACTION,
+                    limit,
                     "batchSize",
-                    ENTRIES_PER_TRANSACTION))
+                    limit))
             .documents();
     transaction.delete(record.collection(), found.stream().map(Documents::id).toList());
     if (found.isEmpty()) {

@@ -9,7 +9,10 @@ import java.util.function.Predicate;
  */
 @org.osgi.annotation.versioning.ProviderType
 public interface Jobs {
-  /** Returns the unfinished jobs and those that finished in the last day, oldest first. */
+  /**
+   * Returns the unfinished jobs and those that finished in the last day, oldest first, followed by
+   * the index backfills and TTL jobs that have a problem.
+   */
   List<JobSummary> list();
 
   /**

@@ -29,6 +29,7 @@ public final class BackendDirectory {
   private final BackendServices services;
   private final InstanceAdmission admission;
   private final RequestSuspensions suspensions;
+  private final BatchSizers batchSizers = new BatchSizers();
 
   /** Creates a directory whose instances serve only after {@link InstanceAdmission}. */
   @Activate
@@ -49,6 +50,10 @@ public final class BackendDirectory {
 
   public InstanceAdmission admission() {
     return admission;
+  }
+
+  public BatchSizers batchSizers() {
+    return batchSizers;
   }
 
   public RequestSuspensions suspensions() {

@@ -19,6 +19,8 @@ import java.util.concurrent.ScheduledExecutorService;
  * definition is authoritative: a job ends if its index no longer needs a backfill. Thread-safe.
  */
 public final class BackfillJobs implements JobKind<BackfillJobHandler>, AutoCloseable {
+  public static final String QUEUE = "index-build";
+
   /** The job lease, sized to outlast one page on a slow database. */
   public static final Duration LEASE = Duration.ofSeconds(20);
 
@@ -62,7 +64,12 @@ public final class BackfillJobs implements JobKind<BackfillJobHandler>, AutoClos
 
   @Override
   public String queue() {
-    return "index-build";
+    return QUEUE;
+  }
+
+  /** Returns the table that a job of this queue works on. */
+  public static TableId tableOf(Job job) {
+    return BackfillJobHandler.Payload.decode(job.payload()).table();
   }
 
   @Override

@@ -32,6 +32,7 @@ import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -166,14 +167,17 @@ final class IndexBackfill {
           index.isPresent()
               ? item -> indexEntry(definition, index.get(), item)
               : item -> ExpiryIndex.entry(ttl.get(), item);
-      return backfillPage(new Target(storage, stored.get(), space, derive));
+      Target target = new Target(storage, stored.get(), space, derive);
+      BatchSizer pages = backends.batchSizers().get(instance, table, "backfill", PAGE_ENTRIES);
+      int limit = Math.min(pageEntries, pages.size());
+      return pages.call(limit, () -> backfillPage(target, limit));
     } catch (StaleRevisionException e) {
       // The table definition changed during this step. The next step re-reads it.
       return Step.MORE;
     }
   }
 
-  private Step backfillPage(Target target) {
+  private Step backfillPage(Target target, int limit) {
     Page page =
         Stages.await(
             target
@@ -183,7 +187,7 @@ final class IndexBackfill {
                         target.stored().at(),
                         Spaces.ITEMS,
                         new KeyRange.OfSpace(nextKey, null),
-                        pageEntries,
+                        limit,
                         PAGE_BYTES,
                         Fetch.VALUES,
                         true),

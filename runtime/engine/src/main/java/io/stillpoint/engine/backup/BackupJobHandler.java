@@ -12,6 +12,7 @@ import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.engine.store.BackupException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import org.slf4j.Logger;
@@ -26,18 +27,23 @@ import org.slf4j.LoggerFactory;
  */
 abstract class BackupJobHandler implements JobHandler {
   static final Duration STEP_DURATION = Duration.ofSeconds(1);
+
+  /** Asks for another step. {@link #step} supplies the checkpoint. */
   static final Step CONTINUE = new Step.More(Bytes.EMPTY);
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupJobHandler.class);
   private static final Duration WAIT_INTERVAL = Duration.ofMillis(250);
 
-  /** With the runner's backoff, a job outlasts an outage of about ten minutes. */
+  /** With the runner's backoff, a job can go without progress for about ten minutes. */
   private static final int MAX_ATTEMPTS = 60;
 
   final BackupContext context;
   private final ExecutorService helpers;
   private BackupJob job;
   private boolean started;
+
+  /** Counts the steps whose progress the job's record does not show. */
+  private long unrecordedSteps;
 
   /** Creates a handler. The helper pool is shut down before the server interrupts running steps. */
   BackupJobHandler(BackupContext context, ExecutorService helpers, BackupJob job) {
@@ -72,12 +78,44 @@ abstract class BackupJobHandler implements JobHandler {
     } else if (stored.revision() != job.revision()) {
       throw new TransientException("Another server has taken over the job.");
     }
+    Step step;
     try {
-      return stopping ? stop() : advance();
+      step = stopping ? stop() : advance();
     } catch (RuntimeException | LinkageError | OutOfMemoryError e) {
       close();
-      return handleFailure(e, stopping);
+      step = handleFailure(e, stopping);
     }
+    return step instanceof Step.More ? new Step.More(position()) : step;
+  }
+
+  /** Only shows the runner that the job advances. The job resumes from its record. */
+  private Bytes position() {
+    JobStatus status = status();
+    return Bytes.utf8(
+        List.of(
+                status.state(),
+                status.activity().phase(),
+                status.activity().items(),
+                status.verifiedParts(),
+                status.checkpoint(),
+                unrecordedSteps)
+            .toString());
+  }
+
+  @Override
+  public final String problem() {
+    return status().problem();
+  }
+
+  /** Continues after progress that the job's record does not show. */
+  final Step unrecordedProgress() {
+    unrecordedSteps++;
+    return CONTINUE;
+  }
+
+  /** Continues after work that each attempt repeats. It counts as progress only the first time. */
+  final Step preparing() {
+    return status().attempts() <= 1 ? unrecordedProgress() : CONTINUE;
   }
 
   private Step stop() {
@@ -149,7 +187,13 @@ abstract class BackupJobHandler implements JobHandler {
               .withActivity(JobStatus.Activity.begin(JobStatus.Phase.WAITING, 0))
               .withState(State.RUNNING, reason));
     }
-    return new Step.Blocked(Bytes.EMPTY, WAIT_INTERVAL);
+    return new Step.Blocked(position(), WAIT_INTERVAL);
+  }
+
+  /** Like {@link #waitFor}, but the job waits for other jobs, so it has not stalled. */
+  final Step waitForTurn(String reason) {
+    Step unused = waitFor(reason);
+    return new Step.Queued(WAIT_INTERVAL);
   }
 
   /** Stores a status, which also confirms that this attempt still owns the job. */

@@ -138,7 +138,7 @@ public final class BackupService implements AutoCloseable {
 
     @Override
     public JobHandler resume(Job queued) {
-      BackupJob job = BackupJob.decode(queued.payload(), 0);
+      BackupJob job = JobRecords.requestOf(queued);
       return switch (job.kind()) {
         case BACKUP, EXPORT ->
             new WriteHandler(context, helpers, job, sources, writeSlots, queued.generation());

@@ -8,11 +8,11 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backup.files.SourceCursor;
 import io.stillpoint.engine.model.StoredItem;
-import io.stillpoint.engine.transfer.BatchSizer;
 import io.stillpoint.engine.transfer.EntryLoader;
 import io.stillpoint.engine.transfer.TableData;
 import io.stillpoint.engine.write.Commits;
 import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.support.concurrent.BatchSizer;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -26,19 +26,23 @@ import java.util.concurrent.Future;
  * the previous one. Not thread-safe.
  */
 final class BatchLoader {
-  private static final int MIN_ITEMS = 100;
-  private static final int MAX_ITEMS = 10_000;
-
   private final TableData target;
   private final boolean overwrites;
   private final Executor helpers;
-  private final BatchSizer batches = new BatchSizer(MIN_ITEMS, MAX_ITEMS);
+  private volatile SourceCursor.Checkpoint loaded;
 
   /** Creates a loader. {@code overwrites} says whether a key may occur with different items. */
-  BatchLoader(TableData target, boolean overwrites, Executor helpers) {
+  BatchLoader(
+      TableData target, boolean overwrites, Executor helpers, SourceCursor.Checkpoint from) {
+    loaded = from;
     this.target = target;
     this.overwrites = overwrites;
     this.helpers = helpers;
+  }
+
+  /** Returns the position before which every item is durable, also after a failure. */
+  SourceCursor.Checkpoint loaded() {
+    return loaded;
   }
 
   /**
@@ -46,15 +50,18 @@ final class BatchLoader {
    * durable.
    */
   void load(SourceCursor cursor, Deadline until, Runnable onBatch) {
+    BatchSizer batches = target.batchSizer("load", TableData.MAX_PAGE_ENTRIES);
     CompletableFuture<Void> writing = CompletableFuture.completedFuture(null);
     try {
       do {
-        Collection<Entry> batch = read(cursor);
+        Collection<Entry> batch = read(cursor, batches.size());
+        SourceCursor.Checkpoint end = cursor.checkpoint();
         await(writing);
         writing =
             CompletableFuture.runAsync(
                 () -> {
                   batches.run(batch.size(), () -> write(batch));
+                  loaded = end;
                   onBatch.run();
                 },
                 helpers);
@@ -64,12 +71,12 @@ final class BatchLoader {
     }
   }
 
-  private Collection<Entry> read(SourceCursor cursor) {
+  private Collection<Entry> read(SourceCursor cursor, int limit) {
     Map<EntryKey, Entry> batch = new LinkedHashMap<>();
     WriteId writeId = WriteId.fresh();
     Deadline slow = Deadline.after(BatchSizer.TARGET);
     long bytes = 0;
-    while (batch.size() < batches.size() && bytes < TableData.PAGE_BYTES && !slow.hasPassed()) {
+    while (batch.size() < limit && bytes < TableData.PAGE_BYTES && !slow.hasPassed()) {
       StoredItem item = cursor.next();
       if (item == null) {
         break;

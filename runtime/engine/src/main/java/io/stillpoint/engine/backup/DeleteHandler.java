@@ -25,7 +25,7 @@ final class DeleteHandler extends BackupJobHandler {
     for (BackupStore.StoredObject object : objects) {
       store.delete(object.key());
       if (until.hasPassed()) {
-        return CONTINUE;
+        return unrecordedProgress();
       }
     }
     store.deletePartial(folder);

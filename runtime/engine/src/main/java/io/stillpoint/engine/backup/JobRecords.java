@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  * NameRegistry} do. Thread-safe.
  */
 public final class JobRecords {
-  static final String QUEUE = "backup";
+  public static final String QUEUE = "backup";
   static final String COLLECTION = "backup-job";
   private static final int MAX_ACTIVE = 10_000;
 
@@ -39,6 +39,11 @@ public final class JobRecords {
     metadata.call(
         (store, deadline) ->
             store.jobs().add(queueId(job.id()), QUEUE, job.encode(), Duration.ZERO, deadline));
+  }
+
+  /** Returns the job that an entry of the queue holds, with its initial status. */
+  public static BackupJob requestOf(Job queued) {
+    return BackupJob.decode(queued.payload(), 0);
   }
 
   private static String queueId(String id) {
@@ -62,7 +67,7 @@ public final class JobRecords {
   }
 
   private Optional<BackupJob> current(Job queued) {
-    BackupJob initial = BackupJob.decode(queued.payload(), 0);
+    BackupJob initial = requestOf(queued);
     return findStored(initial.id())
         .or(() -> queued.state() == Job.State.DONE ? Optional.empty() : Optional.of(initial));
   }
@@ -75,7 +80,7 @@ public final class JobRecords {
     return metadata
         .call((store, deadline) -> store.jobs().unfinished(QUEUE, MAX_ACTIVE, deadline))
         .stream()
-        .filter(queued -> filter.test(BackupJob.decode(queued.payload(), 0)))
+        .filter(queued -> filter.test(requestOf(queued)))
         .flatMap(queued -> current(queued).stream())
         .filter(job -> !job.status().isFinished())
         .toList();

@@ -9,7 +9,8 @@ import java.time.Instant;
  * The part of a {@link BackupJob} that changes.
  *
  * @param problem why the job waits, retries or has failed; otherwise empty
- * @param attempts the number of starts since the last checkpoint or change of state
+ * @param attempts the number of starts since the last progress or change of state
+ * @param verifiedParts the number of the source's parts that have been verified
  * @param fingerprint the fingerprint of the source to which the checkpoint refers; empty before the
  *     first write
  */
@@ -18,6 +19,7 @@ public record JobStatus(
     String problem,
     int attempts,
     Activity activity,
+    int verifiedParts,
     Checkpoint checkpoint,
     String fingerprint,
     Instant updated) {
@@ -60,7 +62,14 @@ public record JobStatus(
 
   static JobStatus queued() {
     return new JobStatus(
-        State.RUNNING, "", 0, Activity.begin(Phase.QUEUED, 0), Checkpoint.START, "", Instant.now());
+        State.RUNNING,
+        "",
+        0,
+        Activity.begin(Phase.QUEUED, 0),
+        0,
+        Checkpoint.START,
+        "",
+        Instant.now());
   }
 
   public boolean isFinished() {
@@ -73,6 +82,7 @@ public record JobStatus(
         reason,
         next == state ? attempts : 0,
         activity,
+        verifiedParts,
         checkpoint,
         fingerprint,
         Instant.now());
@@ -80,11 +90,24 @@ public record JobStatus(
 
   JobStatus withNextAttempt() {
     return new JobStatus(
-        state, problem, attempts + 1, activity, checkpoint, fingerprint, Instant.now());
+        state,
+        problem,
+        attempts + 1,
+        activity,
+        verifiedParts,
+        checkpoint,
+        fingerprint,
+        Instant.now());
   }
 
   JobStatus withActivity(Activity next) {
-    return new JobStatus(state, "", attempts, next, checkpoint, fingerprint, Instant.now());
+    return new JobStatus(
+        state, "", attempts, next, verifiedParts, checkpoint, fingerprint, Instant.now());
+  }
+
+  JobStatus withVerifiedParts(int parts) {
+    return new JobStatus(
+        state, problem, 0, activity, parts, checkpoint, fingerprint, Instant.now());
   }
 
   JobStatus withCheckpoint(Checkpoint next, String source) {
@@ -93,6 +116,7 @@ public record JobStatus(
         problem,
         next.equals(checkpoint) ? attempts : 0,
         activity,
+        verifiedParts,
         next,
         source,
         Instant.now());
@@ -107,7 +131,9 @@ public record JobStatus(
         .member("items", activity.items())
         .member("bytes", activity.bytes())
         .member("total", activity.total())
+        .member("verifiedParts", verifiedParts)
         .member("parts", checkpoint.parts())
+        .member("offset", checkpoint.offset())
         .member("partItems", checkpoint.items())
         .member("partBytes", checkpoint.bytes())
         .member("fingerprint", fingerprint)
@@ -125,8 +151,18 @@ public record JobStatus(
             in.number("items"),
             in.number("bytes"),
             in.number("total")),
-        new Checkpoint((int) in.number("parts"), in.number("partItems"), in.number("partBytes")),
+        (int) numberOrZero(in, "verifiedParts"),
+        new Checkpoint(
+            (int) in.number("parts"),
+            numberOrZero(in, "offset"),
+            in.number("partItems"),
+            in.number("partBytes")),
         in.text("fingerprint"),
         in.time("updated"));
+  }
+
+  /** Reads a member that the records of earlier versions lack. */
+  private static long numberOrZero(JsonFields in, String name) {
+    return in.object().get(name) == null ? 0 : in.number(name);
   }
 }

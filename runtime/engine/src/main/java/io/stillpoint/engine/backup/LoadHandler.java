@@ -58,7 +58,10 @@ final class LoadHandler extends BackupJobHandler {
     if (target == null) {
       return prepare();
     }
-    return cursor == null ? verify() : load();
+    if (cursor == null) {
+      return verify();
+    }
+    return cursor.seek(Deadline.after(STEP_DURATION)) ? load() : preparing();
   }
 
   private boolean hasActiveIntent() {
@@ -82,12 +85,16 @@ final class LoadHandler extends BackupJobHandler {
     // Snapshot permits cover at most half of an instance's pool, so loads use at most a quarter.
     int limit = Math.max(1, context.properties(table.instance()).permits() / 2);
     if (!slots.tryAcquire(this, table.instance(), limit)) {
-      return waitFor("Waiting for another restore or import.");
+      return waitForTurn("Waiting for another restore or import.");
     }
     context.onStep().accept(BackupStep.TABLE_CREATED);
     source = sources.open(job());
     if (status().fingerprint().isEmpty()) {
-      save(status().withActivity(Activity.begin(Phase.VERIFYING, source.estimatedItems())));
+      verifiedParts = status().verifiedParts();
+      save(
+          status().activity().phase() == Phase.VERIFYING
+              ? status()
+              : status().withActivity(Activity.begin(Phase.VERIFYING, source.estimatedItems())));
     } else if (status().fingerprint().equals(source.fingerprint())) {
       verifiedParts = source.parts();
       save(status());
@@ -104,19 +111,25 @@ final class LoadHandler extends BackupJobHandler {
   private Step verify() {
     Deadline until = Deadline.after(STEP_DURATION);
     if (!source.prepare(until)) {
-      return CONTINUE;
+      return preparing();
     }
-    while (verifiedParts < source.parts()) {
-      source.verify(verifiedParts++);
-      if (until.hasPassed()) {
+    int before = verifiedParts;
+    try {
+      while (verifiedParts < source.parts() && (verifiedParts == before || !until.hasPassed())) {
+        source.verify(verifiedParts);
+        verifiedParts++;
+      }
+    } finally {
+      if (verifiedParts > before && verifiedParts < source.parts()) {
+        long items = source.estimatedItems() * verifiedParts / source.parts();
         save(
             status()
-                .withActivity(
-                    status()
-                        .activity()
-                        .at(source.estimatedItems() * verifiedParts / source.parts(), 0)));
-        return CONTINUE;
+                .withActivity(status().activity().at(items, 0))
+                .withVerifiedParts(verifiedParts));
       }
+    }
+    if (verifiedParts < source.parts()) {
+      return CONTINUE;
     }
     if (status().activity().phase() != Phase.COPYING) {
       save(
@@ -126,21 +139,24 @@ final class LoadHandler extends BackupJobHandler {
     }
     context.onStep().accept(BackupStep.VERIFIED);
     cursor = new SourceCursor(source, status().checkpoint());
-    loadedItems = cursor.items();
-    loader = new BatchLoader(target, source.repeatsKeys(), helpers());
+    loadedItems = status().checkpoint().items();
+    loader = new BatchLoader(target, source.repeatsKeys(), helpers(), status().checkpoint());
     return CONTINUE;
   }
 
   private Step load() {
-    loader.load(
-        cursor,
-        Deadline.after(context.checkpointInterval()),
-        () -> context.onStep().accept(BackupStep.BATCH_LOADED));
-    raiseWatermark();
-    save(
-        status()
-            .withActivity(status().activity().at(cursor.items(), cursor.bytes()))
-            .withCheckpoint(cursor.checkpoint(), status().fingerprint()));
+    try {
+      loader.load(
+          cursor,
+          Deadline.after(context.checkpointInterval()),
+          () -> context.onStep().accept(BackupStep.BATCH_LOADED));
+    } catch (RuntimeException e) {
+      if (!loader.loaded().equals(status().checkpoint())) {
+        checkpoint();
+      }
+      throw e;
+    }
+    checkpoint();
     context.onStep().accept(BackupStep.CHECKPOINTED);
     if (!cursor.isExhausted()) {
       return CONTINUE;
@@ -158,16 +174,24 @@ final class LoadHandler extends BackupJobHandler {
     return complete();
   }
 
-  private void raiseWatermark() {
+  private void checkpoint() {
+    SourceCursor.Checkpoint loaded = loader.loaded();
+    raiseWatermark(loaded.items());
+    save(
+        status()
+            .withActivity(status().activity().at(loaded.items(), loaded.bytes()))
+            .withCheckpoint(loaded, status().fingerprint()));
+  }
+
+  private void raiseWatermark(long items) {
     Watermark watermark = target.watermark("restore", job().id());
-    if (watermark.value() < loadedItems
-        || !target.commit(List.of(watermark.raiseTo(cursor.items())))) {
+    if (watermark.value() < loadedItems || !target.commit(List.of(watermark.raiseTo(items)))) {
       throw new BackupException(
           "The database of '"
               + target.copy().instance()
               + "' has lost items that the job had written. Start the job again.");
     }
-    loadedItems = cursor.items();
+    loadedItems = items;
   }
 
   private LocatedTable alter(LocatedTable table, TableDefinition definition) {

@@ -76,10 +76,10 @@ final class WriteHandler extends BackupJobHandler {
     }
     if (input == null) {
       if (!slots.tryAcquire(this)) {
-        return waitFor("Waiting for another backup or export.");
+        return waitForTurn("Waiting for another backup or export.");
       }
       if (job().get(Parameter.SOURCE) != null && !prepareSource()) {
-        return CONTINUE;
+        return preparing();
       }
       try {
         long total = job().get(Parameter.SOURCE) == null ? openSnapshot() : openSource();

@@ -14,6 +14,7 @@ import io.stillpoint.engine.error.ClientMessages;
 import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.StreamDefinition;
+import io.stillpoint.support.concurrent.BatchSizer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -33,11 +34,24 @@ import java.util.stream.Collectors;
  */
 public final class Sequencer {
   private static final Duration RETRY_DELAY = Duration.ofMillis(2);
+  private static final int MAX_TRIMMED_CHUNKS = 100;
 
   private final InstantSource clock;
 
   private final LoadingCache<TableId, PassQueue> queues =
       Caffeine.newBuilder().weakValues().executor(Runnable::run).build(table -> new PassQueue());
+
+  private final LoadingCache<TableId, Sizers> sizers =
+      Caffeine.newBuilder()
+          .expireAfterAccess(Duration.ofHours(1))
+          .executor(Runnable::run)
+          .build(
+              table ->
+                  new Sizers(
+                      BatchSizer.startingAt(SequencerPass.MAX_RECORDS),
+                      BatchSizer.startingAt(MAX_TRIMMED_CHUNKS)));
+
+  private record Sizers(BatchSizer records, BatchSizer trimmedChunks) {}
 
   /** Keeps the threads of this server from duplicating each other's passes over one table. */
   private static final class PassQueue {
@@ -107,7 +121,10 @@ public final class Sequencer {
         return SequencerPass.DRAINED;
       }
       long number = queue.started.incrementAndGet();
-      long remaining = new SequencerPass(log, clock.instant()).run(heartbeat);
+      BatchSizer records = sizers.get(log.table().id()).records();
+      int limit = records.size();
+      long remaining =
+          records.call(limit, () -> new SequencerPass(log, clock.instant()).run(heartbeat, limit));
       if (remaining == SequencerPass.DRAINED) {
         queue.lastDrained = number;
       }
@@ -145,7 +162,13 @@ public final class Sequencer {
       return false;
     }
     long horizon = WriteTimes.of(clock.instant().minus(StreamDefinition.RETENTION));
-    List<Chunk> oldest = log.chunks(head.first(), end, Fetch.HEADERS);
+    BatchSizer chunks = sizers.get(log.table().id()).trimmedChunks();
+    int limit = (int) Math.min(end - head.first(), chunks.size());
+    return chunks.call(limit, () -> trim(log, head, limit, horizon));
+  }
+
+  private static boolean trim(ChangeLog log, LogHead head, int limit, long horizon) {
+    List<Chunk> oldest = log.chunks(head.first(), head.first() + limit, Fetch.HEADERS);
     List<Change> changes =
         oldest.stream()
             .takeWhile(chunk -> chunk.time() < Math.min(horizon, head.mark()))

@@ -31,7 +31,7 @@ final class SequencerPass {
   /** The records of the largest transaction. */
   private static final int MIN_RECORDS = 100;
 
-  private static final int MAX_RECORDS = 500;
+  static final int MAX_RECORDS = 500;
 
   /** A record may need a deletion, a chunk and a dirty key. The fourth leaves room for the head. */
   private static final int CHANGES_PER_RECORD = 4;
@@ -59,15 +59,20 @@ final class SequencerPass {
    *
    * @param heartbeat whether to advance the head's time to the start of the pass if the outbox is
    *     drained
+   * @param maxRecords exceeded only by a batch that has more records, which cannot be split
    * @return a lower bound for the timestamps of the records that were in the outbox and still are,
    *     or {@link #DRAINED}
    */
-  long run(boolean heartbeat) {
+  long run(boolean heartbeat, int maxRecords) {
     int limit =
         Math.max(
             MIN_RECORDS,
             Math.min(MAX_RECORDS, log.storage().limits().maxBatchEntries() / CHANGES_PER_RECORD));
-    Page scan = log.outbox(log.unsequenced(head), false, limit, Fetch.KEYS);
+    Page scan = log.outbox(log.unsequenced(head), false, Math.min(limit, maxRecords), Fetch.KEYS);
+    int firstBatchSize = scan.more() ? OutboxKey.of(scan.entries().get(0)).count() : 0;
+    if (firstBatchSize > maxRecords) {
+      scan = log.outbox(log.unsequenced(head), false, firstBatchSize, Fetch.KEYS);
+    }
     List<Entry> keys = scan.entries();
     int consumed = keys.isEmpty() ? 0 : consume(readStablePrefix(keys));
     long remaining =
@@ -96,7 +101,7 @@ final class SequencerPass {
       // Another server ran a pass first.
       return keys.isEmpty() ? WriteTimes.of(start) : OutboxKey.of(keys.get(0)).time();
     }
-    deleteDeletionNotes();
+    deleteDeletionNotes(Math.min(MIN_RECORDS, maxRecords));
     return remaining;
   }
 
@@ -200,10 +205,10 @@ final class SequencerPass {
    * Deletes the deletion notes of the sequenced removals. One that a crash leaves behind is
    * harmless.
    */
-  private void deleteDeletionNotes() {
+  private void deleteDeletionNotes(int batchSize) {
     List<Change> remaining = new ArrayList<>(deletionNotes.values());
     while (!remaining.isEmpty()) {
-      List<Change> batch = remaining.subList(0, Math.min(remaining.size(), MIN_RECORDS));
+      List<Change> batch = remaining.subList(0, Math.min(remaining.size(), batchSize));
       if (!batch.removeAll(log.commit(batch))) {
         batch.clear();
       }

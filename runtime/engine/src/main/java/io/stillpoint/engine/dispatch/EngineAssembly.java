@@ -68,7 +68,7 @@ final class EngineAssembly implements AutoCloseable {
       MemoryBudget requestBudget,
       MemoryBudget responseBudget) {
     TableAccess access = new TableAccess(backends, tables, workers);
-    tokenSweeper = new TokenSweeper(access, clock);
+    tokenSweeper = new TokenSweeper(access, backends.batchSizers(), clock);
     WriteCommitter committer = new WriteCommitter(access.workers());
     TransactionAffinity affinity = new TransactionAffinity(NameRegistry.on(backends, home), clock);
     DataPlane engine =

@@ -8,6 +8,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.error.ServiceException;
 import java.time.Duration;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,10 +26,14 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
   private final JobRunner<H> runner;
   private final Claim claim;
   private final H handler;
-  private Bytes progress;
+  private JobProgress progress;
   private boolean saved = true;
   private long savedAt = System.nanoTime();
   private Bytes result;
+
+  /** Whether a step has failed. The handler may then be inconsistent, so it runs no more steps. */
+  private boolean failed;
+
   private volatile String problem = "";
 
   /** Whether the job is blocked, and therefore exempt from the runner's concurrency limit. */
@@ -38,7 +43,7 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
     this.runner = runner;
     this.claim = claim;
     this.handler = handler;
-    this.progress = claim.job().progress();
+    this.progress = JobProgress.of(claim.job());
     this.result = claim.job().cancelled() ? CANCELED_RESULT : null;
   }
 
@@ -60,14 +65,18 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
 
   @Override
   public void run() {
-    boolean stepping = result == null && saved;
+    boolean stepping = result == null && saved && !failed;
     Duration next;
     try {
-      next = stepping ? step() : result == null ? save() : complete();
-      problem = "";
+      if (failed) {
+        next = releaseForRetry();
+      } else {
+        next = stepping ? step() : result == null ? save() : complete();
+        problem = "";
+      }
     } catch (StorageException | ServiceException e) {
       LOG.info("Job {} will be retried: {}", id(), e.getMessage());
-      next = handleFailure(stepping, e.getMessage());
+      next = handleFailure(stepping, Objects.requireNonNullElse(e.getMessage(), e.toString()));
     } catch (RuntimeException | Error e) {
       // Also catch Error: without another run, the job would stall and keep its slot forever.
       LOG.error("Job {} failed unexpectedly", id(), e);
@@ -82,28 +91,41 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
   private Duration step() {
     JobHandler.Step step = handler.step();
     boolean wasBlocked = blocked;
-    blocked = step instanceof JobHandler.Step.Blocked;
+    String earlierProblem = progress.problem();
+    blocked = step instanceof JobHandler.Step.Blocked || step instanceof JobHandler.Step.Queued;
+    Duration delay = Duration.ZERO;
     if (step instanceof JobHandler.Step.Throttled throttled) {
-      return renewLeaseIfDue(throttled.delay());
-    }
-    runner.onStepSucceeded(id());
-    if (step instanceof JobHandler.Step.Blocked waiting) {
-      if (!wasBlocked) {
-        runner.wake();
-      }
-      progress = waiting.progress();
-      Duration delay = renewLeaseIfDue(waiting.delay());
-      // Save as soon as the job becomes blocked, so that other servers can report the reason.
-      saved &= wasBlocked;
-      return delay;
-    }
-    if (step instanceof JobHandler.Step.Done done) {
+      delay = renewLeaseIfDue(throttled.delay());
+    } else if (step instanceof JobHandler.Step.Queued queued) {
+      advanceTo(progress.checkpoint());
+      delay = renewLeaseIfDue(queued.delay());
+    } else if (step instanceof JobHandler.Step.Blocked waiting) {
+      record(waiting.progress());
+      delay = renewLeaseIfDue(waiting.delay());
+    } else if (step instanceof JobHandler.Step.Done done) {
       result = done.result();
     } else if (step instanceof JobHandler.Step.More more) {
-      progress = more.progress();
+      record(more.progress());
       saved = false;
     }
-    return Duration.ZERO;
+    if (blocked && !wasBlocked) {
+      runner.wake();
+    }
+    // Save a changed problem at once, so that every server reports it.
+    saved &= progress.problem().equals(earlierProblem);
+    return delay;
+  }
+
+  private void record(Bytes checkpoint) {
+    if (!checkpoint.equals(progress.checkpoint())) {
+      advanceTo(checkpoint);
+    }
+    progress = progress.withProblem(handler.problem());
+  }
+
+  private void advanceTo(Bytes checkpoint) {
+    progress = progress.advancedTo(checkpoint);
+    runner.onAdvanced(id());
   }
 
   /** Makes the next run a save if a third of the lease has elapsed. Returns {@code delay}. */
@@ -120,7 +142,8 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
           store
               .service()
               .jobs()
-              .checkpoint(claim.token(), progress, runner.lease(), JobRunner.defaultDeadline());
+              .checkpoint(
+                  claim.token(), progress.encode(), runner.lease(), JobRunner.defaultDeadline());
     }
     if (ownership == ClaimStatus.FENCED) {
       LOG.info("Job {} was taken over or completed by another server", id());
@@ -184,18 +207,27 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
     if (!stepping) {
       return JobRunner.RETRY_DELAY;
     }
-    // If the release fails, the next run must save first, which detects a takeover.
-    saved = false;
-    Duration delay = runner.retryDelay(id());
+    failed = true;
+    if (!runner.isStopping()) {
+      progress = progress.withProblem(reason);
+    }
     try {
-      if (!release(delay)) {
-        runner.onFinished(this);
-        return null;
-      }
+      return releaseForRetry();
     } catch (StorageException | ServiceException e) {
       return JobRunner.RETRY_DELAY;
     }
-    runner.onReleased(this, status(), delay);
+  }
+
+  /** Saves the failure and returns the job to the queue. Returns null, as no run follows. */
+  private Duration releaseForRetry() {
+    if (save() != null) {
+      Duration delay = runner.retryDelay(id());
+      if (release(delay)) {
+        runner.onReleased(this, status(), delay);
+      } else {
+        runner.onFinished(this);
+      }
+    }
     return null;
   }
 }

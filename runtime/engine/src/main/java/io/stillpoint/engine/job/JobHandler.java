@@ -7,17 +7,26 @@ import java.util.Objects;
 /**
  * Executes one job in short steps. Steps must be idempotent, because this or another server may
  * repeat any of them. The runner never calls a handler concurrently.
+ *
+ * <p>A job advances when a step returns a different checkpoint. It must therefore change whenever
+ * work gets done, and must not change when a retry only repeats its preparations. The {@link
+ * JobMonitor} reports a job that has stopped advancing.
  */
 public interface JobHandler {
   /**
    * Performs at most a few seconds of work. After a step that returns {@link Step.More}, the runner
    * confirms that it still owns the job before it calls again. If a step throws, the runner
-   * releases the job for a later retry.
+   * releases the job for a later retry, which uses a new handler.
    *
    * @throws io.stillpoint.engine.error.ServiceException if an instance is unavailable
    * @throws io.stillpoint.api.error.StorageException if a backend call fails
    */
   Step step();
+
+  /** Returns what held up the last step although it did not throw, or an empty string. */
+  default String problem() {
+    return "";
+  }
 
   /**
    * Frees resources held between steps when the job leaves this server. Never called during a step.
@@ -49,8 +58,8 @@ public interface JobHandler {
     }
 
     /**
-     * The job depends on an external event, such as another job's progress or a deferred drop. The
-     * server keeps the job but does not count it toward the concurrency limit.
+     * The job depends on an external event, such as a deferred drop. The server keeps the job but
+     * does not count it toward the concurrency limit.
      *
      * @param progress the checkpoint, which other servers also display
      * @param delay the time until the next step
@@ -59,6 +68,17 @@ public interface JobHandler {
       public Blocked {
         Objects.requireNonNull(progress, "progress");
         Objects.requireNonNull(delay, "pause");
+      }
+    }
+
+    /**
+     * Like {@link Blocked}, but the job only waits for its turn, which does not count as a stall.
+     *
+     * @param delay the time until the next step
+     */
+    record Queued(Duration delay) implements Step {
+      public Queued {
+        Objects.requireNonNull(delay, "delay");
       }
     }
 

@@ -247,7 +247,8 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
   private void start(Claim claim) {
     String id = claim.job().id();
     try {
-      ClaimedJob<H> job = new ClaimedJob<>(this, claim, kind.resume(claim.job()));
+      ClaimedJob<H> job =
+          new ClaimedJob<>(this, claim, kind.resume(JobProgress.forHandler(claim.job())));
       claimed.put(id, job);
       schedule(job, Duration.ZERO);
     } catch (RuntimeException e) {
@@ -274,11 +275,15 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
 
   /** Returns how long a failed job stays unclaimable. The delay grows with each failure. */
   Duration retryDelay(String id) {
-    if (executor.isShutdown()) {
+    if (isStopping()) {
       // Shutdown interrupted the step, so another server may resume immediately.
       return Duration.ZERO;
     }
     return BACKOFF.delay(failures(id));
+  }
+
+  boolean isStopping() {
+    return executor.isShutdown();
   }
 
   private int failures(String id) {
@@ -287,7 +292,7 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
   }
 
   /** Clears the job's failure history. */
-  void onStepSucceeded(String id) {
+  void onAdvanced(String id) {
     failed.remove(id);
   }
 

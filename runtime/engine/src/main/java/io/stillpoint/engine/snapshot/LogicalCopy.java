@@ -92,7 +92,7 @@ public final class LogicalCopy extends PagedSnapshot {
           if (retries > 0) {
             current = reload();
           }
-          var page = new TableData(backends, current).page(space, from, PAGE_ENTRIES);
+          var page = new TableData(backends, current).sizedPage(space, from, PAGE_ENTRIES);
           if (page.more()) {
             from = page.entries().get(page.entries().size() - 1).key().next();
           }

@@ -1,12 +1,15 @@
 package io.stillpoint.engine.swap;
 
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.Spaces;
-import io.stillpoint.engine.transfer.BatchSizer;
 import io.stillpoint.engine.transfer.EntryLoader;
+import io.stillpoint.engine.transfer.TableData;
+import io.stillpoint.support.concurrent.BatchSizer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +35,6 @@ final class CatchUpPass {
    */
   private final Map<EntryKey, Entry> replicated = new HashMap<>();
 
-  private final BatchSizer batches = new BatchSizer(SMALL_BACKLOG, KEYS_PER_BATCH);
-
   /** The key at which the current pass resumes, or null at the start of a pass. */
   private EntryKey nextKey;
 
@@ -52,6 +53,18 @@ final class CatchUpPass {
 
   /** Replicates dirty keys until the trend is clear or the time slice ends. */
   Result run(SwappedTable table, Deadline until) {
+    try {
+      return runPasses(table, until);
+    } catch (TransientException | OutcomeUnknownException e) {
+      // The next attempt will not know which keys this one has replicated.
+      if (!replicated.isEmpty()) {
+        clearReplicated(table);
+      }
+      throw e;
+    }
+  }
+
+  private Result runPasses(SwappedTable table, Deadline until) {
     do {
       if (nextKey == null) {
         table.sequenceChanges(until);
@@ -94,8 +107,9 @@ final class CatchUpPass {
   private EntryKey replicateFrom(
       SwappedTable table, EntryKey first, int maxBatchSize, Deadline until) {
     EntryKey from = first;
+    BatchSizer batches = table.targetData().batchSizer("replicate", KEYS_PER_BATCH);
     while (true) {
-      Page page = table.sourceData().page(Spaces.DIRTY, from, PAGE_SIZE);
+      Page page = table.sourceData().sizedPage(Spaces.DIRTY, from, PAGE_SIZE);
       List<Entry> changed = page.entries().stream().filter(this::needsReplication).toList();
       int i = 0;
       while (i < changed.size()) {
@@ -111,12 +125,9 @@ final class CatchUpPass {
         batch.forEach(entry -> replicated.put(entry.key(), entry));
         keysInPass += batch.size();
         table.progress.replicated += batch.size();
-      }
-      if (replicated.size() > MAX_TRACKED_KEYS) {
-        // Once the keys are cleared, only the checkpoint can reveal that the target lost them.
-        table.checkpoint();
-        table.sourceData().deleteUnchanged(Spaces.DIRTY, replicated.values());
-        replicated.clear();
+        if (replicated.size() > MAX_TRACKED_KEYS) {
+          clearReplicated(table);
+        }
       }
       if (!page.more() || page.entries().isEmpty()) {
         return null;
@@ -125,6 +136,18 @@ final class CatchUpPass {
       if (until.hasPassed()) {
         return from;
       }
+    }
+  }
+
+  private void clearReplicated(SwappedTable table) {
+    // Once the keys are cleared, only the checkpoint can reveal that the target lost them.
+    table.checkpoint();
+    TableData source = table.sourceData();
+    BatchSizer deletes = source.deleteSizer();
+    while (!replicated.isEmpty()) {
+      List<Entry> batch = replicated.values().stream().limit(deletes.size()).toList();
+      deletes.run(batch.size(), () -> source.deleteUnchanged(Spaces.DIRTY, batch));
+      batch.forEach(entry -> replicated.remove(entry.key()));
     }
   }
 

@@ -36,6 +36,8 @@ final class Cutover {
   /** The share of the pause budget in which the commit may start. */
   private static final int COMMIT_PERCENT = 80;
 
+  private static final Duration OVERRUN_LIMIT = Duration.ofMinutes(1);
+
   private final CatchUpPass pass;
 
   /** The number of consecutive pauses that left dirty keys. */
@@ -95,9 +97,15 @@ final class Cutover {
 
   private Result attempt(SwappedTable table) {
     SwapContext context = table.context;
-    TableSwap paused =
-        table.source.swap().paused(table.progress.failedCutovers / FAILURES_PER_BUDGET_DOUBLING);
-    long budget = context.backends().pauseBudget(table.source.instance(), paused).toNanos();
+    int doublings = table.progress.failedCutovers / FAILURES_PER_BUDGET_DOUBLING;
+    TableSwap paused = table.source.swap().paused(doublings);
+    long budget = budgetNanos(table, doublings);
+    // Once the longest budget has proved too short, the attempt takes as long as it needs. That
+    // holds up no writer, because a writer that has waited for the budget ends the pause itself.
+    long commitNanos =
+        doublings > 0 && budget == budgetNanos(table, doublings - 1)
+            ? OVERRUN_LIMIT.toNanos()
+            : budget * COMMIT_PERCENT / 100;
     long start = System.nanoTime();
     table.progress.pauses++;
     table.source = context.alter(table.source, paused);
@@ -106,7 +114,7 @@ final class Cutover {
       table.onStep(SwapStep.PAUSED);
       if (!pass.drain(table, new Deadline(System.nanoTime() + budget * DRAIN_PERCENT / 100))) {
         result = Result.KEYS_REMAIN;
-      } else if (commit(table, new Deadline(start + budget * COMMIT_PERCENT / 100))) {
+      } else if (commit(table, new Deadline(start + commitNanos))) {
         result = Result.COMMITTED;
       }
     } catch (StaleRevisionException e) {
@@ -122,6 +130,11 @@ final class Cutover {
     }
     table.progress.pauseMillis = Duration.ofNanos(System.nanoTime() - start).toMillis();
     return result;
+  }
+
+  private static long budgetNanos(SwappedTable table, int doublings) {
+    TableSwap paused = table.source.swap().paused(doublings);
+    return table.context.backends().pauseBudget(table.source.instance(), paused).toNanos();
   }
 
   /**

@@ -2,18 +2,17 @@ package io.stillpoint.engine.swap;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
-import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.SwapPhase;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
-import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.support.concurrent.Backoff;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -29,7 +28,10 @@ final class SwapJobHandler implements JobHandler {
   private static final Backoff BLOCKED_BACKOFF =
       new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
-  private static final Step MORE = new Step.More(Bytes.EMPTY);
+
+  /** Conflicts are normal, but this many in a row are reported as a failure. */
+  private static final int MAX_CONFLICTS = 20;
+
   private static final Step DONE = new Step.Done(Bytes.EMPTY);
 
   private final SwapContext context;
@@ -37,12 +39,18 @@ final class SwapJobHandler implements JobHandler {
   private final Runnable onClose;
   private final Map<TableId, TableMover> movers = new HashMap<>();
   private int blockedSteps;
+  private int conflicts;
+  private String waitReason = "";
+
+  /** Only shows the runner that the swap advances. The swap resumes from its record. */
+  private Bytes position;
 
   /** When other servers' routes from before the last cutover have expired; null until needed. */
   private Deadline routesExpired;
 
   /** Creates the handler for the swap record with the given key. */
-  SwapJobHandler(SwapContext context, String key, Runnable onClose) {
+  SwapJobHandler(SwapContext context, String key, Bytes position, Runnable onClose) {
+    this.position = position;
     this.context = context;
     this.key = key;
     this.onClose = onClose;
@@ -51,22 +59,25 @@ final class SwapJobHandler implements JobHandler {
   @Override
   public Step step() {
     try {
-      return findUnsettled().map(this::advance).orElse(DONE);
+      Step step = findUnsettled().map(this::advance).orElse(DONE);
+      conflicts = 0;
+      return step;
     } catch (StaleRevisionException e) {
+      if (++conflicts == MAX_CONFLICTS) {
+        throw e;
+      }
       // A table or the swap record changed. The runner checks the fencing token before retrying.
       LOG.debug("Repeating a step of the swap of {}: {}", key, e.getMessage());
       movers.clear();
       // Pace the retries: a backend may keep rejecting the revision that it reports.
       LockSupport.parkNanos(RETRY_DELAY.toNanos());
-      return MORE;
-    } catch (StorageException | ServiceException e) {
-      // Store the failure, so that every server can report it. The runner retries the job.
-      movers.clear();
-      findUnsettled()
-          .map(record -> record.with(record.members().get(0), record.problem(), e.getMessage()))
-          .ifPresent(context.records()::update);
-      throw e;
+      return new Step.More(position);
     }
+  }
+
+  @Override
+  public String problem() {
+    return waitReason;
   }
 
   private Optional<SwapRecord> findUnsettled() {
@@ -80,11 +91,25 @@ final class SwapJobHandler implements JobHandler {
     }
     routesExpired = null;
     TableMover mover = movers.computeIfAbsent(member.table(), table -> new TableMover());
-    if (!mover.advance(new SwappedTable(context, record, member))) {
-      return blocked();
+    SwappedTable table = new SwappedTable(context, record, member);
+    boolean proceeds = mover.advance(table);
+    waitReason = table.waitReason;
+    if (waitReason.isEmpty()) {
+      position =
+          Bytes.utf8(
+              List.of(
+                      record.state(),
+                      member.name(),
+                      table.phase,
+                      table.progress.done,
+                      table.progress.replicated)
+                  .toString());
+    }
+    if (!proceeds) {
+      return new Step.Blocked(position, BLOCKED_BACKOFF.delay(blockedSteps++));
     }
     blockedSteps = 0;
-    return MORE;
+    return new Step.More(position);
   }
 
   private Step settle(SwapRecord record) {
@@ -94,7 +119,7 @@ final class SwapJobHandler implements JobHandler {
         routesExpired = Deadline.after(context.tables().maxRouteAge());
       }
       if (!routesExpired.hasPassed()) {
-        return new Step.Blocked(Bytes.EMPTY, Duration.ofNanos(routesExpired.remainingNanos()));
+        return new Step.Queued(Duration.ofNanos(routesExpired.remainingNanos()));
       }
     }
     SwapRecord settled = context.records().update(record.settled());
@@ -104,10 +129,6 @@ final class SwapJobHandler implements JobHandler {
         .members()
         .forEach(member -> context.onStep().accept(new SwapStep.Event(member.name(), step)));
     return DONE;
-  }
-
-  private Step blocked() {
-    return new Step.Blocked(Bytes.EMPTY, BLOCKED_BACKOFF.delay(blockedSteps++));
   }
 
   @Override

@@ -26,6 +26,8 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
+  public static final String QUEUE = "swap";
+
   /** The job lease, sized to outlast one step on a slow database. */
   public static final Duration LEASE = Duration.ofSeconds(20);
 
@@ -83,12 +85,17 @@ public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
 
   @Override
   public String queue() {
-    return "swap";
+    return QUEUE;
   }
 
   @Override
   public SwapJobHandler resume(Job job) {
-    return new SwapJobHandler(context, job.payload().utf8(), this::pollSoon);
+    return new SwapJobHandler(context, keyOf(job), job.progress(), this::pollSoon);
+  }
+
+  /** Returns the {@linkplain SwapRecord#key key} of the swap that a job of this queue runs. */
+  public static String keyOf(Job job) {
+    return job.payload().utf8();
   }
 
   @Override

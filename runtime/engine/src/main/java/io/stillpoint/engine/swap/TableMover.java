@@ -2,6 +2,8 @@ package io.stillpoint.engine.swap;
 
 import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
 
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
@@ -16,12 +18,14 @@ import io.stillpoint.engine.swap.SwapTransitions.Action;
 import io.stillpoint.engine.swap.SwapTransitions.Goal;
 import io.stillpoint.engine.transfer.BulkCopy;
 import io.stillpoint.engine.transfer.Comparison;
+import io.stillpoint.engine.transfer.Cursor;
 import io.stillpoint.engine.transfer.TableData;
 import io.stillpoint.engine.write.TokenSweeper;
 import io.stillpoint.engine.write.WriteContributors;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.format.table.TableSwap.Role;
+import io.stillpoint.support.concurrent.BatchSizer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +39,6 @@ import java.util.Optional;
 final class TableMover {
   /** How long an action works before it saves a checkpoint. */
   private static final Duration SLICE = Duration.ofSeconds(1);
-
-  private static final int CLEAR_PAGE_SIZE = 500;
 
   /** The target as this mover last left it, or null. The fields below apply only to that target. */
   private LocatedTable owned;
@@ -138,7 +140,7 @@ final class TableMover {
 
   private void reuseTarget(SwappedTable table, Deadline until) {
     // Dirty keys from the copy's time as the source would later count as changes since cutover.
-    if (clearDirtyKeys(table.targetData(), until)) {
+    if (clearDirtyKeys(table, table.targetData(), until)) {
       owned = null;
       table.startRun();
       table.enter(SwapPhase.CATCHING_UP);
@@ -150,18 +152,24 @@ final class TableMover {
   private void copy(SwappedTable table, Deadline until) {
     SwapProgress progress = table.progress;
     Runnable onPage = () -> table.onStep(SwapStep.LOADING);
-    BulkCopy.Slice slice =
-        bulkCopy.copy(table.sourceData(), table.targetData(), progress.cursor, until, onPage);
-    progress.cursor = slice.next();
-    progress.items += slice.items();
-    progress.bytes += slice.bytes();
-    progress.done = progress.items;
-    progress.millis += elapsedMillis(until);
-    if (slice.complete()) {
-      table.enter(SwapPhase.CATCHING_UP);
-    }
-    table.checkpoint();
-    if (slice.complete()) {
+    bulkCopy.copy(
+        table.sourceData(),
+        table.targetData(),
+        progress.cursor,
+        until,
+        onPage,
+        slice -> {
+          progress.cursor = slice.next();
+          progress.items += slice.items();
+          progress.bytes += slice.bytes();
+          progress.done = progress.items;
+          progress.millis += elapsedMillis(until);
+          if (slice.complete()) {
+            table.enter(SwapPhase.CATCHING_UP);
+          }
+          table.checkpoint();
+        });
+    if (table.phase == SwapPhase.CATCHING_UP) {
       table.onStep(SwapStep.LOADED);
     }
   }
@@ -184,19 +192,20 @@ final class TableMover {
     Comparison comparison = new Comparison(table.sourceData(), table.targetData());
     progress.total =
         progress.items * (1 + definition.indexes().size()) * comparison.scansPerSpace();
-    while (!comparison.isComplete(progress.cursor) && !until.hasPassed()) {
-      Comparison.Result page = comparison.compare(progress.cursor);
-      if (!areDirty(table, page)) {
-        // If a restore caused the difference, the checkpoint fails and the copy starts again.
-        table.checkpoint();
-        table.abort(
-            "Verification failed: the copies of '%s' differ in %s that no client has changed."
-                .formatted(
-                    definition.name(), WriteContributors.describe(definition, page.space())));
-        return;
+    Cursor start = progress.cursor;
+    try {
+      while (!comparison.isComplete(progress.cursor) && !until.hasPassed()) {
+        BatchSizer pages = comparison.sizer(progress.cursor);
+        int limit = pages.size();
+        if (!pages.call(limit, () -> verifyPage(table, comparison, limit))) {
+          return;
+        }
       }
-      progress.cursor = page.next();
-      progress.done += page.entries();
+    } catch (TransientException | OutcomeUnknownException e) {
+      if (table.phase == SwapPhase.VERIFYING && !progress.cursor.equals(start)) {
+        table.checkpoint();
+      }
+      throw e;
     }
     progress.millis += elapsedMillis(until);
     if (comparison.isComplete(progress.cursor)) {
@@ -206,6 +215,23 @@ final class TableMover {
     if (table.phase == SwapPhase.FINAL_CATCH_UP) {
       table.onStep(SwapStep.VERIFIED);
     }
+  }
+
+  /** Moves past the next page, or aborts the swap and returns false if the copies differ. */
+  private boolean verifyPage(SwappedTable table, Comparison comparison, int limit) {
+    Comparison.Result page = comparison.compare(table.progress.cursor, limit);
+    if (!areDirty(table, page)) {
+      TableDefinition definition = table.source.definition();
+      // If a restore caused the difference, the checkpoint fails and the copy starts again.
+      table.checkpoint();
+      table.abort(
+          "Verification failed: the copies of '%s' differ in %s that no client has changed."
+              .formatted(definition.name(), WriteContributors.describe(definition, page.space())));
+      return false;
+    }
+    table.progress.cursor = page.next();
+    table.progress.done += page.entries();
+    return true;
   }
 
   /** Returns whether every differing entry belongs to a key that still awaits replication. */
@@ -268,21 +294,24 @@ final class TableMover {
       return;
     }
     table.onStep(SwapStep.DROPPED);
-    if (clearDirtyKeys(table.sourceData(), until)) {
+    if (clearDirtyKeys(table, table.sourceData(), until)) {
       table.onStep(SwapStep.CLEARED);
       table.enter(SwapPhase.DONE);
     }
   }
 
   /** Deletes the dirty keys of a copy that captures none. Returns false if time ran out. */
-  private static boolean clearDirtyKeys(TableData copy, Deadline until) {
+  private static boolean clearDirtyKeys(SwappedTable table, TableData copy, Deadline until) {
+    BatchSizer deletes = copy.deleteSizer();
     Page page;
     EntryKey from = null;
     do {
-      page = copy.page(Spaces.DIRTY, from, CLEAR_PAGE_SIZE);
-      copy.deleteUnchanged(Spaces.DIRTY, page.entries());
+      page = copy.sizedPage(Spaces.DIRTY, from, deletes.size());
+      List<Entry> keys = page.entries();
+      deletes.run(keys.size(), () -> copy.deleteUnchanged(Spaces.DIRTY, keys));
+      table.progress.done += keys.size();
       // Reading from the start would step over the deleted keys again.
-      from = page.more() ? page.entries().get(page.entries().size() - 1).key().next() : null;
+      from = page.more() ? keys.get(keys.size() - 1).key().next() : null;
     } while (page.more() && !until.hasPassed());
     return !page.more();
   }

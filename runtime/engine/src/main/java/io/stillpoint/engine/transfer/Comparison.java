@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.engine.write.WriteContributors;
+import io.stillpoint.support.concurrent.BatchSizer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,20 +48,30 @@ public final class Comparison {
     return cursor.scan() >= scansPerSpace() * spaces.size();
   }
 
-  /** Compares the page at a position that is not {@linkplain #isComplete complete}. Blocks. */
-  public Result compare(Cursor at) {
-    int space = spaces.get(at.scan() / scansPerSpace());
-    if (sameOrder) {
-      return merge(space, at);
-    }
-    return at.scan() % 2 == 0
-        ? lookUp(source, target, space, at)
-        : lookUp(target, source, space, at);
+  /** Returns the sizer for the page at a position. */
+  public BatchSizer sizer(Cursor at) {
+    return sameOrder
+        ? target.batchSizer("compare", PAGE_ENTRIES)
+        : (at.scan() % 2 == 0 ? target : source).batchSizer("look up", LOOKUP_ENTRIES);
   }
 
-  private Result merge(int space, Cursor at) {
-    Page left = source.page(space, at.from(), PAGE_ENTRIES);
-    Page right = target.page(space, at.from(), PAGE_ENTRIES);
+  /**
+   * Compares up to {@code limit} entries at a position that is not {@linkplain #isComplete
+   * complete}. Blocks.
+   */
+  public Result compare(Cursor at, int limit) {
+    int space = spaces.get(at.scan() / scansPerSpace());
+    if (sameOrder) {
+      return merge(space, at, limit);
+    }
+    return at.scan() % 2 == 0
+        ? lookUp(source, target, space, at, limit)
+        : lookUp(target, source, space, at, limit);
+  }
+
+  private Result merge(int space, Cursor at, int limit) {
+    Page left = source.page(space, at.from(), limit);
+    Page right = target.page(space, at.from(), limit);
     // Compare only the range that both pages cover.
     Cursor next =
         left.more() && isBefore(at.after(left).from(), at.after(right))
@@ -81,8 +92,9 @@ public final class Comparison {
     return end.from() == null || key.compareTo(end.from()) < 0;
   }
 
-  private static Result lookUp(TableData scanned, TableData other, int space, Cursor at) {
-    Page page = scanned.page(space, at.from(), LOOKUP_ENTRIES);
+  private static Result lookUp(
+      TableData scanned, TableData other, int space, Cursor at, int limit) {
+    Page page = scanned.page(space, at.from(), limit);
     List<Entry> entries = page.entries();
     List<Entry> differing = new ArrayList<>();
     other.lookUp(

@@ -22,9 +22,11 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BatchSizers;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.write.Commits;
+import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.Collection;
@@ -43,6 +45,9 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
   /** The number of bytes that a transfer reads or writes at once. */
   public static final long PAGE_BYTES = 2L << 20;
 
+  /** The most entries that a transfer reads or loads at once. */
+  public static final int MAX_PAGE_ENTRIES = 10_000;
+
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** Small enough for a backend that locks each key individually. */
@@ -59,6 +64,16 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
   /** Returns the deadline for one backend or metadata store call. */
   public static Deadline defaultDeadline() {
     return Deadline.after(TIMEOUT);
+  }
+
+  /** Returns this copy's sizer for one kind of work. See {@link BatchSizers#get}. */
+  public BatchSizer batchSizer(String work, int max) {
+    return backends.batchSizers().get(copy.instance(), copy.stored().id(), work, max);
+  }
+
+  /** Returns the sizer for batches of {@link #deleteUnchanged}. */
+  public BatchSizer deleteSizer() {
+    return batchSizer("delete", CHANGES_PER_BATCH);
   }
 
   /** Returns whether both copies are known to scan in the same order. Token orders may differ. */
@@ -80,6 +95,13 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
     RangeRequest request =
         new RangeRequest(copy.stored().at(), space, range, limit, PAGE_BYTES, Fetch.VALUES, true);
     return call(storage -> Stages.await(storage.range(request, defaultDeadline())));
+  }
+
+  /** Like {@link #page}, but reads fewer entries than the limit if the backend needs that. */
+  public Page sizedPage(int space, EntryKey from, int limit) {
+    BatchSizer pages = batchSizer("read " + space, MAX_PAGE_ENTRIES);
+    int entries = Math.min(limit, pages.size());
+    return pages.call(entries, () -> page(space, from, entries));
   }
 
   /**

@@ -33,6 +33,7 @@ final class ExpiryJobHandler implements JobHandler {
   private final ExpirySweep sweep;
   private final InstanceScheduler scheduler;
   private final Runnable onEnd;
+  private Bytes reported;
   private boolean started;
   private volatile boolean stopped;
   private volatile RuntimeException failure;
@@ -50,6 +51,7 @@ final class ExpiryJobHandler implements JobHandler {
     this.sweep = sweep;
     this.scheduler = scheduler;
     this.onEnd = onEnd;
+    reported = sweep.position();
   }
 
   @Override
@@ -58,14 +60,21 @@ final class ExpiryJobHandler implements JobHandler {
       findTable().ifPresentOrElse(table -> schedule(table, Duration.ZERO), this::close);
       started = true;
     }
-    if (failure != null) {
+    // Report progress before a failure that followed it, or the job would look stalled.
+    if (failure != null && sweep.position().equals(reported)) {
       throw failure;
     }
     if (stopped) {
       onEnd.run();
       return new Step.Done(Bytes.utf8("gone"));
     }
-    return new Step.Blocked(Bytes.EMPTY, STEP_DELAY);
+    reported = sweep.position();
+    return new Step.Blocked(reported, STEP_DELAY);
+  }
+
+  @Override
+  public String problem() {
+    return sweep.problem();
   }
 
   @Override
@@ -111,7 +120,7 @@ final class ExpiryJobHandler implements JobHandler {
       return THROTTLE_DELAY;
     }
     try {
-      return sweep.step(table.definition());
+      return sweep.step(table);
     } finally {
       bulkhead.exit();
     }

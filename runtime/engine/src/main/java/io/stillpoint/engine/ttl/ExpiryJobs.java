@@ -2,6 +2,7 @@ package io.stillpoint.engine.ttl;
 
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceScheduler;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -25,10 +26,12 @@ import java.util.concurrent.Executors;
  * Runs one job in the {@code ttl} queue for each table that has TTL enabled. The job follows its
  * table across swaps, and ends when TTL is disabled or the table is deleted.
  *
- * <p>The job only keeps servers from duplicating work. It has no checkpoint, and every deletion is
- * conditional, so it is harmless if two servers run it at once. Thread-safe.
+ * <p>The job only keeps servers from duplicating work. It resumes from no checkpoint, and every
+ * deletion is conditional, so it is harmless if two servers run it at once. Thread-safe.
  */
 public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseable {
+  public static final String QUEUE = "ttl";
+
   private static final Duration RESTART_DELAY = Duration.ofMinutes(10);
 
   private final BackendDirectory backends;
@@ -83,7 +86,12 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
 
   @Override
   public String queue() {
-    return "ttl";
+    return QUEUE;
+  }
+
+  /** Returns the table that a job of this queue works on. */
+  public static TableId tableOf(Job job) {
+    return ExpiryTarget.decode(job.payload()).table();
   }
 
   @Override
@@ -93,7 +101,7 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
         backends,
         tables,
         target,
-        new ExpirySweep(access, writer, target, clock),
+        new ExpirySweep(access, writer, backends.batchSizers(), target, clock, job.progress()),
         scheduler,
         () -> ended.put(target, Deadline.after(RESTART_DELAY)));
   }

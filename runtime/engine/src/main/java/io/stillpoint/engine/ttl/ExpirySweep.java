@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.SortRange;
+import io.stillpoint.engine.backend.BatchSizers;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.index.ExpiryIndex;
@@ -20,12 +21,14 @@ import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,19 +54,19 @@ final class ExpirySweep {
    */
   private static final int HISTORY_PAUSE_FACTOR = 20;
 
-  /** Batches start small after each failure and double, because a slow backend may time out. */
-  private static final int MIN_BATCH_ITEMS = 8;
-
   private static final int MAX_BATCH_ITEMS = 100;
   private static final long MAX_BATCH_BYTES = 2L << 20;
 
   private final TableAccess access;
   private final ItemWriter writer;
+  private final BatchSizers sizers;
   private final ExpiryTarget target;
   private final TableRef ref;
   private final InstantSource clock;
   private final Deque<KeyRange.OfPartition> remaining = new ArrayDeque<>();
-  private int batchItems = MIN_BATCH_ITEMS;
+  private boolean passFailed;
+  private volatile Bytes position;
+  private volatile String problem = "";
   private int idlePasses;
   private long recentFrom;
   private Deadline historyDue = Deadline.after(Duration.ZERO);
@@ -71,7 +74,15 @@ final class ExpirySweep {
   /** The range of older times whose reads postpone {@link #historyDue}, or null. */
   private SortRange history;
 
-  ExpirySweep(TableAccess access, ItemWriter writer, ExpiryTarget target, InstantSource clock) {
+  ExpirySweep(
+      TableAccess access,
+      ItemWriter writer,
+      BatchSizers sizers,
+      ExpiryTarget target,
+      InstantSource clock,
+      Bytes position) {
+    this.sizers = sizers;
+    this.position = position;
     this.access = access;
     this.writer = writer;
     this.target = target;
@@ -80,15 +91,33 @@ final class ExpirySweep {
     this.recentFrom = clock.instant().minus(Duration.ofHours(1)).getEpochSecond();
   }
 
+  /** Returns a value that changes with each deleted batch and each complete pass. Thread-safe. */
+  Bytes position() {
+    return position;
+  }
+
+  /** Returns why a read has failed since the position last changed, or empty. Thread-safe. */
+  String problem() {
+    return problem;
+  }
+
+  private void advance() {
+    problem = "";
+    position = Bytes.utf8(UUID.randomUUID().toString());
+  }
+
   /** Deletes at most one batch of items, and returns the time to wait before the next step. */
-  Duration step(TableDefinition table) {
+  Duration step(TableHandle handle) {
+    TableDefinition table = handle.definition();
+    BatchSizer reads = sizers.get(handle.instance(), handle.id(), "read expired", MAX_BATCH_ITEMS);
+    BatchSizer deletes = sizers.get(handle.instance(), handle.id(), "expire", MAX_BATCH_ITEMS);
     long now = clock.instant().getEpochSecond();
     if (remaining.isEmpty()) {
       startPass(now, table.setting(TimeToLive.SETTING).orElseThrow().backfilling());
     }
     KeyRange.OfPartition range = remaining.remove();
     long start = System.nanoTime();
-    List<Entry> batch = limitBySize(read(range));
+    List<Entry> batch = limitBySize(read(range, reads, Math.min(reads.size(), deletes.size())));
     if (range.sorts().equals(history)) {
       historyDue =
           Deadline.after(
@@ -97,14 +126,19 @@ final class ExpirySweep {
                       + HISTORY_PAUSE_FACTOR * (System.nanoTime() - start)));
     }
     if (!batch.isEmpty()) {
-      expire(table.key(), batch, now);
+      deletes.run(batch.size(), () -> expire(table.key(), batch, now));
+      advance();
       Bytes last = batch.get(batch.size() - 1).key().sort();
       remaining.add(new KeyRange.OfPartition(range.partition(), range.sorts().after(last), false));
+    }
+    if (remaining.isEmpty() && !passFailed) {
+      advance();
     }
     return remaining.isEmpty() ? PAUSE.delay(idlePasses++) : Duration.ZERO;
   }
 
   private void startPass(long now, boolean backfilling) {
+    passFailed = false;
     // The clock may have been set back.
     long from = Math.min(recentFrom, now - OVERLAP_SECONDS);
     addRanges(from, now + 1);
@@ -122,29 +156,35 @@ final class ExpirySweep {
     }
   }
 
-  private List<Entry> read(KeyRange range) {
+  private List<Entry> read(KeyRange range, BatchSizer reads, int limit) {
     Deadline deadline = Deadline.after(TIMEOUT);
     try {
-      return access.withTableBlocking(
-          target.account(),
-          ref,
-          deadline,
-          (table, storage) ->
-              target.isIn(table)
-                  ? Stages.await(storage.range(request(table, range), deadline)).entries()
-                  : List.of());
+      return reads.call(
+          limit,
+          () ->
+              access.withTableBlocking(
+                  target.account(),
+                  ref,
+                  deadline,
+                  (table, storage) ->
+                      target.isIn(table)
+                          ? Stages.await(storage.range(request(table, range, limit), deadline))
+                              .entries()
+                          : List.<Entry>of()));
     } catch (TransientException e) {
       LOG.info(
           "Cannot read part of the expiry index of '{}'; a later pass will retry: {}",
           target.name(),
           e.getMessage());
+      passFailed = true;
+      problem = "Cannot read the expiry index: " + e.getMessage();
       return List.of();
     }
   }
 
-  private RangeRequest request(TableHandle table, KeyRange range) {
+  private RangeRequest request(TableHandle table, KeyRange range, int limit) {
     return new RangeRequest(
-        table.at(), target.space(), range, batchItems, MAX_BATCH_BYTES, Fetch.VALUES, false);
+        table.at(), target.space(), range, limit, MAX_BATCH_BYTES, Fetch.VALUES, false);
   }
 
   private static List<Entry> limitBySize(List<Entry> entries) {
@@ -169,7 +209,7 @@ final class ExpirySweep {
             List.of(new ItemWriter.TableBatch(ref, actions)),
             false,
             Deadline.after(TIMEOUT)));
-    batchItems = Math.min(MAX_BATCH_ITEMS, 2 * batchItems);
+
     idlePasses = 0;
   }
 }

@@ -12,10 +12,12 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.BatchSizers;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,10 +42,12 @@ public final class TokenSweeper {
   private record Table(String account, String name) {}
 
   private final TableAccess access;
+  private final BatchSizers sizers;
   private final InstantSource clock;
   private final Set<Table> tables = ConcurrentHashMap.newKeySet();
 
-  public TokenSweeper(TableAccess access, InstantSource clock) {
+  public TokenSweeper(TableAccess access, BatchSizers sizers, InstantSource clock) {
+    this.sizers = sizers;
     this.access = access;
     this.clock = clock;
   }
@@ -95,7 +99,13 @@ public final class TokenSweeper {
               table.account(),
               TableRef.of(table.name()),
               deadline,
-              (handle, storage) -> sweepPage(table, handle, storage, from, deadline));
+              (handle, storage) -> {
+                BatchSizer pages =
+                    sizers.get(handle.instance(), handle.id(), "sweep tokens", PAGE_ENTRIES);
+                int size = pages.size();
+                return pages.call(
+                    size, () -> sweepPage(table, handle, storage, from, size, deadline));
+              });
     }
   }
 
@@ -104,14 +114,19 @@ public final class TokenSweeper {
    * resume.
    */
   private Optional<EntryKey> sweepPage(
-      Table tracked, TableHandle table, StorageEngine storage, EntryKey from, Deadline deadline) {
+      Table tracked,
+      TableHandle table,
+      StorageEngine storage,
+      EntryKey from,
+      int size,
+      Deadline deadline) {
     if (table.definition().isPaused()) {
       tables.add(tracked);
       return Optional.empty();
     }
     Instant now = Instant.ofEpochMilli(clock.millis());
     // During a swap, each delete also writes a dirty key.
-    int limit = Math.max(1, Math.min(PAGE_ENTRIES, storage.limits().maxBatchEntries() / 2));
+    int limit = Math.max(1, Math.min(size, storage.limits().maxBatchEntries() / 2));
     Page page =
         Stages.await(
             storage.range(

@@ -148,7 +148,7 @@ class BackfillJobHandlerTest {
 
   private void finish(BackfillJobHandler handler) {
     JobHandler.Step step = handler.step();
-    for (int i = 0; i < 20 && step instanceof JobHandler.Step.More; i++) {
+    for (int i = 0; i < 100 && step instanceof JobHandler.Step.More; i++) {
       step = handler.step();
     }
     assertEquals("filled", assertInstanceOf(JobHandler.Step.Done.class, step).result().utf8());
@@ -188,6 +188,6 @@ class BackfillJobHandlerTest {
     BackfillJobHandler next =
         resume(assertInstanceOf(JobHandler.Step.More.class, first).progress());
     finish(next);
-    assertEquals(ITEMS - 200, next.status("").items(), "the first page is not read again");
+    assertEquals(ITEMS - 25, next.status("").items(), "the first page is not read again");
   }
 }

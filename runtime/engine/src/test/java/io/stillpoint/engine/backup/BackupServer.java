@@ -19,6 +19,7 @@ import io.stillpoint.engine.dispatch.Client;
 import io.stillpoint.engine.dispatch.EngineService;
 import io.stillpoint.engine.dynamodb.backup.BackupOperations;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.lifecycle.StepListeners;
 import io.stillpoint.engine.lifecycle.TestEngine;
 import io.stillpoint.engine.settings.EngineSettings;
@@ -57,6 +58,8 @@ final class BackupServer implements AutoCloseable {
   final BackupService service;
   final BackupAdmin backups;
   final JobAdmin jobs;
+
+  private final JobMonitor monitor;
   final Client client;
   volatile Consumer<BackupStep> onStep = step -> {};
   private final Path folder;
@@ -95,7 +98,8 @@ final class BackupServer implements AutoCloseable {
     service = BackupService.of(context, settings, lease);
     BackupOperations operations = new BackupOperations(service, engine.operations);
     backups = new BackupAdmin(service, operations, engine.operations);
-    jobs = new JobAdmin(engine.registry);
+    monitor = JobMonitor.of(engine.registry, System::nanoTime);
+    jobs = new JobAdmin(engine.registry, monitor);
     requests =
         new EngineService(
             Authenticator.NONE,
@@ -190,6 +194,7 @@ final class BackupServer implements AutoCloseable {
   public void close() {
     requests.close();
     service.close();
+    monitor.close();
     snapshots.close();
     engine.close();
   }

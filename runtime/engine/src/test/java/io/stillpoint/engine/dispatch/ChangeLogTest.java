@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
@@ -259,6 +261,24 @@ class ChangeLogTest {
           }
         };
     assertEquals(List.of("INSERT", "MODIFY", "INSERT"), events(), "[DDB-6/order]");
+  }
+
+  @Test
+  void sequencesBacklogInPassesThatTheBackendCanCommit() {
+    for (int i = 0; i < 20; i++) {
+      put("key" + i, 1);
+    }
+    putTwoAtOnce();
+    // A pass commits the head, a chunk, and one deletion for each record.
+    storage.onCommit =
+        (real, batch, deadline) ->
+            batch.changes().size() > 4
+                ? new CommitOutcome.Unknown("timed out")
+                : Commits.commit(real, batch, deadline);
+    for (int attempt = 0; attempt < 4; attempt++) {
+      assertThrows(TransientException.class, () -> sequencer.catchUp(log, deadline()));
+    }
+    assertEquals(22, events().size());
   }
 
   @Test

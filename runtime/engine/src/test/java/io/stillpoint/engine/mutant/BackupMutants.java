@@ -23,7 +23,7 @@ final class BackupMutants {
                 "loads a backup before verifying it",
                 TESTS + "DamagedBackupTest#rejectsDamagedDataFiles",
                 "BKP-4/verify-first")
-            .edit("backup/LoadHandler.java", "source.verify(verifiedParts++);", "verifiedParts++;"),
+            .edit("backup/LoadHandler.java", "source.verify(verifiedParts);", ""),
         Mutant.ofEngine(
                 "restores a backup despite lost commits",
                 TESTS + "BackupJobTest#failsIfTargetLosesCommits",

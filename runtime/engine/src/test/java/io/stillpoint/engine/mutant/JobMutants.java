@@ -24,7 +24,7 @@ final class JobMutants {
                 "runs a step after a failed release",
                 TEST + "detectsTakeoverAfterFailedRelease",
                 "COORD-4/failed-release")
-            .edit(CLAIMED_JOB, "} saved = false;", "}"),
+            .edit(CLAIMED_JOB, "failed = true;", ""),
         newestToken("progress", NO_STEP, "COORD-4/no-further-step")
             .edit(CLAIMED_JOB, ".checkpoint(claim.token(),", ".checkpoint(TOKENS.get(id()),"),
         newestToken(
@@ -37,10 +37,10 @@ final class JobMutants {
     return Mutant.ofEngine("records " + what + " with another owner's token", target, id)
         .edit(
             CLAIMED_JOB,
-            "  private Bytes progress;\n",
+            "  private JobProgress progress;\n",
             "  private static final java.util.Map<String, io.stillpoint.api.coordination.FencingToken>"
                 + " TOKENS = new java.util.concurrent.ConcurrentHashMap<>();\n"
-                + "  private Bytes progress;\n")
+                + "  private JobProgress progress;\n")
         .edit(
             CLAIMED_JOB,
             CONSTRUCTOR_END,

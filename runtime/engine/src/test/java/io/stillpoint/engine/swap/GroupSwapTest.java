@@ -225,7 +225,7 @@ class GroupSwapTest {
                           "",
                           0))
                   .key();
-          SwapJobHandler late = new SwapJobHandler(server.context, key, () -> {});
+          SwapJobHandler late = new SwapJobHandler(server.context, key, Bytes.EMPTY, () -> {});
           SwapServer.await(
               "the late swap has ended", () -> late.step() instanceof JobHandler.Step.Done);
         });

@@ -3,7 +3,7 @@ package io.stillpoint.engine.swap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
@@ -39,6 +39,7 @@ class SwapResumeTest {
   private final AtomicLong loaded = new AtomicLong();
   private final Map<String, TestBackend> instances = new HashMap<>();
   private volatile long failAfter = Long.MAX_VALUE;
+  private volatile int failingSpace = Spaces.ITEMS;
   private SwapServer server;
 
   @BeforeEach
@@ -50,16 +51,16 @@ class SwapResumeTest {
     server = new SwapServer(instances, (table, step) -> {});
   }
 
+  /** Writes the entries even if it then fails, so that the target is ahead of the checkpoint. */
   private Object load(Object[] arguments, Supplier<Object> real) {
+    Object result = real.get();
     if (arguments[1].equals(Spaces.ITEMS)) {
-      synchronized (loaded) {
-        if (loaded.get() >= failAfter) {
-          throw new TransientException("interrupted by the test");
-        }
-        loaded.addAndGet(((List<?>) arguments[2]).size());
-      }
+      loaded.addAndGet(((List<?>) arguments[2]).size());
     }
-    return real.get();
+    if (arguments[1].equals(failingSpace) && loaded.get() >= failAfter) {
+      throw new OutcomeUnknownException("interrupted by the test");
+    }
+    return result;
   }
 
   @AfterEach
@@ -86,6 +87,7 @@ class SwapResumeTest {
   @Test
   void removesIndexEntriesOfItemsChangedBeforeResume() {
     server.createWithItems("Music");
+    failingSpace = SwapServer.INDEX;
     swapWithInterruption(
         1, () -> IntStream.range(0, 7).forEach(i -> server.writeAll("Music", 4 * i)));
     server.assertCopiesEqual("Music", "right", "left");

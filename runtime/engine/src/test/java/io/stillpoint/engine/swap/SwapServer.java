@@ -29,6 +29,7 @@ import io.stillpoint.engine.dispatch.Client;
 import io.stillpoint.engine.dispatch.EngineService;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.lifecycle.ControlPlane;
 import io.stillpoint.engine.lifecycle.StepListeners;
 import io.stillpoint.engine.request.Caller;
@@ -66,6 +67,8 @@ final class SwapServer implements AutoCloseable {
   final SwapContext context;
 
   final ControlPlane control;
+
+  private final JobMonitor monitor;
   private final EngineService engine;
   private final Map<String, TestBackend> instances;
 
@@ -116,7 +119,8 @@ final class SwapServer implements AutoCloseable {
             registry,
             directory,
             StepListeners.of(event -> onStep.accept(event.table(), event.step())));
-    swaps = SwapAdmin.of(context, settings, lease);
+    monitor = JobMonitor.of(registry, System::nanoTime);
+    swaps = SwapAdmin.of(context, settings, monitor, lease);
     await(
         "every instance serves",
         () -> backends.instances().stream().allMatch(state -> state.isServing()));
@@ -400,6 +404,7 @@ final class SwapServer implements AutoCloseable {
   @Override
   public void close() {
     swaps.close();
+    monitor.close();
     engine.close();
     control.close();
     backends.close();

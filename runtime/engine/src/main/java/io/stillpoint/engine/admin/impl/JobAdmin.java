@@ -4,15 +4,20 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.admin.impl.JobProblems.Problem;
+import io.stillpoint.engine.backfill.BackfillJobs;
 import io.stillpoint.engine.backup.BackupJob;
 import io.stillpoint.engine.backup.JobRecords;
 import io.stillpoint.engine.backup.JobStatus;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.ttl.ExpiryJobs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -24,28 +29,38 @@ public final class JobAdmin implements Jobs {
   private static final int POLLS_PER_REPORT = 20;
 
   private final JobRecords jobs;
+  private final JobProblems problems;
 
   @Activate
-  public JobAdmin(@Reference NameRegistry registry) {
+  public JobAdmin(@Reference NameRegistry registry, @Reference JobMonitor monitor) {
     jobs = new JobRecords(registry);
+    problems = new JobProblems(registry, monitor);
   }
 
   @Override
   public List<JobSummary> list() {
     Instant since = Instant.now().minus(Duration.ofDays(1));
-    return AdminErrors.translate("job:list", jobs::all).stream()
-        .filter(job -> !job.status().isFinished() || job.status().updated().isAfter(since))
-        .map(JobAdmin::summarize)
+    List<Problem> reported = problemsOf(JobRecords.QUEUE);
+    return Stream.concat(
+            AdminErrors.translate("job:list", jobs::all).stream()
+                .filter(job -> !job.status().isFinished() || job.status().updated().isAfter(since))
+                .map(job -> summarize(job, reported)),
+            problemsOf(BackfillJobs.QUEUE, ExpiryJobs.QUEUE).stream().map(JobAdmin::summarize))
         .toList();
+  }
+
+  private List<Problem> problemsOf(String... queues) {
+    return AdminErrors.translate("job:list", () -> problems.list(List.of(queues)));
   }
 
   @Override
   public JobSummary await(String id, Predicate<JobSummary> keepWaiting) {
     for (long polls = 1; ; polls++) {
-      JobSummary job = summarize(find(id));
+      boolean reporting = polls % POLLS_PER_REPORT == 0;
+      JobSummary job = summarize(find(id), reporting ? problemsOf(JobRecords.QUEUE) : List.of());
       if (job.finished()
           || Thread.currentThread().isInterrupted()
-          || (polls % POLLS_PER_REPORT == 0 && !keepWaiting.test(job))) {
+          || (reporting && !keepWaiting.test(job))) {
         return job;
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
@@ -54,6 +69,10 @@ public final class JobAdmin implements Jobs {
 
   @Override
   public void cancel(String id) {
+    if (problemsOf(BackfillJobs.QUEUE, ExpiryJobs.QUEUE).stream()
+        .anyMatch(problem -> problem.id().equals(id))) {
+      throw new AdminException("To end job " + id + ", delete its index or disable TTL.");
+    }
     if (find(id).kind() == BackupJob.Kind.DELETE) {
       throw new AdminException("The deletion of a backup cannot be canceled.");
     }
@@ -67,7 +86,22 @@ public final class JobAdmin implements Jobs {
         .orElseThrow(() -> new AdminException("There is no job '" + id + "'; see job:list."));
   }
 
-  private static JobSummary summarize(BackupJob job) {
+  private static JobSummary summarize(Problem problem) {
+    JobMonitor.Report report = problem.report();
+    return new JobSummary(
+        problem.id(),
+        problem.kind(),
+        problem.account(),
+        problem.table(),
+        report.isStalled() ? "STALLED" : "RETRYING",
+        false,
+        Progress.NONE,
+        0,
+        Instant.now().minus(report.idle()),
+        report.describe(""));
+  }
+
+  private static JobSummary summarize(BackupJob job, List<Problem> reported) {
     JobStatus status = job.status();
     JobStatus.Activity activity = status.activity();
     String state =
@@ -87,6 +121,10 @@ public final class JobAdmin implements Jobs {
         progress,
         activity.bytes(),
         job.requested(),
-        status.problem());
+        reported.stream()
+            .filter(problem -> problem.id().equals(job.id()) && !status.isFinished())
+            .findAny()
+            .map(problem -> problem.report().describe(status.problem()))
+            .orElse(status.problem()));
   }
 }

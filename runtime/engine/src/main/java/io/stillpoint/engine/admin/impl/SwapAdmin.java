@@ -15,6 +15,7 @@ import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.settings.EngineSettings;
 import io.stillpoint.engine.settings.SettingsSource;
 import io.stillpoint.engine.swap.SwapContext;
@@ -46,6 +47,7 @@ public final class SwapAdmin implements Swaps {
 
   private final SwapContext context;
   private final SettingsSource settings;
+  private final JobMonitor monitor;
 
   private final SwapJobs jobs;
 
@@ -54,21 +56,28 @@ public final class SwapAdmin implements Swaps {
       @Reference BackendDirectory backends,
       @Reference NameRegistry registry,
       @Reference TableDirectory tables,
-      @Reference SettingsSource settings) {
+      @Reference SettingsSource settings,
+      @Reference JobMonitor monitor) {
     this(
-        new SwapContext(backends, registry, tables, StepListener.none()), settings, SwapJobs.LEASE);
+        new SwapContext(backends, registry, tables, StepListener.none()),
+        settings,
+        monitor,
+        SwapJobs.LEASE);
   }
 
-  private SwapAdmin(SwapContext context, SettingsSource settings, Duration lease) {
+  private SwapAdmin(
+      SwapContext context, SettingsSource settings, JobMonitor monitor, Duration lease) {
     this.context = context;
     this.settings = settings;
+    this.monitor = monitor;
 
     jobs = new SwapJobs(context, lease);
   }
 
   /** Creates the service outside the OSGi framework, with the given job lease. */
-  public static SwapAdmin of(SwapContext context, SettingsSource settings, Duration lease) {
-    return new SwapAdmin(context, settings, lease);
+  public static SwapAdmin of(
+      SwapContext context, SettingsSource settings, JobMonitor monitor, Duration lease) {
+    return new SwapAdmin(context, settings, monitor, lease);
   }
 
   /** Releases running swaps. Another server, or this one after a restart, resumes them. */
@@ -120,7 +129,7 @@ public final class SwapAdmin implements Swaps {
   @Override
   public List<SwapSummary> list() {
     Map<String, SwapSummary> latest = new TreeMap<>();
-    translatingErrors(() -> new SwapReporter(context).summarize(latestFirst()))
+    translatingErrors(() -> new SwapReporter(context, monitor).summarize(latestFirst()))
         .forEach(swap -> latest.putIfAbsent(swap.account() + "/" + swap.table(), swap));
     return List.copyOf(latest.values());
   }
@@ -140,7 +149,7 @@ public final class SwapAdmin implements Swaps {
       SwapRecord record = translatingErrors(() -> requireRecord(latestFirst(), account, table));
       Member member = record.member(table).orElseThrow();
       SwapSummary latest =
-          translatingErrors(() -> new SwapReporter(context).summarize(record, member));
+          translatingErrors(() -> new SwapReporter(context, monitor).summarize(record, member));
       if (latest.isSettled() || !progress.test(latest)) {
         return latest;
       }
@@ -265,7 +274,7 @@ public final class SwapAdmin implements Swaps {
 
   private List<SwapSummary> submit(List<SwapRecord> records) {
     records.forEach(jobs::submit);
-    return new SwapReporter(context).summarize(records);
+    return new SwapReporter(context, monitor).summarize(records);
   }
 
   private static <T> T translatingErrors(Supplier<T> action) {

@@ -12,7 +12,9 @@ import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.swap.SwapContext;
+import io.stillpoint.engine.swap.SwapJobs;
 import io.stillpoint.engine.swap.SwapProgress;
 import java.time.Duration;
 import java.util.List;
@@ -23,12 +25,14 @@ final class SwapReporter {
   private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(2);
 
   private final SwapContext context;
+  private final JobMonitor monitor;
 
   /** Limits the total time that the command spends counting changed keys. */
   private final Deadline countDeadline = Deadline.after(COUNT_TIMEOUT);
 
-  SwapReporter(SwapContext context) {
+  SwapReporter(SwapContext context, JobMonitor monitor) {
     this.context = context;
+    this.monitor = monitor;
   }
 
   List<SwapSummary> summarize(List<SwapRecord> records) {
@@ -66,7 +70,19 @@ final class SwapReporter {
         progress.pauseMillis,
         record.startedAt(),
         record.changedAt(),
-        (record.problem() + " " + record.waitReason()).strip());
+        problem(record));
+  }
+
+  private String problem(SwapRecord record) {
+    String known = (record.problem() + " " + record.waitReason()).strip();
+    if (record.state().isSettled()) {
+      return known;
+    }
+    return monitor.check(SwapJobs.QUEUE).stream()
+        .filter(report -> SwapJobs.keyOf(report.job()).equals(record.key()))
+        .findAny()
+        .map(report -> report.describe(known))
+        .orElse(known);
   }
 
   private OptionalLong changedKeys(String instance, Member member) {

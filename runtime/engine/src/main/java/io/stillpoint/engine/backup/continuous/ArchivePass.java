@@ -19,6 +19,7 @@ import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.concurrent.BatchSizer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -31,11 +32,13 @@ import java.util.function.Function;
  * has committed the resulting state. No backend is leased while the store is called. Single-use.
  */
 final class ArchivePass {
+  static final int PAGE_ITEMS = 2_000;
+
   private static final Duration SLICE = Duration.ofSeconds(1);
-  private static final int PAGE_ITEMS = 2_000;
 
   private final ChangeLogs logs;
   private final BackupStore store;
+  private final BatchSizer pages;
   private final ArchiverState previous;
   private final long recoveryId;
   private final List<ItemVersion> items = new ArrayList<>();
@@ -47,7 +50,13 @@ final class ArchivePass {
   private long latest;
   private boolean caughtUp;
 
-  ArchivePass(ChangeLogs logs, BackupStore store, ArchiverState previous, long nextChunk) {
+  ArchivePass(
+      ChangeLogs logs,
+      BackupStore store,
+      BatchSizer pages,
+      ArchiverState previous,
+      long nextChunk) {
+    this.pages = pages;
     this.logs = logs;
     this.store = store;
     this.previous = previous;
@@ -117,12 +126,18 @@ final class ArchivePass {
   private Instant copy(ChangeLog log, int maxItems) {
     Deadline until = Deadline.after(SLICE);
     while (!copied && items.size() < maxItems && hasRoom(items) && !until.hasPassed()) {
-      Page page =
-          log.range(
-              Spaces.ITEMS,
-              new KeyRange.OfSpace(cursor, null),
-              Math.min(PAGE_ITEMS, maxItems - items.size()),
-              Fetch.VALUES);
+      int limit = Math.min(pages.size(), maxItems - items.size());
+      KeyRange range = new KeyRange.OfSpace(cursor, null);
+      Page page;
+      try {
+        page = pages.call(limit, () -> log.range(Spaces.ITEMS, range, limit, Fetch.VALUES));
+      } catch (TransientException e) {
+        if (items.isEmpty()) {
+          throw e;
+        }
+        // Archive what has been read. The next pass continues with smaller pages.
+        break;
+      }
       for (Entry entry : page.entries()) {
         items.add(
             new ItemVersion(0, KeyCodec.digest(entry.key()), ItemEntry.jsonBytes(entry.value())));

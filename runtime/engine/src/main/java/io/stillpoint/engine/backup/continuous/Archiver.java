@@ -9,6 +9,7 @@ import io.stillpoint.engine.store.BackupException;
 import io.stillpoint.engine.store.BackupStore;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.concurrent.BatchSizer;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ final class Archiver implements TablePoller.Task {
 
   private final ArchiverContext context;
   private final TableDefinition table;
+  private final BatchSizer pages = new BatchSizer(ArchivePass.PAGE_ITEMS);
   private volatile Archive published;
 
   /** A new archive whose first commit failed. Reusing it keeps retries from filling the store. */
@@ -158,7 +160,7 @@ final class Archiver implements TablePoller.Task {
       ArchiverState state, ArchiveCheckpoint checkpoint, BackupStore store, String location) {
     int rate = context.stores().settings().rate();
     int maxItems = rate == 0 ? Integer.MAX_VALUE : nextCopy.hasPassed() ? rate : 0;
-    ArchivePass pass = new ArchivePass(context.logs(), store, state, checkpoint.nextChunk());
+    ArchivePass pass = new ArchivePass(context.logs(), store, pages, state, checkpoint.nextChunk());
     ArchiverState next = pass.run(location, context.server(), maxItems, context.clock().instant());
     if (!commit(checkpoint, pass.nextChunk(), next)) {
       return INTERVAL;

@@ -1,62 +1,91 @@
 package io.stillpoint.engine.backup.files;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.engine.store.BackupException;
 
 /**
  * Reads the parts of a source in sequence, and tracks where a later attempt can resume. Not
  * thread-safe.
  */
 public final class SourceCursor implements ItemSource.Items {
-  /** The number of complete parts, with the number and DynamoDB size of their items. */
-  public record Checkpoint(int parts, long items, long bytes) {
-    public static final Checkpoint START = new Checkpoint(0, 0, 0);
+  /**
+   * A position in the source.
+   *
+   * @param parts the number of complete parts
+   * @param offset the number of items read from the next part
+   * @param items the number of all items before the position
+   * @param bytes their DynamoDB size
+   */
+  public record Checkpoint(int parts, long offset, long items, long bytes) {
+    public static final Checkpoint START = new Checkpoint(0, 0, 0, 0);
   }
 
   private final ItemSource source;
-  private Checkpoint checkpoint;
   private ItemSource.Items part;
+  private int parts;
+  private long offset;
   private long items;
   private long bytes;
 
+  /** The number of items that {@link #seek} has yet to pass. */
+  private long toSkip;
+
+  /** Creates a cursor. Unless it is at the start, {@link #seek} before reading. */
   public SourceCursor(ItemSource source, Checkpoint from) {
     this.source = source;
-    checkpoint = from;
+    parts = from.parts();
+    offset = from.offset();
     items = from.items();
     bytes = from.bytes();
+    toSkip = offset;
+  }
+
+  /** Skips the items of the current part that precede the position. False if time ran out. */
+  public boolean seek(Deadline until) {
+    while (toSkip > 0) {
+      if (part().next() == null) {
+        throw new BackupException(
+            "The source files changed while the job was interrupted. Start it again.");
+      }
+      if (--toSkip > 0 && until.hasPassed()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private ItemSource.Items part() {
+    if (part == null) {
+      part = source.open(parts);
+    }
+    return part;
   }
 
   @Override
   public StoredItem next() {
     while (!isExhausted()) {
-      if (part == null) {
-        part = source.open(checkpoint.parts());
-      }
-      StoredItem item = part.next();
+      StoredItem item = part().next();
       if (item != null) {
+        offset++;
         items++;
         bytes += item.size();
         return item;
       }
       close();
-      checkpoint = new Checkpoint(checkpoint.parts() + 1, items, bytes);
+      parts++;
+      offset = 0;
     }
     return null;
   }
 
   public boolean isExhausted() {
-    return checkpoint.parts() == source.parts();
+    return parts == source.parts();
   }
 
+  /** Returns the position after the last item that was read. */
   public Checkpoint checkpoint() {
-    return checkpoint;
-  }
-
-  public long items() {
-    return items;
-  }
-
-  public long bytes() {
-    return bytes;
+    return new Checkpoint(parts, offset, items, bytes);
   }
 
   @Override

@@ -334,7 +334,7 @@ class ArchiverTest {
               .map(StoredItem::attributes)
               .collect(Collectors.toSet()),
           "[DDB-6/restored]");
-      assertEquals(point.items().size(), cursor.items());
+      assertEquals(point.items().size(), cursor.checkpoint().items());
     }
   }
 
