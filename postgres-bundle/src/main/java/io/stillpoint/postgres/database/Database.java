@@ -148,11 +148,6 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /** Returns the instance name. */
-  public String instance() {
-    return instance;
-  }
-
   /**
    * Runs a read in auto-commit mode, retrying if the connection is lost. Use a single statement for
    * a consistent result.

@@ -47,7 +47,7 @@ public final class ReloadingTls {
    */
   private final Map<String, PemIdentity> identities = new ConcurrentHashMap<>();
 
-  private int generation;
+  private int serial;
   private List<String> loadedContents;
   private long checkedNanos = System.nanoTime();
   private String problem = "";
@@ -82,8 +82,8 @@ public final class ReloadingTls {
     }
     try {
       PemIdentity identity = PemIdentity.parse(contents.get(0), contents.get(1));
-      identities.put(Integer.toString(++generation), identity);
-      identities.remove(Integer.toString(generation - 2));
+      identities.put(Integer.toString(++serial), identity);
+      identities.remove(Integer.toString(serial - 2));
       loadedContents = contents;
       LOG.info("Loaded the TLS certificate {}: {}.", certificateFile, identity);
     } catch (GeneralSecurityException e) {
@@ -118,7 +118,7 @@ public final class ReloadingTls {
 
   /** Returns the certificates that new sessions receive, leaf first. */
   public synchronized List<X509Certificate> chain() {
-    return identities.get(Integer.toString(generation)).chain();
+    return identities.get(Integer.toString(serial)).chain();
   }
 
   /** Returns the alias of the current identity, or null if its key is of another type. */
@@ -126,7 +126,7 @@ public final class ReloadingTls {
     if (System.nanoTime() - checkedNanos > CHECK_INTERVAL_NANOS) {
       reload();
     }
-    String alias = Integer.toString(generation);
+    String alias = Integer.toString(serial);
     return identities.get(alias).key().getAlgorithm().equals(keyType) ? alias : null;
   }
 

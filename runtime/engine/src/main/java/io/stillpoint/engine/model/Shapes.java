@@ -83,8 +83,4 @@ final class Shapes {
   static Shape.Member text(String name) {
     return member(name, Shape.Scalar.STRING);
   }
-
-  static Shape.Member any(String name) {
-    return member(name, Shape.Any.ANY);
-  }
 }
