@@ -1,6 +1,7 @@
 package io.stillpoint.engine.error;
 
 import io.stillpoint.api.error.LimitExceededException;
+import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TransientException;
@@ -71,6 +72,9 @@ public final class ClientMessages {
     }
     if (failure.getCause() instanceof Source source) {
       return source.clientMessage();
+    }
+    if (failure instanceof SnapshotExpiredException) {
+      return "The snapshot of the table was closed or has expired.";
     }
     if (!(failure instanceof StorageException)) {
       return "Internal server error.";

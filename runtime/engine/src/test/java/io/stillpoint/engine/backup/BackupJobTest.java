@@ -144,7 +144,7 @@ class BackupJobTest extends BackupFixture {
     String id = server.expect(server.startBackup(), "FAILED").id();
     assertEquals(List.of(BackupStep.SNAPSHOT_OPENED), server.steps);
     assertContains(
-        "snapshot:close",
+        "snapshot of the table was closed",
         server.client.fails(
             "DescribeBackup",
             "{'BackupArn':'" + server.service.jobs().find(id).orElseThrow().arn() + "'}"));
