@@ -24,6 +24,13 @@ groups:
         annotations:
           summary: "The check '{{ $labels.check }}' warns on {{ $labels.instance }}. Run health:check."
 
+      - alert: StillpointConfigurationRefused
+        expr: stillpoint_configuration_problems > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "A file in etc/ is not in effect on {{ $labels.instance }} and may prevent a restart. Run health:check."
+
       - alert: StillpointBackendDown
         expr: stillpoint_backend_up == 0
         for: 1m

@@ -90,7 +90,7 @@ public final class CassandraInstance extends RemoteInstance<CassandraStorage> {
       latest = database;
       if (!isClosing()) {
         Deadline deadline = Deadline.after(SETUP_TIMEOUT);
-        new KeyspaceSetup(database, settings).run(deadline);
+        new KeyspaceSetup(database, settings).run(creationRefusal(), deadline);
         serve(database, deadline);
       }
     } catch (IOException e) {

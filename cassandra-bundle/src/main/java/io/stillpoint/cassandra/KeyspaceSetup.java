@@ -8,6 +8,7 @@ import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.layout.Schema;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -19,9 +20,10 @@ record KeyspaceSetup(Database database, Settings settings) {
   /**
    * Runs the checks before it changes anything.
    *
+   * @param creationRefusal if present, why an empty keyspace must not be initialized
    * @throws UnsupportedException if an operator must change the configuration or the cluster
    */
-  void run(Deadline deadline) {
+  void run(Optional<String> creationRefusal, Deadline deadline) {
     List<Node> nodes = localNodes();
     String partitioner = query("SELECT partitioner FROM system.local", null, deadline).getString(0);
     if (!partitioner.endsWith(".Murmur3Partitioner")) {
@@ -32,6 +34,12 @@ record KeyspaceSetup(Database database, Settings settings) {
       nodes.stream()
           .filter(node -> node.getOpenConnections() > 0)
           .forEach(node -> requireDurableCommitLog(node, deadline));
+    }
+    String catalog =
+        "SELECT id FROM system_schema.tables WHERE keyspace_name = '%s' AND table_name = 'catalog'"
+            .formatted(database.keyspace());
+    if (creationRefusal.isPresent() && query(catalog, null, deadline) == null) {
+      throw new UnsupportedException(creationRefusal.get());
     }
     prepareKeyspace(deadline);
     Schema.createFixedTables(database, deadline);

@@ -135,7 +135,7 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
   private void connect(Database database) {
     DatabaseMonitor monitor = new DatabaseMonitor(database, settings.address());
     try {
-      snapshotLifetime = monitor.initialize();
+      snapshotLifetime = monitor.initialize(creationRefusal());
       unsupportedReason = null;
       serve(database, monitor);
     } catch (StorageException e) {

@@ -23,6 +23,7 @@ import io.stillpoint.support.lifecycle.RemoteInstance;
 import io.stillpoint.support.lifecycle.StatusListener;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -125,6 +126,13 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
 
   /** Opens the databases and serves from them until the instance is closed. */
   private void serve() throws DatabaseException {
+    Optional<String> refusal = creationRefusal();
+    if (refusal.isPresent()
+        && !(Database.isInitialized(settings.instance(), settings.address())
+            && (settings.catalog() == null
+                || Database.isInitialized(settings.instance(), settings.catalog())))) {
+      throw new DatabaseException(refusal.get(), false, null);
+    }
     EpochMark mark = settings.epochMark() == null ? null : new EpochMark(settings.epochMark());
     if (settings.catalog() == null) {
       try (Database database =

@@ -66,7 +66,7 @@ public final class Check {
     backends.services().addStorage(instance.storage(), PROPERTIES);
     backends.services().addCoordination(instance.coordination(), PROPERTIES);
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
-    NameRegistry registry = new NameRegistry(backends, settings);
+    NameRegistry registry = NameRegistry.on(backends, () -> settings.current().home());
     TableDirectory tables = new TableDirectory(backends, registry);
     ControlPlane control = new ControlPlane(backends, registry, tables);
     TableOperations operations = new TableOperations(backends, registry, tables, control, settings);

@@ -19,6 +19,7 @@ import io.stillpoint.support.lifecycle.DelegatingStorage;
 import io.stillpoint.support.lifecycle.ReconnectingInstance;
 import io.stillpoint.support.lifecycle.StatusListener;
 import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -141,6 +142,10 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
   /** Opens the database, serves until the instance closes or the database fails, then closes it. */
   private void serve() throws DatabaseException {
     failure = null;
+    Optional<String> refusal = creationRefusal();
+    if (refusal.isPresent() && (file == null || file.isNew())) {
+      throw new DatabaseException(refusal.get(), false, null);
+    }
     Database database =
         Database.open(
             settings.instance(),

@@ -16,6 +16,7 @@ import io.stillpoint.engine.admin.Recovery;
 import io.stillpoint.engine.admin.RequestStatistics;
 import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.plugins.ConfigurationFiles;
 import io.stillpoint.plugins.Plugins;
 import io.stillpoint.plugins.RejectedFile;
 import io.stillpoint.support.config.SecretReference;
@@ -46,6 +47,9 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = ServerChecks.class, immediate = true)
 public final class ServerChecks {
+  /** The key under which a configuration has the URI of its file. */
+  private static final String FILE_KEY = "felix.fileinstall.filename";
+
   /** The launcher publishes this service property until the server is ready. */
   private static final String WAITING_FOR = "stillpoint.startup.waitingFor";
 
@@ -60,6 +64,7 @@ public final class ServerChecks {
     register("engine", this::checkEngine, HealthMonitor.READY);
     register("endpoint", this::checkEndpoint, HealthMonitor.READY);
     register("instances", this::checkInstances);
+    register("configuration", this::checkConfiguration);
     register("plugins", this::checkPlugins);
     register("tables", this::checkTables);
     register("name registry", this::checkRegistry);
@@ -158,6 +163,13 @@ public final class ServerChecks {
     return rejected.isEmpty() ? new Result(OK, "No rejected files in deploy/") : new Result(log);
   }
 
+  private Result checkConfiguration() {
+    Map<String, String> problems = shell.service(ConfigurationFiles.class).problems();
+    ResultLog log = new ResultLog();
+    problems.forEach((file, problem) -> log.add(new ResultLog.Entry(WARN, file + ": " + problem)));
+    return problems.isEmpty() ? new Result(OK, "All files in etc/ are in effect") : new Result(log);
+  }
+
   private Result checkTables() {
     List<TableSummary> tables = shell.service(Tables.class).listWithoutSizes();
     List<TableSummary> unavailable =
@@ -225,7 +237,8 @@ public final class ServerChecks {
   private Result checkSecretFiles() {
     Configuration[] configurations;
     try {
-      configurations = shell.service(ConfigurationAdmin.class).listConfigurations(null);
+      configurations =
+          shell.service(ConfigurationAdmin.class).listConfigurations("(" + FILE_KEY + "=*)");
     } catch (IOException | InvalidSyntaxException e) {
       throw new IllegalStateException(e);
     }
@@ -244,9 +257,11 @@ public final class ServerChecks {
             log.add(
                 new ResultLog.Entry(
                     WARN,
-                    "%s in etc/%s.cfg: %s. Restore it; new connections and the next start need it."
+                    "%s in etc/%s: %s. Restore it; new connections and the next start need it."
                         .formatted(
-                            key, configurations[i].getPid().replace('~', '-'), e.getMessage())));
+                            key,
+                            values.get(FILE_KEY).toString().replaceFirst(".*/", ""),
+                            e.getMessage())));
           }
         }
       }

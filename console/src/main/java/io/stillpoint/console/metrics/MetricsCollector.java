@@ -37,6 +37,7 @@ public final class MetricsCollector {
     builtIn =
         List.of(
             new Probe<>("backends", server::backends),
+            new Probe<>("configuration", server::configuration),
             new Probe<>("poller", server::poller),
             new Probe<>("swaps", server::swaps),
             new Probe<>("jobs", server::jobs));

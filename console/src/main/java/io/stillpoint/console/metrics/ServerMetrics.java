@@ -13,6 +13,7 @@ import io.stillpoint.engine.admin.Poller;
 import io.stillpoint.engine.admin.PollerStatus;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
+import io.stillpoint.plugins.ConfigurationFiles;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -82,6 +83,15 @@ final class ServerMetrics {
               labels,
               value));
     }
+  }
+
+  List<Metric> configuration() {
+    return List.of(
+        new Metric(
+            "configuration_problems",
+            "Files in etc/ that are not fully in effect",
+            Map.of(),
+            shell.service(ConfigurationFiles.class).problems().size()));
   }
 
   List<Metric> poller() {

@@ -2,6 +2,7 @@ package io.stillpoint.console.web;
 
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.config.InstanceConfiguration;
 import io.stillpoint.support.net.ListenerStatus;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
@@ -41,6 +43,7 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
   private final Shell shell;
   private final Sessions sessions = new Sessions(InstantSource.system());
   private final ServiceRegistration<HealthCheck> registration;
+  private final ConfigurationStatus status;
   private volatile AdminServer server;
 
   /** Why the latest configuration was rejected, or empty. */
@@ -49,6 +52,7 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
   @Activate
   public AdminListener(Map<String, Object> configuration, @Reference Shell shell) {
     this.shell = shell;
+    status = new ConfigurationStatus(shell.context(), AdminSettings.PID);
     configure(configuration);
     HealthCheck check = this::checkHealth;
     registration = shell.context().registerService(HealthCheck.class, check, serviceProperties());
@@ -60,12 +64,16 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
     if (server == null || !InstanceConfiguration.unknown(configuration, List.of()).isEmpty()) {
       configure(configuration);
       registration.setProperties(serviceProperties());
+    } else {
+      problem = "";
+      status.accepted(Optional.empty());
     }
   }
 
   @Deactivate
   void close() {
     registration.unregister();
+    status.close();
     if (server != null) {
       server.close();
     }
@@ -73,10 +81,15 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
 
   private synchronized void configure(Map<String, Object> configuration) {
     try {
+      Optional<String> unknown = AdminSettings.unknownKeys(configuration);
+      unknown.ifPresent(warning -> LOG.warn("etc/{}.cfg: {}", AdminSettings.PID, warning));
+      status.requireKnown(unknown);
       restart(AdminSettings.of(configuration, shell.context()::getProperty));
       problem = "";
+      status.accepted(unknown);
     } catch (IOException | IllegalArgumentException e) {
       problem = e.getMessage();
+      status.rejected(problem);
       LOG.error(
           "Rejected the admin listener's settings (etc/{}.cfg): {}", AdminSettings.PID, problem);
     }

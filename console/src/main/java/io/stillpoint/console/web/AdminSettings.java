@@ -4,6 +4,7 @@ import io.stillpoint.support.config.InstanceConfiguration;
 import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.tls.ReloadingTls;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -17,8 +18,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the validated settings of the admin listener.
@@ -35,7 +34,6 @@ record AdminSettings(
     SecretReference metricsToken) {
   static final String PID = "io.stillpoint.admin";
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdminSettings.class);
   private static final int FIRST_PORT = 9800;
   private static final int LAST_PORT = 9899;
   private static final int MAX_PORT = 65_535;
@@ -69,12 +67,20 @@ record AdminSettings(
                 values.text("tlsCertificate", ""),
                 values.text("tlsKey", "")),
             SecretReference.parse("metricsToken", values.text("metricsToken", "")));
-    values.unknownKeys().ifPresent(unknown -> LOG.warn("etc/{}.cfg: {}", PID, unknown));
     if ("".equals(settings.metricsToken().resolve())) {
       throw new IllegalArgumentException(
           "metricsToken=" + settings.metricsToken() + ": the token is empty");
     }
     return settings;
+  }
+
+  /** Returns a warning that lists unrecognized keys, or empty if there are none. */
+  static Optional<String> unknownKeys(Map<String, ?> configuration) {
+    InstanceConfiguration values = new InstanceConfiguration(configuration);
+    for (Method key : AdminConfiguration.class.getDeclaredMethods()) {
+      values.text(key.getName(), "");
+    }
+    return values.unknownKeys();
   }
 
   private static List<Integer> parsePorts(InstanceConfiguration values, String endpointPort) {

@@ -115,7 +115,8 @@ public final class FelixServer implements AutoCloseable {
         frameworkProperty("felix.fileinstall.dir").value(etc.toString()),
         frameworkProperty("felix.fileinstall.enableConfigSave").value("false"),
         frameworkProperty("felix.fileinstall.noInitialDelay").value("true"),
-        frameworkProperty("felix.fileinstall.poll").value("200"),
+        frameworkProperty("felix.fileinstall.active.level").value("" + Integer.MAX_VALUE),
+        frameworkProperty("felix.fileinstall.poll").value("" + Integer.MAX_VALUE),
         frameworkProperty("felix.fileinstall.filter").value(".*\\.cfg"));
   }
 

@@ -43,16 +43,21 @@ public final class DatabaseMonitor {
   /**
    * Verifies the deployment, and records the layout version in a new database.
    *
+   * @param creationRefusal if present, why an empty database must not be initialized
    * @return how long MongoDB keeps a snapshot, or empty if the user may not read that parameter
    * @throws UnsupportedException if the deployment or the stored layout is not supported
    */
-  public Optional<Duration> initialize() {
+  public Optional<Duration> initialize(Optional<String> creationRefusal) {
     return database
         .calls()
         .run(
             Deadline.after(TIMEOUT),
             call -> {
               requireReplicaSet(database.runAdmin(null, document("hello", 1), call.deadline()));
+              if (creationRefusal.isPresent()
+                  && !database.collections(call.deadline()).contains(Database.CATALOG)) {
+                throw new UnsupportedException(creationRefusal.get());
+              }
               requireLayout(call.deadline());
               return historyWindow(call.deadline());
             });

@@ -112,6 +112,20 @@ public final class Database implements AutoCloseable {
     return new Database(instance, new HikariDataSource(config), connections, membership);
   }
 
+  /**
+   * Returns whether the schema has Stillpoint's tables. Changes nothing.
+   *
+   * @throws DatabaseException if the database is unreachable or unusable
+   */
+  public static boolean isInitialized(String instance, Address address) throws DatabaseException {
+    try (Connection connection = new ConnectionFactory(instance, address).openStateless()) {
+      String table = address.schema() + ".migrations";
+      return queryText(connection, "SELECT to_regclass('" + table + "')") != null;
+    } catch (SQLException e) {
+      throw SqlErrors.connectionFailure(e, address);
+    }
+  }
+
   private static void requireUsable(Connection connection, Address address)
       throws SQLException, DatabaseException {
     if (connection.getMetaData().getDatabaseMajorVersion() < MIN_MAJOR_VERSION) {

@@ -1,6 +1,7 @@
 package io.stillpoint.plugins;
 
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
+import io.stillpoint.support.config.ConfigurationStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -110,7 +111,9 @@ public final class BackendBundles {
 
   private Stream<Configuration> configurations(String filter) {
     try {
-      Configuration[] found = configurations.listConfigurations(filter);
+      Configuration[] found =
+          configurations.listConfigurations(
+              "(&" + filter + "(!" + ConfigurationStatus.TRIAL_FILTER + "))");
       return found == null ? Stream.empty() : Stream.of(found);
     } catch (IOException | InvalidSyntaxException e) {
       throw new IllegalStateException("Config Admin cannot list " + filter, e);

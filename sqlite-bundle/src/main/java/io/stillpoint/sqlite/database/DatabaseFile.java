@@ -42,6 +42,11 @@ public final class DatabaseFile implements AutoCloseable {
     return realPath;
   }
 
+  /** Returns whether opening would create a database: there is neither data nor an epoch mark. */
+  public boolean isNew() {
+    return configured.toFile().length() == 0 && Files.notExists(Path.of(configured + "-epoch"));
+  }
+
   private Path resolve() throws DatabaseException {
     Path absolute = configured.toAbsolutePath().normalize();
     try {

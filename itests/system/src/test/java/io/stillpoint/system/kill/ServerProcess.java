@@ -25,7 +25,7 @@ import java.util.concurrent.TimeoutException;
  * execs the JVM, so signals reach the server directly.
  */
 public final class ServerProcess implements AutoCloseable {
-  /** Longer than the server's own startup timeout, so that its diagnosis is captured. */
+  /** A server that is still starting says why in its output, which the failure includes. */
   private static final long START_SECONDS = 60;
 
   private static final long STOP_SECONDS = 20;

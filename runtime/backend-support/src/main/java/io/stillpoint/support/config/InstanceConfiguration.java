@@ -99,15 +99,26 @@ public final class InstanceConfiguration {
 
   /** Returns a warning that lists the keys not read so far, or empty if all were read. */
   public Optional<String> unknownKeys() {
-    List<String> unknown = unknown(values, readKeys);
-    return unknown.isEmpty()
+    return describeUnknown(values, unknown(values, readKeys), String.join(", ", readKeys));
+  }
+
+  /**
+   * Returns a warning about unknown keys, or empty if there are none.
+   *
+   * @param known lists the valid keys
+   */
+  public static Optional<String> describeUnknown(
+      Map<String, ?> configuration, List<String> unknown, String known) {
+    List<String> names = unknown.stream().map(key -> quoteKey(configuration, key)).toList();
+    String verb = names.size() == 1 ? " is" : " are";
+    return names.isEmpty()
         ? Optional.empty()
-        : Optional.of(
-            String.join(", ", unknown)
-                + (unknown.size() == 1 ? " is" : " are")
-                + " not known and ignored. The keys are "
-                + String.join(", ", readKeys)
-                + ".");
+        : Optional.of(String.join(", ", names) + verb + " not known. The keys are " + known + ".");
+  }
+
+  /** Names an unknown key, unless its line has no value and so may be a pasted secret. */
+  public static String quoteKey(Map<String, ?> configuration, String key) {
+    return configuration.get(key).toString().matches("[\\s=]*") ? "a key without a value" : key;
   }
 
   /** Returns the keys that are neither in {@code known} nor added by the framework, sorted. */

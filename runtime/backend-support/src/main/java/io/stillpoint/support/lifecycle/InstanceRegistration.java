@@ -6,7 +6,10 @@ import io.stillpoint.api.backend.OnlineCopy;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.support.config.ConfigurationStatus;
+import io.stillpoint.support.config.IdentityFile;
 import io.stillpoint.support.config.InstanceConfiguration;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Dictionary;
 import java.util.HashMap;
@@ -14,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
@@ -44,6 +48,7 @@ public final class InstanceRegistration implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(InstanceRegistration.class);
 
+  private final ConfigurationStatus configurationStatus;
   private final BackendInstance instance;
 
   // Both maps are guarded by this.
@@ -71,27 +76,35 @@ public final class InstanceRegistration implements AutoCloseable {
     properties.put(BackendProperties.CHANGE_COUNT, 0L);
     // Distinguishes two configurations that claim the same instance name.
     properties.put(Constants.SERVICE_PID, configuration.get(Constants.SERVICE_PID));
-    instance = start(factory, values, context.getProperty("stillpoint.data"));
+    configurationStatus =
+        new ConfigurationStatus(context, String.valueOf(configuration.get(Constants.SERVICE_PID)));
+    String folder = context.getProperty("stillpoint.data");
+    Path dataFolder = folder == null ? null : Path.of(folder);
+    boolean mayOpen = !configuration.containsKey(ConfigurationStatus.VALIDATE_ONLY);
+    instance =
+        start(factory, values, dataFolder, new Listener(values.instance(), dataFolder, mayOpen));
     synchronized (this) {
       properties.putAll(instance.serviceProperties());
       register(context, SnapshotEngine.class, instance.snapshots());
       register(context, OnlineCopy.class, instance.copies());
-      register(context, StorageEngine.class, instance.storage());
+      // Before the storage, so that the engine can tell whether this can be the home instance.
       register(context, CoordinationStore.class, instance.coordination());
+      register(context, StorageEngine.class, instance.storage());
     }
   }
 
-  private BackendInstance start(Factory factory, InstanceConfiguration values, String dataFolder) {
+  private BackendInstance start(
+      Factory factory, InstanceConfiguration values, Path dataFolder, StatusListener listener) {
     String name = values.instance();
-    StatusListener listener = new PropertyUpdater();
     try {
-      BackendInstance started =
-          factory.start(values, dataFolder == null ? null : Path.of(dataFolder), listener);
+      BackendInstance started = factory.start(values, dataFolder, listener);
       values.unknownKeys().ifPresent(warning -> LOG.warn("Instance '{}': {}", name, warning));
+      configurationStatus.accepted(values.unknownKeys());
       return started;
     } catch (IllegalArgumentException e) {
       String reason = "Invalid configuration: " + e.getMessage() + ".";
       LOG.error("Instance '{}': {}", name, reason);
+      configurationStatus.rejected(e.getMessage() + ".");
       listener.changed(InstanceStatus.FAILED, reason);
       return new MisconfiguredInstance("Instance '" + name + "': " + reason);
     }
@@ -118,11 +131,43 @@ public final class InstanceRegistration implements AutoCloseable {
     }
     // Outside the lock: the instance may report a status while the engine drains it.
     registered.forEach(ServiceRegistration::unregister);
+    configurationStatus.close();
     instance.close();
   }
 
-  private final class PropertyUpdater implements StatusListener {
+  private final class Listener implements StatusListener {
+    private final String name;
+    private final Path dataFolder;
+    private final boolean mayOpen;
     private long changeCount;
+
+    Listener(String name, Path dataFolder, boolean mayOpen) {
+      this.name = name;
+      this.dataFolder = dataFolder;
+      this.mayOpen = mayOpen;
+    }
+
+    @Override
+    public boolean mayOpen() {
+      return mayOpen;
+    }
+
+    @Override
+    public Optional<String> creationRefusal(String location) {
+      if (dataFolder == null) {
+        return Optional.empty();
+      }
+      try {
+        return IdentityFile.read(dataFolder, name)
+            .filter(known -> known.bindsStore() || known.isMovedTo(location))
+            .map(
+                known ->
+                    known.refusal(
+                        dataFolder, location + " is missing or empty, and was left that way"));
+      } catch (IOException e) {
+        return Optional.of(e.getMessage());
+      }
+    }
 
     @Override
     public void changed(InstanceStatus status, String reason) {

@@ -5,8 +5,10 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.config.IdentityFile;
 import io.stillpoint.support.config.InstanceSettings;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -69,7 +71,17 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
 
   @Override
   public Map<String, ?> serviceProperties() {
-    return settings.serviceProperties();
+    Map<String, Object> properties = new HashMap<>(settings.serviceProperties());
+    properties.put(IdentityFile.LOCATION, settings.location());
+    return properties;
+  }
+
+  /**
+   * Returns why {@link #runSession} must fail instead of initializing an empty database, or empty
+   * if it may initialize one.
+   */
+  protected final Optional<String> creationRefusal() {
+    return listener.creationRefusal(settings.location());
   }
 
   /** Starts the background thread. Call once, after construction. */
@@ -79,7 +91,7 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
 
   private void run() {
     try {
-      for (int retries = 0; !closing; retries++) {
+      for (int retries = 0; !closing && listener.mayOpen(); retries++) {
         long start = System.nanoTime();
         try {
           runSession();

@@ -1,8 +1,9 @@
 package io.stillpoint.support.lifecycle;
 
 import io.stillpoint.api.backend.InstanceStatus;
+import java.util.Optional;
 
-/** Receives the events of a backend instance, on the thread that detects them. */
+/** Connects a backend instance to its server. Any of the instance's threads may call it. */
 public interface StatusListener {
   /**
    * Reports the current status. The same status may be reported repeatedly.
@@ -13,4 +14,19 @@ public interface StatusListener {
 
   /** Reports that another server changed the coordination store, so the engine should poll it. */
   default void coordinationChanged() {}
+
+  /** Returns false if the server only wants the configuration validated. */
+  default boolean mayOpen() {
+    return true;
+  }
+
+  /**
+   * Returns why the instance must not initialize an empty database, or empty if it may. The server
+   * refuses that if it expects to find data.
+   *
+   * @param location the configured database
+   */
+  default Optional<String> creationRefusal(String location) {
+    return Optional.empty();
+  }
 }

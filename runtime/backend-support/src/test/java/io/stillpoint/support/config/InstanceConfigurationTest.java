@@ -51,8 +51,7 @@ class InstanceConfigurationTest {
         new InstanceConfiguration(
             Map.of("prot", 1, "service.pid", "x", "component.id", 2, "felix.fileinstall.f", "y"));
     assertEquals(1, values.number("port", 1));
-    assertEquals(
-        Optional.of("prot is not known and ignored. The keys are port."), values.unknownKeys());
+    assertEquals(Optional.of("prot is not known. The keys are port."), values.unknownKeys());
     assertEquals(1, values.number("prot", 0));
     assertEquals(Optional.empty(), values.unknownKeys());
   }

@@ -11,4 +11,10 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface ServingInstances {
   /** Service property that holds the instance names as a {@code String[]}. */
   String INSTANCES = "stillpoint.engine.serving";
+
+  /**
+   * Service property that holds {@code NAME: REASON} for each instance that the engine has
+   * rejected, as a {@code String[]}.
+   */
+  String REJECTIONS = "stillpoint.engine.rejections";
 }

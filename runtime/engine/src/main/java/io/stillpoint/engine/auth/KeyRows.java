@@ -24,6 +24,9 @@ record KeyRows(NameRegistry registry) {
         rows.addAll(page);
       } while (page.size() == PAGE_SIZE);
     }
+    if (!rows.isEmpty()) {
+      registry.identities().markUsed(registry.home(), deadline);
+    }
     return rows;
   }
 

@@ -8,6 +8,7 @@ import io.stillpoint.api.backend.OnlineCopy;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.support.config.ConfigurationStatus;
 import java.util.List;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
@@ -22,6 +23,8 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = {})
 public final class BackendServiceTracker {
+  private static final String NO_TRIAL = "(!" + ConfigurationStatus.TRIAL_FILTER + ")";
+
   private final ServiceEvents<CoordinationStore> coordination;
   private final ServiceEvents<OnlineCopy> copies;
   private final ServiceEvents<SnapshotEngine> snapshots;
@@ -48,7 +51,7 @@ public final class BackendServiceTracker {
         new ServiceEvents<>(services::addStorage, services::updateStorage, services::removeStorage);
   }
 
-  @Reference(cardinality = MULTIPLE, policy = DYNAMIC, policyOption = GREEDY)
+  @Reference(cardinality = MULTIPLE, policy = DYNAMIC, policyOption = GREEDY, target = NO_TRIAL)
   void bindCoordination(CoordinationStore service, ServiceReference<CoordinationStore> reference) {
     coordination.bind(service, reference);
   }
@@ -63,7 +66,7 @@ public final class BackendServiceTracker {
     coordination.unbind(service, reference);
   }
 
-  @Reference(cardinality = MULTIPLE, policy = DYNAMIC, policyOption = GREEDY)
+  @Reference(cardinality = MULTIPLE, policy = DYNAMIC, policyOption = GREEDY, target = NO_TRIAL)
   void bindCopies(OnlineCopy service, ServiceReference<OnlineCopy> reference) {
     copies.bind(service, reference);
   }
@@ -72,7 +75,7 @@ public final class BackendServiceTracker {
     copies.unbind(service, reference);
   }
 
-  @Reference(cardinality = MULTIPLE, policy = DYNAMIC, policyOption = GREEDY)
+  @Reference(cardinality = MULTIPLE, policy = DYNAMIC, policyOption = GREEDY, target = NO_TRIAL)
   void bindSnapshots(SnapshotEngine service, ServiceReference<SnapshotEngine> reference) {
     snapshots.bind(service, reference);
   }
@@ -81,7 +84,7 @@ public final class BackendServiceTracker {
     snapshots.unbind(service, reference);
   }
 
-  @Reference(cardinality = MULTIPLE, policy = DYNAMIC, policyOption = GREEDY)
+  @Reference(cardinality = MULTIPLE, policy = DYNAMIC, policyOption = GREEDY, target = NO_TRIAL)
   void bindStorage(StorageEngine service, ServiceReference<StorageEngine> reference) {
     storage.bind(service, reference);
   }

@@ -2,6 +2,7 @@ package io.stillpoint.engine.backend;
 
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.storage.StorageEngine;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,22 @@ public final class InstanceAdmission {
       return null;
     }
     return new Lease<>(registration);
+  }
+
+  /** Returns whether the instance's current storage service has been admitted. */
+  public boolean isAdmitted(String instance) {
+    Registration<StorageEngine> registration = services.storage(instance);
+    return registration != null && registration.isAdmitted();
+  }
+
+  /** Returns why the instance's current storage service was rejected, if it was. */
+  public Optional<String> rejection(String instance) {
+    return Optional.ofNullable(services.storage(instance)).map(Registration::rejection);
+  }
+
+  /** Returns whether the instance has registered a coordination store. */
+  public boolean canBeHome(String instance) {
+    return services.coordination(instance) != null;
   }
 
   /** Allows calls to the leased service. */

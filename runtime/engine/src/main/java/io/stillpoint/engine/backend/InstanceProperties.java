@@ -4,6 +4,7 @@ import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.backend.ScanOrder;
 import io.stillpoint.api.backend.UpdateMode;
+import io.stillpoint.support.config.IdentityFile;
 import io.stillpoint.support.config.InstanceSettings;
 import java.time.Duration;
 import java.util.Arrays;
@@ -18,6 +19,7 @@ import org.osgi.framework.Constants;
  * @param bundleId the providing bundle, or -1 outside OSGi
  * @param configuration the PID of the instance's configuration; empty if undeclared
  * @param reason why the instance is not serving; may be empty
+ * @param location the database, as the backend describes it; empty if it does not
  * @param concurrency the maximum number of concurrent calls; at least 1
  */
 public record InstanceProperties(
@@ -26,6 +28,7 @@ public record InstanceProperties(
     String contract,
     long bundleId,
     String configuration,
+    String location,
     InstanceStatus status,
     String reason,
     int concurrency,
@@ -68,6 +71,7 @@ public record InstanceProperties(
         text(properties, BackendProperties.CONTRACT, ""),
         number(properties, Constants.SERVICE_BUNDLEID, -1),
         text(properties, Constants.SERVICE_PID, ""),
+        text(properties, IdentityFile.LOCATION, ""),
         choice(properties, BackendProperties.STATUS, InstanceStatus.SERVING),
         text(properties, BackendProperties.STATUS_REASON, ""),
         (int) Math.max(1, number(properties, BackendProperties.CONCURRENCY, 64)),

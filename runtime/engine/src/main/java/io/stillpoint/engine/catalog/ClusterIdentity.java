@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -21,7 +22,7 @@ public final class ClusterIdentity {
   private final Map<String, String> idsByHome = new ConcurrentHashMap<>();
 
   /** The ID to assign to a home instance that belongs to no cluster yet. */
-  private volatile String proposedId = UUID.randomUUID().toString();
+  private volatile String proposedId;
 
   /**
    * Creates the resolver.
@@ -29,6 +30,12 @@ public final class ClusterIdentity {
    * @param home supplies the currently configured name of the home instance
    */
   public ClusterIdentity(BackendDirectory backends, Supplier<String> home) {
+    this(backends, home, Optional.empty());
+  }
+
+  /** Creates a resolver for a server that may have belonged to a cluster before it started. */
+  ClusterIdentity(BackendDirectory backends, Supplier<String> home, Optional<String> previousId) {
+    proposedId = previousId.orElseGet(() -> UUID.randomUUID().toString());
     this.backends = backends;
     this.home = home;
   }

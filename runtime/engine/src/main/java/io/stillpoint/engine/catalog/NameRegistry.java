@@ -7,12 +7,15 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.engine.settings.SettingsSource;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -31,15 +34,22 @@ public final class NameRegistry {
 
   private final BackendDirectory directory;
   private final Supplier<String> home;
+  private final InstanceIdentities identities;
 
   @Activate
-  public NameRegistry(@Reference BackendDirectory directory, @Reference SettingsSource settings) {
-    this(directory, () -> settings.current().home());
+  public NameRegistry(
+      BundleContext context,
+      @Reference BackendDirectory directory,
+      @Reference SettingsSource settings) {
+    this(directory, () -> settings.current().home(), context.getProperty("stillpoint.data"));
   }
 
-  private NameRegistry(BackendDirectory directory, Supplier<String> home) {
+  private NameRegistry(BackendDirectory directory, Supplier<String> home, String dataFolder) {
     this.directory = directory;
     this.home = home;
+    identities =
+        new InstanceIdentities(
+            directory, this, home, dataFolder == null ? null : Path.of(dataFolder));
   }
 
   /**
@@ -49,7 +59,11 @@ public final class NameRegistry {
    * @param home supplies the currently configured name of the home instance
    */
   public static NameRegistry on(BackendDirectory directory, Supplier<String> home) {
-    return new NameRegistry(directory, home);
+    return new NameRegistry(directory, home, null);
+  }
+
+  public InstanceIdentities identities() {
+    return identities;
   }
 
   /** Returns whether the instance holds the metadata store. */
@@ -144,6 +158,7 @@ public final class NameRegistry {
         throw e;
       }
     }
+    identities.markUsed(row.instance(), deadline);
   }
 
   /**
@@ -172,6 +187,7 @@ public final class NameRegistry {
                   .encode(),
               deadline);
     }
+    identities.markUsed(instance, deadline);
   }
 
   /** Unregisters a name if it still belongs to the given table. */
@@ -231,7 +247,15 @@ public final class NameRegistry {
 
   /** Leases the metadata store. The caller must close the lease. */
   public Lease<CoordinationStore> lease() {
-    return directory.leaseCoordination(home.get());
+    String name = home.get();
+    Lease<CoordinationStore> lease = directory.leaseCoordination(name);
+    try {
+      identities.requireVerified(name);
+      return lease;
+    } catch (ServiceException e) {
+      lease.close();
+      throw e;
+    }
   }
 
   private static String key(String account, String name) {

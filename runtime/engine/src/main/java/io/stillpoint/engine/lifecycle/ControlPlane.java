@@ -7,7 +7,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backfill.BackfillJobs;
-import io.stillpoint.engine.catalog.ClusterIdentity;
+import io.stillpoint.engine.catalog.InstanceIdentities;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
@@ -58,7 +58,7 @@ public final class ControlPlane implements AutoCloseable {
   private static final int SIZE_THREADS = 3;
 
   private final BackendDirectory backends;
-  private final ClusterIdentity cluster;
+  private final InstanceIdentities identities;
   private final Clock clock;
   private final ScheduledThreadPoolExecutor passExecutor =
       Threads.scheduler("stillpoint-control", 1);
@@ -113,7 +113,7 @@ public final class ControlPlane implements AutoCloseable {
       TableLifecycle lifecycle,
       Duration lease) {
     this.backends = backends;
-    this.cluster = new ClusterIdentity(backends, registry::home);
+    this.identities = registry.identities();
     this.clock = clock;
     this.lifecycle = lifecycle;
     this.backfills =
@@ -214,6 +214,15 @@ public final class ControlPlane implements AutoCloseable {
   void requestFullPass() {
     recovered.clear();
     wake("timer");
+    execute(workers, this::refreshIdentities);
+  }
+
+  private void refreshIdentities() {
+    try {
+      identities.refresh(Deadline.after(TIMEOUT));
+    } catch (StorageException | ServiceException e) {
+      LOG.debug("Cannot read which instances hold tables: {}", e.getMessage());
+    }
   }
 
   private void runPass() {
@@ -245,32 +254,15 @@ public final class ControlPlane implements AutoCloseable {
     resumeIntents();
   }
 
-  /** Admits an instance if it belongs to this cluster or to none, and rejects it otherwise. */
+  /** Admits an instance if its database is the expected one, and rejects it otherwise. */
   private void admit(String instance) {
     admitting.remove(instance);
     try (Lease<StorageEngine> lease = backends.admission().lease(instance)) {
       if (lease == null) {
         return;
       }
-      Deadline deadline = Deadline.after(TIMEOUT);
-      String id = cluster.id(deadline);
-      String instanceCluster = lease.service().join(id, deadline);
-      if (instanceCluster.equals(id)) {
-        backends.admission().admit(lease);
-      } else {
-        backends
-            .admission()
-            .reject(
-                lease,
-                "Backend instance '"
-                    + instance
-                    + "' belongs to cluster "
-                    + instanceCluster
-                    + ", but this server belongs to cluster "
-                    + id
-                    + ". Give the instance its own database or, if it is the home instance of other "
-                    + "servers, make it this server's home instance too.");
-      }
+      identities.admit(lease, Deadline.after(TIMEOUT));
+      execute(workers, this::refreshIdentities);
     } catch (ServiceException e) {
       // The home instance is unavailable. Its return triggers another pass.
       LOG.debug("Cannot admit instance '{}' yet: {}", instance, e.getMessage());

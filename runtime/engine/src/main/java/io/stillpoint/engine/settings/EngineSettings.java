@@ -63,6 +63,7 @@ public record EngineSettings(
 
   private static final Pattern INSTANCE = Pattern.compile("[A-Za-z0-9_-]{1,64}");
   private static final Pattern BOOLEAN = Pattern.compile("true|false");
+  private static final Pattern TRUST = Pattern.compile("(?i)any|pinned|signed");
   private static final Pattern REGION = Pattern.compile("[a-z0-9-]{1,32}");
   private static final Pattern ENDPOINT = Pattern.compile("[A-Za-z0-9.\\-\\[\\]:]{1,255}");
   private static final Pattern MILLIS = Pattern.compile("[0-9]{1,9}");
@@ -126,6 +127,7 @@ public record EngineSettings(
       problems.add(e.getMessage() + ".");
     }
     String slowMillis = reader.value("slowRequestMillis", "0", MILLIS, "a number of milliseconds");
+    reader.value("trust", "any", TRUST, "a trust policy");
     boolean encrypted = reader.flag("encryptedAtRest");
     boolean instant = reader.flag("instantTables");
     List<Placement> placements = new ArrayList<>();
@@ -158,6 +160,11 @@ public record EngineSettings(
         instant,
         placements,
         groups);
+  }
+
+  /** Lists the valid keys for an operator. */
+  static String knownKeys() {
+    return String.join(", ", new TreeSet<>(KEYS)) + ", place.<table name pattern>, group.<name>";
   }
 
   /** Returns the unrecognized keys, sorted. */

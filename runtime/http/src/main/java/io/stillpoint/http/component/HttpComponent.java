@@ -8,6 +8,7 @@ import io.stillpoint.http.config.Settings;
 import io.stillpoint.http.config.SettingsException;
 import io.stillpoint.http.server.BindException;
 import io.stillpoint.http.server.HttpServer;
+import io.stillpoint.support.config.ConfigurationStatus;
 import java.net.URI;
 import java.util.Dictionary;
 import java.util.HashMap;
@@ -46,6 +47,7 @@ public final class HttpComponent {
 
   private final BundleContext context;
   private final ServiceRegistration<Endpoint> registration;
+  private final ConfigurationStatus status;
   private volatile HttpServer server;
 
   /** The error from the latest configuration attempt, or null if it succeeded. */
@@ -66,6 +68,7 @@ public final class HttpComponent {
   @Activate
   public HttpComponent(BundleContext context, Map<String, Object> configuration) {
     this.context = context;
+    status = new ConfigurationStatus(context, Settings.PID);
     configure(configuration);
     registration =
         context.registerService(Endpoint.class, new RunningEndpoint(), serviceProperties());
@@ -93,6 +96,7 @@ public final class HttpComponent {
   synchronized void deactivate() {
     awaitingKey = null;
     registration.unregister();
+    status.close();
     HttpServer running = server;
     server = null;
     if (running != null) {
@@ -103,8 +107,21 @@ public final class HttpComponent {
   private void configure(Map<String, Object> configuration) {
     problem = null;
     awaitingKey = null;
-    Settings.unknownKeys(configuration)
-        .ifPresent(unknown -> LOG.warn("etc/{}.cfg: {}", Settings.PID, unknown));
+    Optional<String> unknown = Settings.unknownKeys(configuration);
+    unknown.ifPresent(warning -> LOG.warn("etc/{}.cfg: {}", Settings.PID, warning));
+    if (server != null && unknown.isPresent()) {
+      problem = unknown.get();
+    } else {
+      apply(configuration);
+    }
+    if (problem == null) {
+      status.accepted(unknown);
+    } else {
+      status.rejected(problem);
+    }
+  }
+
+  private void apply(Map<String, Object> configuration) {
     HttpServer running = server;
     if (running != null && !Settings.hasKnownKey(configuration)) {
       // The file was deleted, or an editor truncated it before saving.

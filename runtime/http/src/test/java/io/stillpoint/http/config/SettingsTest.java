@@ -54,7 +54,7 @@ class SettingsTest {
   void reportsUnknownKeys() {
     assertEquals(Optional.empty(), Settings.unknownKeys(Map.of("port", 1, "service.pid", "p")));
     String unknown = Settings.unknownKeys(Map.of("prot", 1, "hosts", "x")).orElseThrow();
-    assertTrue(unknown.startsWith("prot is not known and ignored. The keys are body"), unknown);
+    assertTrue(unknown.startsWith("prot is not known. The keys are body"), unknown);
   }
 
   @Test

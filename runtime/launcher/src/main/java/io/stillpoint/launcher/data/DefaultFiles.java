@@ -33,6 +33,7 @@ public final class DefaultFiles {
       # Server-wide settings. Changes take effect without a restart.
 
       # The backend instance that holds the metadata store. The server cannot start without it.
+      # Choose it before you create the first table or access key.
       home=local
 
       # Placement of new tables: the most specific place.<name pattern>=<instance> wins, then default,
@@ -119,10 +120,16 @@ public final class DefaultFiles {
   /**
    * Returns the {@code home} setting, which defaults to {@value #DEFAULT_HOME}.
    *
-   * @throws LaunchException if {@code stillpoint.cfg} is unreadable
+   * @throws LaunchException if a file other than an instance's is unreadable. File Install would
+   *     skip it, and leave its component on the defaults.
    */
   public static String home(Path etc) throws LaunchException {
     try {
+      for (Path file : ConfigurationFile.list(etc)) {
+        if (!file.getFileName().toString().contains("-")) {
+          read(file);
+        }
+      }
       return read(etc.resolve(SERVER_FILE)).getOrDefault("home", DEFAULT_HOME);
     } catch (IOException e) {
       throw new LaunchException(ExitStatus.STORAGE, e.getMessage());

@@ -4,6 +4,7 @@ import io.stillpoint.launcher.data.DefaultFiles;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.plugins.jar.DeployFolder;
+import io.stillpoint.support.config.ConfigurationStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -133,6 +134,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       if (framework.getState() != Bundle.ACTIVE) {
         throw new LaunchException(ExitStatus.FAILED, "stopped before it was ready");
       }
+      requireValidSettings();
       State storage = storage();
       State engine = engine();
       State endpoint = endpoint();
@@ -246,7 +248,30 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     }
   }
 
-  private State engine() {
+  /** The engine would otherwise run on its defaults, with another home instance or region. */
+  private void requireValidSettings() throws LaunchException {
+    ServiceReference<?> invalid =
+        find(
+            null,
+            "(&(%s=stillpoint)(%s=false))"
+                .formatted(ConfigurationStatus.PID, ConfigurationStatus.USABLE));
+    if (invalid != null) {
+      throw new LaunchException(
+          ExitStatus.STORAGE,
+          "etc/stillpoint.cfg is invalid: " + text(invalid, ConfigurationStatus.PROBLEM));
+    }
+  }
+
+  private State engine() throws LaunchException {
+    ServiceReference<?> instances = find(SERVING_INSTANCES, null);
+    if (instances != null
+        && instances.getProperty("stillpoint.engine.rejections") instanceof String[] rejections) {
+      for (String rejection : rejections) {
+        if (rejection.startsWith(home + ": ")) {
+          throw new LaunchException(ExitStatus.STORAGE, "refusing the home instance " + rejection);
+        }
+      }
+    }
     if (find(REQUEST_HANDLER, null) == null) {
       return new State(
           ExitStatus.FAILED, false, "the engine, which has not registered its RequestHandler");

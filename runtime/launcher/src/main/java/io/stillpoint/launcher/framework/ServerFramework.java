@@ -133,15 +133,20 @@ public final class ServerFramework {
     return name + ";version=\"" + sample.getPackage().getImplementationVersion() + "\"";
   }
 
-  /** Configures File Install to load {@code etc/} into Config Admin and never write to it. */
+  /**
+   * Configures File Install to load {@code etc/} into Config Admin once, and never write to it. The
+   * plugins bundle checks and applies later changes.
+   */
   private static Map<String, String> fileInstallProperties(DataFolder folder) {
     return Map.of(
         "felix.fileinstall.dir", folder.etc().toString(),
-        "felix.fileinstall.filter", ".*\\.(cfg|config)",
+        "felix.fileinstall.filter", "[^.].*\\.(cfg|config)",
         "felix.fileinstall.tmpdir", folder.cache().resolve("fileinstall").toString(),
         "felix.fileinstall.enableConfigSave", "false",
         "felix.fileinstall.noInitialDelay", "true",
-        "felix.fileinstall.poll", "500");
+        // It would only watch the folder from this start level on.
+        "felix.fileinstall.active.level", Integer.toString(Integer.MAX_VALUE),
+        "felix.fileinstall.poll", Integer.toString(Integer.MAX_VALUE));
   }
 
   /**

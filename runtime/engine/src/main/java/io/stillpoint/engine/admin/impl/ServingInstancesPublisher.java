@@ -48,7 +48,14 @@ public final class ServingInstancesPublisher implements ServingInstances {
             .filter(InstanceState::isServing)
             .map(InstanceState::name)
             .toArray(String[]::new);
-    return FrameworkUtil.asDictionary(Map.of(INSTANCES, names));
+    String[] rejections =
+        directory.instances().stream()
+            .map(InstanceState::name)
+            .flatMap(
+                name ->
+                    directory.admission().rejection(name).map(why -> name + ": " + why).stream())
+            .toArray(String[]::new);
+    return FrameworkUtil.asDictionary(Map.of(INSTANCES, names, REJECTIONS, rejections));
   }
 
   @Deactivate

@@ -44,7 +44,8 @@ public record BackupSettings(
     List<String> keys = InstanceConfiguration.unknown(configuration, List.of());
     for (String key : keys) {
       if (!key.matches(KEYS)) {
-        throw new IllegalArgumentException(key + " is not a known key");
+        throw new IllegalArgumentException(
+            InstanceConfiguration.quoteKey(configuration, key) + " is not a known key");
       }
     }
     InstanceConfiguration values = new InstanceConfiguration(configuration);

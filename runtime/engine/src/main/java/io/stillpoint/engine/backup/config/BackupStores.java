@@ -4,12 +4,15 @@ import io.stillpoint.engine.store.BackupException;
 import io.stillpoint.engine.store.BackupStore;
 import io.stillpoint.engine.store.DirectoryStore;
 import io.stillpoint.engine.store.S3Connector;
+import io.stillpoint.support.config.ConfigurationStatus;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +29,7 @@ public final class BackupStores {
 
   private final Path dataFolder;
   private final S3Connector s3;
+  private final ConfigurationStatus status;
   private volatile BackupSettings settings;
   private volatile String problem = "";
 
@@ -34,10 +38,13 @@ public final class BackupStores {
     this(
         Path.of(Objects.requireNonNullElse(context.getProperty("stillpoint.data"), ".")),
         configuration,
-        new S3Bundle(context)::connect);
+        new S3Bundle(context)::connect,
+        context);
   }
 
-  private BackupStores(Path dataFolder, Map<String, ?> configuration, S3Connector s3) {
+  private BackupStores(
+      Path dataFolder, Map<String, ?> configuration, S3Connector s3, BundleContext context) {
+    status = new ConfigurationStatus(context, BackupSettings.PID);
     this.dataFolder = dataFolder;
     this.s3 = s3;
     configure(configuration);
@@ -45,7 +52,7 @@ public final class BackupStores {
 
   /** Creates the stores without OSGi. The connector may be null if no location is on S3. */
   public static BackupStores of(Path dataFolder, Map<String, ?> configuration, S3Connector s3) {
-    return new BackupStores(dataFolder, configuration, s3);
+    return new BackupStores(dataFolder, configuration, s3, null);
   }
 
   @Modified
@@ -54,10 +61,17 @@ public final class BackupStores {
       BackupSettings parsed = BackupSettings.of(configuration, dataFolder);
       settings = parsed;
       problem = "";
+      status.accepted(Optional.empty());
     } catch (IllegalArgumentException e) {
       problem = BackupSettings.FILE + " was rejected: " + e.getMessage() + ".";
       LOG.error("{}", problem);
+      status.rejected(e.getMessage());
     }
+  }
+
+  @Deactivate
+  void close() {
+    status.close();
   }
 
   /** Returns why the latest configuration was rejected, or an empty string. */

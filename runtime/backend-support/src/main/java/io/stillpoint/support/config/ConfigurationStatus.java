@@ -1,0 +1,94 @@
+package io.stillpoint.support.config;
+
+import java.util.Map;
+import java.util.Optional;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
+
+/**
+ * Publishes what is wrong with one component's configuration, for the {@code configuration} health
+ * check (OPS-5). It uses service properties only, because each bundle has its own copy of this
+ * class. Problems are sentences that name the key, and must not contain secrets. Thread-safe.
+ */
+public final class ConfigurationStatus implements AutoCloseable {
+  /** String: the PID of the configuration. */
+  public static final String PID = "stillpoint.configuration.pid";
+
+  /** String: the problem. */
+  public static final String PROBLEM = "stillpoint.configuration.problem";
+
+  /** Boolean: whether the component has any valid settings to run on. */
+  public static final String USABLE = "stillpoint.configuration.usable";
+
+  /**
+   * A key that makes an instance check its configuration without opening its database. The server
+   * adds it to a trial.
+   */
+  public static final String VALIDATE_ONLY = ".validateOnly";
+
+  /**
+   * Selects the services of a trial: a temporary instance that tests a changed configuration next
+   * to the running one. The engine ignores them.
+   */
+  public static final String TRIAL_FILTER = "(service.pid=*~.trial.*)";
+
+  private final BundleContext context;
+  private final String pid;
+  private boolean usable;
+  private ServiceRegistration<?> registration;
+
+  /** Creates a status without a problem. With a null context, it publishes nothing. */
+  public ConfigurationStatus(BundleContext context, String pid) {
+    this.context = context;
+    this.pid = pid;
+  }
+
+  /**
+   * Rejects a change with unknown keys. The first configuration may have them, so that an upgrade
+   * or a downgrade does not prevent the start.
+   *
+   * @param unknownKeys the result of {@link InstanceConfiguration#unknownKeys}
+   * @throws IllegalArgumentException if there are any, and a configuration was accepted before
+   */
+  public synchronized void requireKnown(Optional<String> unknownKeys) {
+    if (usable && unknownKeys.isPresent()) {
+      throw new IllegalArgumentException(unknownKeys.get());
+    }
+  }
+
+  /** Records that the configuration is in effect, apart from any unknown keys. */
+  public synchronized void accepted(Optional<String> unknownKeys) {
+    usable = true;
+    close();
+    unknownKeys.ifPresent(this::publish);
+  }
+
+  /** Records that the configuration is not in effect. */
+  public synchronized void rejected(String problem) {
+    close();
+    publish(usable ? withPreviousSettings(problem) : problem);
+  }
+
+  /** Adds to a problem that the running settings were kept. */
+  public static String withPreviousSettings(String problem) {
+    return problem + (problem.endsWith(".") ? "" : ".") + " The previous settings stay in effect.";
+  }
+
+  private void publish(String problem) {
+    if (context != null) {
+      Map<String, Object> properties = Map.of(PID, pid, PROBLEM, problem, USABLE, usable);
+      registration =
+          context.registerService(Object.class, this, FrameworkUtil.asDictionary(properties));
+    }
+  }
+
+  /** Withdraws the problem. */
+  @Override
+  public synchronized void close() {
+    if (registration != null) {
+      registration.unregister();
+      registration = null;
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.stillpoint.engine.admin;
+
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.storage.StorageEngine;
+import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Tells the plugins bundle whether a change of configuration would cut the server off from its data
+ * (OPS-5). Problems are sentences for the operator. Thread safe.
+ */
+@ProviderType
+public interface ChangeGuard {
+  /**
+   * Reads again which instances hold tables, which the engine otherwise does every 10 seconds.
+   * Blocks for at most that long, and does nothing if the metadata store is unavailable.
+   */
+  void refresh();
+
+  boolean isHome(String instance);
+
+  /** Returns whether an instance holds tables, or a metadata store that has been used. */
+  boolean holdsData(String instance);
+
+  /** Returns why an instance cannot become the home instance now, or empty if it can. */
+  Optional<String> homeProblem(String instance);
+
+  /** Returns why the engine has rejected an instance's current services, if it has. */
+  Optional<String> rejection(String instance);
+
+  /**
+   * Returns why the engine would reject an instance with these services, or empty if it would admit
+   * it. Blocks for at most 10 seconds.
+   *
+   * @param location the database, as the backend describes it; empty if it does not
+   * @param store null if the backend has no coordination store
+   * @throws AdminException if the answer is unavailable now
+   */
+  Optional<String> verify(
+      String instance, String location, StorageEngine storage, CoordinationStore store);
+}

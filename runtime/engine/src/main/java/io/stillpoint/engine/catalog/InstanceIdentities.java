@@ -1,0 +1,407 @@
+package io.stillpoint.engine.catalog;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceProperties;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.error.ErrorType;
+import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.support.config.IdentityFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Admits an instance only if its database is the one that this server expects (OPS-5):
+ *
+ * <ul>
+ *   <li>The home instance has the metadata store whose ID is in the server's {@link IdentityFile}.
+ *   <li>An instance whose location has changed still has its tables.
+ *   <li>Every instance belongs to the {@linkplain ClusterIdentity same cluster}.
+ * </ul>
+ *
+ * <p>The first two rules need a data folder, and apply once there is data to lose. Methods that
+ * take a deadline block, and fail as {@link NameRegistry} does. Thread-safe.
+ */
+public final class InstanceIdentities {
+  private static final Logger LOG = LoggerFactory.getLogger(InstanceIdentities.class);
+
+  /** The row of the metadata store that holds the store's ID. */
+  private static final String COLLECTION = "store";
+
+  private static final String KEY = "id";
+
+  private final BackendDirectory backends;
+  private final NameRegistry registry;
+  private final ClusterIdentity cluster;
+
+  /** Null if the server has no data folder. */
+  private final Path folder;
+
+  /** The identities of the durable instances. Changed only while synchronized. */
+  private final Map<String, IdentityFile> identities = new ConcurrentHashMap<>();
+
+  /** What the files contain, so that a failed write is repeated. Guarded by this. */
+  private final Map<String, IdentityFile> saved = new ConcurrentHashMap<>();
+
+  /** The instances that hold data, including those in memory. */
+  private final Set<String> used = ConcurrentHashMap.newKeySet();
+
+  /** Counts new placements, so that {@link #refresh} can tell that its listing is outdated. */
+  private final AtomicLong placements = new AtomicLong();
+
+  private Optional<String> unreadable = Optional.empty();
+  private volatile boolean homeVerified;
+
+  InstanceIdentities(
+      BackendDirectory backends, NameRegistry registry, Supplier<String> home, Path folder) {
+    this.backends = backends;
+    this.registry = registry;
+    this.folder = folder;
+    try {
+      for (IdentityFile file :
+          folder == null ? List.<IdentityFile>of() : IdentityFile.readAll(folder)) {
+        identities.put(file.instance(), file);
+        if (file.used()) {
+          used.add(file.instance());
+        }
+      }
+      saved.putAll(identities);
+    } catch (IOException e) {
+      unreadable = Optional.of(e.getMessage());
+    }
+    // A home instance that is replaced on purpose joins the cluster of the remaining instances.
+    Optional<String> previous =
+        identities.values().stream()
+            .max(Comparator.comparing(IdentityFile::used))
+            .map(IdentityFile::cluster);
+    cluster = new ClusterIdentity(backends, home, previous);
+  }
+
+  /** Admits or rejects an instance that awaits admission. */
+  public void admit(Lease<StorageEngine> lease, Deadline deadline) {
+    InstanceProperties instance = lease.properties();
+    boolean home = folder != null && registry.isHome(instance.name());
+    if (home && !homeVerified && !backends.admission().canBeHome(instance.name())) {
+      backends.admission().reject(lease, cannotBeHome(instance.name()));
+      return;
+    }
+    Optional<String> problem;
+    try (Lease<CoordinationStore> store =
+        home ? backends.leaseCoordination(instance.name()) : null) {
+      problem =
+          verify(
+              instance.name(),
+              instance.location(),
+              lease.service(),
+              home ? store.service() : null,
+              deadline);
+      if (problem.isEmpty() && folder != null) {
+        String storeId = home ? assignStoreId(store.service(), deadline) : "";
+        boolean inUse = home && (boundHome().isPresent() || hasTables(store.service(), deadline));
+        record(instance, cluster.id(deadline), storeId, inUse);
+        if (home) {
+          homeVerified = true;
+        }
+      }
+    }
+    problem.ifPresentOrElse(
+        reason -> backends.admission().reject(lease, reason),
+        () -> backends.admission().admit(lease));
+  }
+
+  /**
+   * Returns why a database cannot be an instance's, or empty if it can. If it can and belongs to no
+   * cluster, it joins this one.
+   *
+   * @param store the database's coordination store; may be null unless this is the home instance
+   */
+  public Optional<String> verify(
+      String instance,
+      String location,
+      StorageEngine storage,
+      CoordinationStore store,
+      Deadline deadline) {
+    if (folder != null) {
+      Optional<String> problem =
+          unreadable.or(
+              () ->
+                  registry.isHome(instance)
+                      ? storeProblem(instance, location, storage, store, deadline)
+                      : tablesProblem(instance, location, storage, deadline));
+      if (problem.isPresent()) {
+        return problem;
+      }
+    }
+    String id = cluster.id(deadline);
+    String found = storage.join(id, deadline);
+    return found.equals(id)
+        ? Optional.empty()
+        : Optional.of(
+            "Backend instance '%s' belongs to cluster %s, but this server belongs to cluster %s. Give the instance its own database or, if it is the home instance of other servers, make it this server's home instance too."
+                .formatted(instance, found, id));
+  }
+
+  private Optional<String> storeProblem(
+      String home,
+      String location,
+      StorageEngine storage,
+      CoordinationStore store,
+      Deadline deadline) {
+    IdentityFile bound = boundHome().orElse(null);
+    if (bound == null) {
+      return Optional.empty();
+    }
+    boolean same =
+        storeId(store, deadline)
+            .map(bound.store()::equals)
+            // A backup from before stores had IDs.
+            .orElseGet(
+                () ->
+                    bound.instance().equals(home)
+                        && hasTables(store, deadline)
+                        && storage.join(bound.cluster(), deadline).equals(bound.cluster()));
+    String finding =
+        bound.instance().equals(home)
+            ? (location.isEmpty() ? "its database" : location) + " does not hold it"
+            : "home=" + home + " in etc/stillpoint.cfg names an instance that does not hold it";
+    return same ? Optional.empty() : Optional.of(bound.refusal(folder, finding));
+  }
+
+  private Optional<String> tablesProblem(
+      String instance, String location, StorageEngine storage, Deadline deadline) {
+    if (!homeVerified) {
+      // The cluster ID would come from a metadata store that may be the wrong one.
+      throw unverified(registry.home());
+    }
+    IdentityFile known = identities.get(instance);
+    if (known == null || !known.isMovedTo(location)) {
+      return Optional.empty();
+    }
+    Set<TableId> expected =
+        registry.listAll(deadline).stream()
+            .filter(row -> row.instance().equals(instance))
+            .map(TableRegistration::table)
+            .collect(Collectors.toSet());
+    // Another instance may have old copies of the tables, from a swap.
+    boolean taken =
+        identities.values().stream()
+            .anyMatch(other -> other.used() && other.location().equals(location));
+    return expected.isEmpty()
+            || (!taken
+                && storage.tables(deadline).stream()
+                    .anyMatch(table -> expected.contains(table.id())))
+        ? Optional.empty()
+        : Optional.of(known.refusal(folder, location + " does not hold them"));
+  }
+
+  /** Returns why a running server cannot make another instance its home, or empty if it can. */
+  public Optional<String> homeChangeProblem(String instance) {
+    String home = registry.home();
+    if (instance.equals(home)) {
+      return Optional.empty();
+    }
+    if (isUsed(home)) {
+      return Optional.of(
+          boundHome()
+              .map(bound -> bound.refusal(folder, "home=" + instance + " names another instance"))
+              .orElse("home=" + instance + ": the metadata store on '" + home + "' is in use."));
+    }
+    if (!backends.admission().isAdmitted(instance)) {
+      return Optional.of(
+          "home=%s: no such instance is serving. Correct the name, or restart the server."
+              .formatted(instance));
+    }
+    return backends.admission().canBeHome(instance)
+        ? Optional.empty()
+        : Optional.of(cannotBeHome(instance));
+  }
+
+  /**
+   * Checks that an instance's coordination store is this server's metadata store. Does not block.
+   *
+   * @throws ServiceException SERVICE_UNAVAILABLE if it is not, or has not been verified yet
+   */
+  void requireVerified(String home) {
+    if (folder != null
+        && !(backends.admission().isAdmitted(home)
+            && boundHome().map(bound -> bound.instance().equals(home)).orElse(true))) {
+      throw unverified(home);
+    }
+  }
+
+  /** Returns whether an instance holds tables, or a metadata store that has been used. */
+  public boolean isUsed(String instance) {
+    return used.contains(instance);
+  }
+
+  /** Records that an instance holds data, and that the metadata store is in use. Does not throw. */
+  public void markUsed(String instance, Deadline deadline) {
+    if (folder == null) {
+      return;
+    }
+    if (!registry.isHome(instance)) {
+      placements.incrementAndGet();
+    }
+    try {
+      followHome(deadline);
+      synchronized (this) {
+        used.addAll(List.of(instance, registry.home()));
+        save();
+      }
+    } catch (ServiceException | StorageException e) {
+      LOG.debug("The next refresh will record the use of '{}': {}", instance, e.getMessage());
+    }
+  }
+
+  /** Reads which instances hold tables. Other servers may have created, moved or deleted some. */
+  public void refresh(Deadline deadline) {
+    if (folder == null) {
+      return;
+    }
+    long before = placements.get();
+    Set<String> holders =
+        registry.listAll(deadline).stream()
+            .map(TableRegistration::instance)
+            .collect(Collectors.toSet());
+    followHome(deadline);
+    synchronized (this) {
+      if (placements.get() == before) {
+        used.removeIf(instance -> !holders.contains(instance) && !registry.isHome(instance));
+      }
+      if (!holders.isEmpty()) {
+        used.addAll(holders);
+        used.add(registry.home());
+      }
+      save();
+    }
+  }
+
+  /** Records the metadata store after {@code home=} has changed on a running server. */
+  private void followHome(Deadline deadline) {
+    String home = registry.home();
+    IdentityFile known = identities.get(home);
+    if (known == null || known.store().isEmpty()) {
+      String storeId = "";
+      if (known != null) {
+        try (Lease<CoordinationStore> store = registry.lease()) {
+          storeId = assignStoreId(store.service(), deadline);
+        }
+      }
+      setHome(home, storeId);
+    }
+  }
+
+  private synchronized void record(
+      InstanceProperties instance, String clusterId, String storeId, boolean inUse) {
+    String name = instance.name();
+    if (instance.durable()) {
+      identities.put(
+          name, new IdentityFile(name, instance.location(), clusterId, storeId, isUsed(name)));
+    } else {
+      identities.remove(name);
+    }
+    if (inUse) {
+      used.add(name);
+    }
+    if (!storeId.isEmpty()) {
+      setHome(name, storeId);
+    }
+    save();
+  }
+
+  private synchronized void setHome(String home, String storeId) {
+    identities.replaceAll(
+        (name, known) ->
+            new IdentityFile(
+                name,
+                known.location(),
+                known.cluster(),
+                name.equals(home) ? storeId : "",
+                isUsed(name)));
+  }
+
+  /**
+   * Writes the changed files. That of the home instance goes first, so that there always is one.
+   */
+  private synchronized void save() {
+    identities.replaceAll(
+        (name, known) ->
+            new IdentityFile(name, known.location(), known.cluster(), known.store(), isUsed(name)));
+    try {
+      for (IdentityFile file :
+          identities.values().stream()
+              .filter(known -> !known.equals(saved.get(known.instance())))
+              .sorted(Comparator.comparing(known -> known.store().isEmpty()))
+              .toList()) {
+        file.write(folder);
+        saved.put(file.instance(), file);
+      }
+      for (String name : List.copyOf(saved.keySet())) {
+        if (!identities.containsKey(name)) {
+          Files.deleteIfExists(IdentityFile.path(folder, name));
+          saved.remove(name);
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("Cannot update the identity files in {}; will retry: {}", folder, e.toString());
+    }
+  }
+
+  private Optional<IdentityFile> boundHome() {
+    return identities.values().stream().filter(IdentityFile::bindsStore).findAny();
+  }
+
+  private static boolean hasTables(CoordinationStore store, Deadline deadline) {
+    return !store.keyValues().list(NameRegistry.COLLECTION, "", 1, deadline).isEmpty();
+  }
+
+  private static Optional<String> storeId(CoordinationStore store, Deadline deadline) {
+    return store.keyValues().get(COLLECTION, KEY, deadline).map(row -> row.value().utf8());
+  }
+
+  /** Returns the ID of a verified store, after giving it one if necessary. */
+  private String assignStoreId(CoordinationStore store, Deadline deadline) {
+    Optional<String> existing = storeId(store, deadline);
+    if (existing.isPresent()) {
+      return existing.get();
+    }
+    String id = boundHome().map(IdentityFile::store).orElseGet(() -> UUID.randomUUID().toString());
+    try {
+      store.keyValues().create(COLLECTION, KEY, Bytes.utf8(id), deadline);
+      return id;
+    } catch (StaleRevisionException e) {
+      // Another server was first.
+      return storeId(store, deadline).orElseThrow(() -> e);
+    }
+  }
+
+  private static String cannotBeHome(String instance) {
+    return "home=%s: its backend cannot hold the metadata store. Name another instance in etc/stillpoint.cfg."
+        .formatted(instance);
+  }
+
+  private static ServiceException unverified(String home) {
+    return new ServiceException(
+        ErrorType.SERVICE_UNAVAILABLE,
+        "The home instance '" + home + "' has not been admitted. See health:check.");
+  }
+}

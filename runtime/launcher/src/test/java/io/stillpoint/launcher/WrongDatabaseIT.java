@@ -1,0 +1,128 @@
+package io.stillpoint.launcher;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.launcher.testing.Installation;
+import io.stillpoint.launcher.testing.Requests;
+import io.stillpoint.launcher.testing.StillpointProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts a server whose files no longer point to its data. It has one table, on {@code other}. */
+@Tag("OPS-5")
+class WrongDatabaseIT {
+  private static final String[] START = {"--data", "d", "--port", "0", "--instant-tables"};
+  private static final String LOCAL = "io.stillpoint.sqlite-local.cfg";
+  private static final String OTHER = "io.stillpoint.sqlite-other.cfg";
+
+  @TempDir Path folder;
+
+  private Installation stillpoint;
+
+  @BeforeEach
+  void createTableAndKill() throws Exception {
+    Files.createDirectories(folder.resolve("d/etc"));
+    write("stillpoint.cfg", "default=other");
+    write(OTHER, "instance=other\npath=data/other.db");
+    stillpoint = Installation.built(folder);
+    StillpointProcess server = stillpoint.serve(START);
+    stillpoint.awaitShown("d", "backend:info other", "SERVING");
+    Requests.request(
+        Requests.endpoint(server),
+        "CreateTable",
+        """
+        {"TableName":"Kept","BillingMode":"PAY_PER_REQUEST",
+         "KeySchema":[{"AttributeName":"k","KeyType":"HASH"}],
+         "AttributeDefinitions":[{"AttributeName":"k","AttributeType":"S"}]}""");
+    server.kill();
+    server.awaitExit();
+  }
+
+  @AfterEach
+  void end() {
+    stillpoint.close();
+  }
+
+  private void write(String file, String text) throws Exception {
+    Files.writeString(folder.resolve("d/etc").resolve(file), text);
+  }
+
+  private void assertRefused(String message) throws Exception {
+    StillpointProcess server = stillpoint.start(START);
+    assertEquals(6, server.awaitExit(), server::transcript);
+    server.awaitError(message);
+  }
+
+  @Test
+  void refusesAnotherHome() throws Exception {
+    write("stillpoint.cfg", "home=other");
+
+    assertRefused("metadata store is on the instance 'local'");
+  }
+
+  @Test
+  @Tag("slow")
+  void refusesInvalidServerSettings() throws Exception {
+    write("stillpoint.cfg", "region=Europe");
+
+    assertRefused("etc/stillpoint.cfg is invalid: region");
+  }
+
+  @Test
+  @Tag("slow")
+  void replacesMetadataStoreOnlyOnPurpose() throws Exception {
+    write(LOCAL, "instance=local\npath=data/new.db");
+    Path identity = folder.toRealPath().resolve("d/data/local.identity");
+    assertRefused("stop the server and delete " + identity);
+    assertFalse(Files.exists(folder.resolve("d/data/new.db")));
+
+    Files.delete(identity);
+    String endpoint = Requests.endpoint(stillpoint.serve(START));
+
+    stillpoint.awaitShown("d", "backend:recover --dry-run", "--use other");
+    StillpointProcess adopt = stillpoint.start("backend:recover Kept --use other", "--data", "d");
+    assertEquals(0, adopt.awaitExit(), adopt::transcript);
+    assertTrue(Requests.request(endpoint, "ListTables", "{}").contains("Kept"));
+  }
+
+  @Test
+  @Tag("slow")
+  void refusesInstanceWithoutItsTablesUntilCorrected() throws Exception {
+    write(OTHER, "instance=other\npath=data/othr.db");
+    String endpoint = Requests.endpoint(stillpoint.serve(START));
+
+    stillpoint.awaitShown("d", "health:check", "There are tables on the instance 'other'");
+    assertFalse(Files.exists(folder.resolve("d/data/othr.db")));
+
+    write(OTHER, "instance=other\npath=data/other.db");
+    stillpoint.awaitShown("d", "table:list", "ACTIVE");
+    Requests.request(endpoint, "Scan", "{\"TableName\":\"Kept\"}");
+  }
+
+  @Test
+  @Tag("slow")
+  void opensMovedFolderAndFolderWithoutIdentityFiles() throws Exception {
+    Files.move(folder.resolve("d"), folder.resolve("moved"));
+    StillpointProcess server = stillpoint.serve("--data", "moved", "--port", "0");
+    stillpoint.awaitShown("moved", "table:list", "ACTIVE");
+    server.terminate();
+    server.awaitExit();
+
+    Files.move(folder.resolve("moved"), folder.resolve("d"));
+    Files.delete(folder.resolve("d/data/local.identity"));
+    Files.delete(folder.resolve("d/data/other.identity"));
+    server = stillpoint.serve(START);
+    stillpoint.awaitShown("d", "table:list", "ACTIVE");
+    server.terminate();
+    server.awaitExit();
+
+    refusesAnotherHome();
+  }
+}

@@ -1,0 +1,337 @@
+package io.stillpoint.plugins.config;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.admin.ChangeGuard;
+import io.stillpoint.engine.admin.InstanceControl;
+import io.stillpoint.plugins.ConfigurationFiles;
+import io.stillpoint.plugins.config.Configurations.Running;
+import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.config.ConfigurationFile;
+import io.stillpoint.support.config.ConfigurationStatus;
+import io.stillpoint.support.config.SecretReference;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls {@code etc/}, and applies each difference from the running configuration that is safe. It
+ * reconsiders the others at every poll. Components with a single configuration validate their own
+ * values, and report through {@link ConfigurationStatus}.
+ */
+@Component(service = ConfigurationFiles.class, immediate = true)
+public final class ConfigurationWatcher implements ConfigurationFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWatcher.class);
+  private static final long POLL_INTERVAL_MILLIS = 250;
+  private static final String SERVER_PID = "stillpoint";
+  private static final List<String> SINGLE_PIDS =
+      List.of(SERVER_PID, "io.stillpoint.http", "io.stillpoint.admin", "io.stillpoint.backup");
+
+  /**
+   * One reading of a file. Saving a file unchanged yields another, and so retries a failed update.
+   *
+   * @param error why the file is unreadable, in which case it has no values; otherwise empty
+   */
+  private record Reading(ConfigurationFile file, long modified, String error) {}
+
+  private final Configurations configurations;
+  private final InstanceControl engine;
+  private final ChangeGuard guard;
+  private final ScheduledExecutorService poller = Threads.scheduler("stillpoint-config", 1);
+  private volatile Map<String, String> refusals = Map.of();
+
+  // The remaining fields are confined to the poller.
+  private final Map<Reading, InstanceUpdate> updates = new HashMap<>();
+  private List<Reading> lastRead = List.of();
+  private List<Reading> lastReconciled = List.of();
+
+  @Activate
+  public ConfigurationWatcher(
+      BundleContext context,
+      @Reference ConfigurationAdmin admin,
+      @Reference InstanceControl engine,
+      @Reference ChangeGuard guard) {
+    configurations =
+        new Configurations(context, admin, Path.of(context.getProperty("felix.fileinstall.dir")));
+    this.engine = engine;
+    this.guard = guard;
+    Future<?> unused =
+        poller.scheduleWithFixedDelay(this::poll, 0, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  @Deactivate
+  void close() throws IOException {
+    poller.shutdownNow();
+    for (Configuration trial : configurations.list(ConfigurationStatus.TRIAL_FILTER)) {
+      trial.delete();
+    }
+  }
+
+  @Override
+  public SortedMap<String, String> problems() {
+    SortedMap<String, String> problems = new TreeMap<>();
+    try {
+      for (Running running : configurations.running()) {
+        configurations
+            .problem(running.pid())
+            .ifPresent(problem -> problems.put(running.file().toString(), problem));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    problems.putAll(refusals);
+    return problems;
+  }
+
+  private void poll() {
+    try {
+      List<Reading> files = read();
+      // An editor may be in the middle of saving.
+      boolean settled = files.equals(lastRead);
+      lastRead = files;
+      boolean changed = !files.equals(lastReconciled);
+      if (settled && (changed || !refusals.isEmpty() || !updates.isEmpty())) {
+        if (changed) {
+          guard.refresh();
+        }
+        lastReconciled = files;
+        publish(reconcile(files));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | RuntimeException | LinkageError e) {
+      // An uncaught exception would silently cancel the schedule.
+      if (!poller.isShutdown()) {
+        publish(Map.of("etc/", "Changes cannot be applied: " + e));
+      }
+    }
+  }
+
+  private void publish(Map<String, String> found) {
+    found.forEach(
+        (file, problem) -> {
+          if (!problem.equals(refusals.get(file))) {
+            LOG.warn("{}: {}", file, problem);
+          }
+        });
+    refusals = found;
+  }
+
+  private List<Reading> read() throws IOException {
+    List<Reading> files = new ArrayList<>();
+    for (Path path : ConfigurationFile.list(configurations.etc())) {
+      long modified = path.toFile().lastModified();
+      try {
+        ConfigurationFile file =
+            ConfigurationFile.read(path, configurations.context()::getProperty);
+        files.add(new Reading(file, modified, ""));
+      } catch (IOException e) {
+        String reason =
+            e instanceof FileSystemException ? "Check its owner and mode." : e.getMessage();
+        ConfigurationFile empty = new ConfigurationFile(path.getFileName().toString(), Map.of());
+        files.add(new Reading(empty, modified, "The file cannot be read. " + reason));
+      }
+    }
+    return files;
+  }
+
+  /** Applies what is safe, and returns the remaining problems by file. */
+  private Map<String, String> reconcile(List<Reading> files)
+      throws IOException, InterruptedException {
+    Map<String, String> problems = new HashMap<>();
+    List<Running> deleted = configurations.running();
+    Map<Reading, Running> pairs = pair(files, deleted);
+    for (Running running : deleted) {
+      Optional<String> problem = removalProblem(running.file());
+      if (problem.isPresent()) {
+        problems.put(
+            running.file().toString(),
+            "The file was deleted or renamed, but "
+                + problem.get()
+                + " It keeps running. Restore the file before the next start.");
+      } else {
+        running.configuration().delete();
+        LOG.info("Applied the deletion of {}", running.file());
+      }
+    }
+    Set<Reading> pending = new HashSet<>();
+    for (Reading reading : files) {
+      ConfigurationFile file = reading.file();
+      Running running = pairs.get(reading);
+      Optional<String> refusal;
+      if (!reading.error().isEmpty()) {
+        refusal = Optional.of(reading.error());
+      } else if (running != null && running.file().equals(file)) {
+        refusal = Optional.empty();
+      } else if (running != null && isSameInstance(running.file(), file)) {
+        pending.add(reading);
+        refusal =
+            updates
+                .computeIfAbsent(
+                    reading, key -> new InstanceUpdate(configurations, engine, guard, file))
+                .advance(running);
+      } else {
+        refusal = apply(running, file);
+      }
+      refusal
+          .map(text -> running == null ? text : ConfigurationStatus.withPreviousSettings(text))
+          .or(() -> misnamed(file))
+          .or(() -> undefinedInstance(file, Map.of()))
+          .ifPresent(problem -> problems.put(file.toString(), problem));
+    }
+    for (Reading reading : List.copyOf(updates.keySet())) {
+      if (!pending.contains(reading)) {
+        updates.remove(reading).close();
+      }
+    }
+    return problems;
+  }
+
+  /**
+   * Finds each file's configuration, even if the file was renamed, and removes it from the list.
+   */
+  private static Map<Reading, Running> pair(List<Reading> files, List<Running> unpaired) {
+    BiPredicate<Reading, ConfigurationFile> sameFile =
+        (reading, old) -> reading.file().name().equals(old.name());
+    BiPredicate<Reading, ConfigurationFile> sameName =
+        (reading, old) ->
+            !old.instance().isEmpty() && reading.file().instance().equals(old.instance());
+    Map<Reading, Running> pairs = new HashMap<>();
+    for (var matches : List.of(sameFile.and(sameName), sameFile, sameName)) {
+      for (Reading reading : files) {
+        unpaired.stream()
+            .filter(running -> !pairs.containsKey(reading) && matches.test(reading, running.file()))
+            .findFirst()
+            .ifPresent(running -> pairs.put(reading, running));
+        unpaired.remove(pairs.get(reading));
+      }
+    }
+    return pairs;
+  }
+
+  private static boolean isSameInstance(ConfigurationFile old, ConfigurationFile file) {
+    return !old.instance().isEmpty()
+        && old.instance().equals(file.instance())
+        && old.pid().equals(file.pid());
+  }
+
+  /**
+   * Applies a file that does not update an instance in place, or returns why it must not.
+   *
+   * @param running null for a new file
+   */
+  private Optional<String> apply(Running running, ConfigurationFile file) throws IOException {
+    Optional<String> problem = Optional.empty();
+    ConfigurationFile old = running == null ? null : running.file();
+    if (file.pid().equals(SERVER_PID)) {
+      problem = serverProblem(file, old == null ? Map.of() : old.values());
+    } else if (old != null && !old.instance().equals(file.instance())) {
+      problem = removalProblem(old).map(why -> "The key instance has changed, but " + why);
+    } else if (old != null && guard.holdsData(old.instance())) {
+      problem =
+          removalProblem(old)
+              .map(why -> "The file's name selects another backend than " + old + ", but " + why);
+    }
+    for (Running other : configurations.running()) {
+      if (!file.instance().isEmpty()
+          && other.file().instance().equals(file.instance())
+          && !other.file().equals(old)) {
+        return Optional.of(
+            "instance=" + file.instance() + " is already defined by " + other.file() + ".");
+      }
+    }
+    if (problem.isEmpty()) {
+      if (running == null) {
+        configurations.add(file);
+      } else {
+        configurations.replace(running, file);
+      }
+      LOG.info("Loaded {}", file);
+    }
+    return problem;
+  }
+
+  /** Returns why the server still needs a file, as a clause. */
+  private Optional<String> removalProblem(ConfigurationFile file) {
+    String instance = file.instance();
+    if (file.pid().equals(SERVER_PID)) {
+      return guard.homeProblem("local").map(why -> "it names the home instance.");
+    }
+    if (guard.isHome(instance)) {
+      return Optional.of("the instance '" + instance + "' holds this server's metadata store.");
+    }
+    return guard.holdsData(instance)
+        ? Optional.of(
+            "the instance '"
+                + instance
+                + "' holds tables. To remove it, swap or delete them first.")
+        : Optional.empty();
+  }
+
+  /** Checks the settings of {@code stillpoint.cfg} that refer to something outside the file. */
+  private Optional<String> serverProblem(ConfigurationFile file, Map<String, String> old) {
+    String masterKey = file.values().getOrDefault("masterKey", "");
+    try {
+      if (!masterKey.equals(old.get("masterKey"))) {
+        SecretReference.parse("masterKey", masterKey).resolve();
+      }
+    } catch (IOException | IllegalArgumentException e) {
+      return Optional.of("masterKey is unusable: " + e.getMessage() + ".");
+    }
+    return guard
+        .homeProblem(file.values().getOrDefault("home", "local"))
+        .or(() -> undefinedInstance(file, old));
+  }
+
+  /** Finds a placement on an unknown instance, other than those that {@code old} has too. */
+  private Optional<String> undefinedInstance(ConfigurationFile file, Map<String, String> old) {
+    if (!file.pid().equals(SERVER_PID)) {
+      return Optional.empty();
+    }
+    Set<Object> defined = new HashSet<>();
+    lastRead.forEach(reading -> defined.add(reading.file().instance()));
+    configurations
+        .services(StorageEngine.class, null)
+        .forEach(service -> defined.add(service.getProperty(BackendProperties.INSTANCE)));
+    return new TreeMap<>(file.values())
+        .entrySet().stream()
+            .filter(entry -> entry.getKey().matches("default|place\\..*"))
+            .filter(entry -> !defined.contains(entry.getValue()) && !old.entrySet().contains(entry))
+            .findFirst()
+            .map(entry -> entry + ": no file in etc/ defines this instance.");
+  }
+
+  private static Optional<String> misnamed(ConfigurationFile file) {
+    return !file.name().matches("(io\\.)?stillpoint.*")
+            || file.values().containsKey("instance")
+            || (!file.hasLabel() && SINGLE_PIDS.contains(file.pid()))
+        ? Optional.empty()
+        : Optional.of(
+            "The file has no effect. Add instance=NAME, or name it after one of "
+                + String.join(", ", SINGLE_PIDS)
+                + ".");
+  }
+}

@@ -1,0 +1,233 @@
+package io.stillpoint.plugins.config;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.ChangeGuard;
+import io.stillpoint.engine.admin.InstanceControl;
+import io.stillpoint.plugins.config.Configurations.Running;
+import io.stillpoint.support.config.ConfigurationFile;
+import io.stillpoint.support.config.ConfigurationStatus;
+import io.stillpoint.support.config.IdentityFile;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.cm.Configuration;
+
+/**
+ * Moves one instance to the settings in a changed file. Not thread safe.
+ *
+ * <p>A trial instance first checks the settings while the running one serves. If the backend can
+ * open a database twice, the trial also connects, for as long as that takes, and the engine
+ * verifies its database. The instance then restarts while its requests are suspended, and returns
+ * to the old settings if it does not serve.
+ */
+final class InstanceUpdate implements AutoCloseable {
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Requests resume sooner. This only limits the wait before a rollback. */
+  private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(60);
+
+  /** How long a trial may be silent before it counts as a problem. */
+  private static final Duration QUIET_TRIAL = Duration.ofSeconds(10);
+
+  private static final long POLL_MILLIS = 5;
+
+  private final Configurations configurations;
+  private final InstanceControl engine;
+  private final ChangeGuard guard;
+  private final ConfigurationFile file;
+  private final String name;
+  private final Deadline quiet = Deadline.after(QUIET_TRIAL);
+
+  /** Null unless a trial is running. */
+  private Configuration trial;
+
+  private boolean trialConnects;
+
+  /** Why the update has failed for good, or null. */
+  private String failure;
+
+  InstanceUpdate(
+      Configurations configurations,
+      InstanceControl engine,
+      ChangeGuard guard,
+      ConfigurationFile file) {
+    this.configurations = configurations;
+    this.engine = engine;
+    this.guard = guard;
+    this.file = file;
+    name = file.instance();
+  }
+
+  /**
+   * Advances the update. Call it again until the running configuration equals the file.
+   *
+   * @param running the configuration of the same instance and backend
+   * @return why the file is not in effect; empty if it is, or if it is too early to tell
+   */
+  Optional<String> advance(Running running) throws IOException, InterruptedException {
+    if (failure != null) {
+      return Optional.of(failure);
+    }
+    ServiceReference<StorageEngine> current = currentService().orElse(null);
+    if (current == null || isUnusable(running)) {
+      // There is nothing to keep. The engine still verifies the database before it admits it.
+      configurations.replace(running, file);
+      return Optional.empty();
+    }
+    boolean serving = isServing(current);
+    boolean durable = text(current, BackendProperties.DURABLE).equals("true");
+    boolean connects =
+        serving && durable && text(current, BackendProperties.UPDATE_MODE).equals("OVERLAPPING");
+    // A backend that declares a location also supports trials that only validate.
+    if (file.hasLabel()
+        && running.pid().equals(text(current, Constants.SERVICE_PID))
+        && (connects || current.getProperty(IdentityFile.LOCATION) != null)) {
+      if (trial == null || trialConnects != connects) {
+        close();
+        trial = configurations.startTrial(file, !connects);
+        trialConnects = connects;
+      }
+      Optional<String> obstacle = checkTrial();
+      if (obstacle.isPresent()) {
+        return obstacle.filter(text -> !text.isEmpty());
+      }
+    }
+    close();
+    if (!serving) {
+      configurations.replace(running, file);
+    } else if (!durable && guard.holdsData(name)) {
+      fail("The change needs a restart of the instance, which would lose its data in memory.");
+    } else {
+      restart(running, current);
+    }
+    return Optional.ofNullable(failure);
+  }
+
+  /** Returns empty if the trial has passed, and otherwise the reason, which may be blank. */
+  private Optional<String> checkTrial() throws IOException {
+    String filter = "(" + Constants.SERVICE_PID + "=" + trial.getPid() + ")";
+    ServiceReference<StorageEngine> storage =
+        configurations.services(StorageEngine.class, filter).stream().findAny().orElse(null);
+    Optional<String> invalid = configurations.problem(trial.getPid());
+    if (invalid.isPresent()) {
+      return fail(invalid.get());
+    }
+    if (storage != null && !trialConnects) {
+      return Optional.empty();
+    }
+    if (storage == null || !text(storage, BackendProperties.STATUS).matches("SERVING|")) {
+      String reason = storage == null ? "" : text(storage, BackendProperties.STATUS_REASON);
+      return Optional.of(
+          reason.isEmpty() && quiet.hasPassed()
+              ? "The new settings are still being tried."
+              : reason);
+    }
+    Optional<ServiceReference<CoordinationStore>> store =
+        configurations.services(CoordinationStore.class, filter).stream().findAny();
+    try {
+      Optional<String> refusal =
+          guard.verify(
+              name,
+              text(storage, IdentityFile.LOCATION),
+              configurations.context().getService(storage),
+              store.map(configurations.context()::getService).orElse(null));
+      return refusal.isPresent() ? fail(refusal.get()) : refusal;
+    } catch (AdminException e) {
+      return Optional.of("The database cannot be verified yet: " + e.getMessage());
+    } finally {
+      configurations.context().ungetService(storage);
+      store.ifPresent(configurations.context()::ungetService);
+    }
+  }
+
+  private void restart(Running running, ServiceReference<StorageEngine> current)
+      throws IOException, InterruptedException {
+    InstanceControl.Suspension suspension;
+    try {
+      suspension = engine.suspend(name);
+    } catch (IllegalStateException e) {
+      // The bundle is being updated. The next call tries again.
+      return;
+    }
+    try (suspension) {
+      suspension.drain(Deadline.after(DRAIN_TIMEOUT));
+      Running changed = configurations.replace(running, file);
+      Optional<String> problem = awaitRestart(current);
+      if (problem.isPresent()) {
+        fail(problem.get());
+        ServiceReference<StorageEngine> failed = currentService().orElse(current);
+        configurations.replace(changed, running.file());
+        // The health check of the instances reports it if the old settings fail too.
+        awaitRestart(failed);
+      }
+    }
+  }
+
+  /** Waits until a service's successor serves, or returns why it does not. */
+  private Optional<String> awaitRestart(ServiceReference<StorageEngine> previous)
+      throws InterruptedException {
+    String reason = "";
+    for (Deadline end = Deadline.after(RESTART_TIMEOUT); !end.hasPassed(); ) {
+      ServiceReference<StorageEngine> next = currentService().orElse(previous);
+      if (!next.equals(previous)) {
+        boolean failed = text(next, BackendProperties.STATUS).equals("FAILED");
+        reason = text(next, BackendProperties.STATUS_REASON);
+        Optional<String> problem = failed ? Optional.of(reason) : guard.rejection(name);
+        if (problem.isPresent() || isServing(next)) {
+          return problem;
+        }
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+    return Optional.of(
+        "The instance did not serve within %d s. %s Save the file again to retry."
+            .formatted(RESTART_TIMEOUT.toSeconds(), reason));
+  }
+
+  private Optional<ServiceReference<StorageEngine>> currentService() {
+    return configurations
+        .services(StorageEngine.class, "(!" + ConfigurationStatus.TRIAL_FILTER + ")")
+        .stream()
+        .filter(service -> name.equals(service.getProperty(BackendProperties.INSTANCE)))
+        .findAny();
+  }
+
+  private boolean isServing(ServiceReference<StorageEngine> service) {
+    return engine.instances((Long) service.getProperty(Constants.SERVICE_BUNDLEID)).stream()
+        .anyMatch(instance -> instance.name().equals(name) && instance.isServing());
+  }
+
+  private boolean isUnusable(Running running) {
+    return configurations
+        .status(running.pid())
+        .filter(status -> text(status, ConfigurationStatus.USABLE).equals("false"))
+        .isPresent();
+  }
+
+  private Optional<String> fail(String problem) throws IOException {
+    failure = problem;
+    close();
+    return Optional.of(problem);
+  }
+
+  private static String text(ServiceReference<?> service, String property) {
+    return Objects.toString(service.getProperty(property), "");
+  }
+
+  /** Ends the trial. */
+  @Override
+  public void close() throws IOException {
+    if (trial != null) {
+      Configuration ended = trial;
+      trial = null;
+      ended.delete();
+    }
+  }
+}
