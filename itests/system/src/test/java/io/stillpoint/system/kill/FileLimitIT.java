@@ -21,7 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Opens more connections than the server's file descriptor limit allows (DDB-10). */
 @Tag("DDB-10")
 class FileLimitIT {
-  private static final int FILE_LIMIT = 300;
+  /**
+   * Half of it must cover the 110 or so descriptors of an idle server, and rejected connections.
+   */
+  private static final int FILE_LIMIT = 500;
+
   private static final Path BACKLOG_LIMIT = Path.of("/proc/sys/net/core/somaxconn");
   private static final byte[] REQUEST =
       "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -53,7 +57,7 @@ class FileLimitIT {
         assertEquals('H', client.getInputStream().read(), "an accepted connection gets a response");
       }
       String health = server.shell("health:check");
-      assertTrue(health.contains("150 of 150"), health);
+      assertTrue(health.contains("250 of 250"), health);
       assertFalse(health.contains("FAILED"), health);
       String log = Files.readString(data.resolve("log/stillpoint.log"));
       assertFalse(log.contains("Too many open files"), log);
