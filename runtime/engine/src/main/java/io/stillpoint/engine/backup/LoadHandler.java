@@ -61,7 +61,7 @@ final class LoadHandler extends BackupJobHandler {
     if (cursor == null) {
       return verify();
     }
-    return cursor.seek(Deadline.after(STEP_DURATION)) ? load() : preparing();
+    return cursor.seek(Deadline.after(STEP_DURATION)) ? load() : repeatedWork();
   }
 
   private boolean hasActiveIntent() {
@@ -111,7 +111,7 @@ final class LoadHandler extends BackupJobHandler {
   private Step verify() {
     Deadline until = Deadline.after(STEP_DURATION);
     if (!source.prepare(until)) {
-      return preparing();
+      return repeatedWork();
     }
     int before = verifiedParts;
     try {

@@ -79,7 +79,7 @@ final class WriteHandler extends BackupJobHandler {
         return waitForTurn("Waiting for another backup or export.");
       }
       if (job().get(Parameter.SOURCE) != null && !prepareSource()) {
-        return preparing();
+        return repeatedWork();
       }
       try {
         long total = job().get(Parameter.SOURCE) == null ? openSnapshot() : openSource();
@@ -91,9 +91,14 @@ final class WriteHandler extends BackupJobHandler {
       context.onStep().accept(BackupStep.SNAPSHOT_OPENED);
     }
     boolean more = copy();
-    save(status().withActivity(status().activity().at(items, bytes)));
+    JobStatus next = status().withActivity(status().activity().at(items, bytes));
+    // No attempt resumes from this checkpoint. It shows whether the job gets further than before.
+    save(
+        items > next.checkpoint().items()
+            ? next.withCheckpoint(new SourceCursor.Checkpoint(0, items, items, bytes), "")
+            : next);
     if (more) {
-      return CONTINUE;
+      return repeatedWork();
     }
     closeInput.run();
     Manifest manifest =

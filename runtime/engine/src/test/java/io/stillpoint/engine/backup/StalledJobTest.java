@@ -6,6 +6,9 @@ import static io.stillpoint.engine.lifecycle.TestEngine.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.engine.lifecycle.TestEngine;
+import java.util.Collections;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.impl.JobAdmin;
@@ -115,6 +118,28 @@ class StalledJobTest {
     slow.capacity = Integer.MAX_VALUE;
     assertEquals("", server.expect(id, "COMPLETED").problem());
     awaitHealthy();
+  }
+
+  @Test
+  @Tag("slow")
+  void reportsBackupThatKeepsStartingOver() {
+    server.onStep =
+        step -> {
+          if (step == BackupStep.DATA_WRITTEN) {
+            throw new TransientException("The store is away.");
+          }
+        };
+    // At one item a second, each attempt completes several steps.
+    server.backups.create(TestEngine.ACCOUNT, TABLE, "test", 1);
+    awaitFailedAttempts(3);
+    assertTrue(health.execute().isOk());
+    awaitFailedAttempts(4);
+    nanoTime.addAndGet(JobMonitor.STALL_TIME.toNanos());
+    assertContains("is stalled. No progress for 1 min. The store is away.", health.execute().toString());
+  }
+
+  private void awaitFailedAttempts(int attempts) {
+    await(attempts + " attempts have failed", () -> Collections.frequency(server.steps, BackupStep.DATA_WRITTEN) >= attempts);
   }
 
   @Test
