@@ -95,7 +95,6 @@ abstract class BackupJobHandler implements JobHandler {
         List.of(
                 status.state(),
                 status.activity().phase(),
-                
                 status.verifiedParts(),
                 status.checkpoint(),
                 unrecordedSteps)
@@ -113,7 +112,10 @@ abstract class BackupJobHandler implements JobHandler {
     return CONTINUE;
   }
 
-  /** Continues after work that each attempt repeats. It counts as progress only in the first attempt since the job last got further. */
+  /**
+   * Continues after work that each attempt repeats. It counts as progress only in the first attempt
+   * since the job last got further.
+   */
   final Step repeatedWork() {
     return status().attempts() <= 1 ? unrecordedProgress() : CONTINUE;
   }

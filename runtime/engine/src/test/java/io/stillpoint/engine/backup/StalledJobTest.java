@@ -6,17 +6,17 @@ import static io.stillpoint.engine.lifecycle.TestEngine.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.engine.lifecycle.TestEngine;
-import java.util.Collections;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.impl.JobAdmin;
 import io.stillpoint.engine.admin.impl.JobProblems;
 import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.SlowBackend;
 import io.stillpoint.engine.testing.TestBackend;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -135,11 +135,14 @@ class StalledJobTest {
     assertTrue(health.execute().isOk());
     awaitFailedAttempts(4);
     nanoTime.addAndGet(JobMonitor.STALL_TIME.toNanos());
-    assertContains("is stalled. No progress for 1 min. The store is away.", health.execute().toString());
+    assertContains(
+        "is stalled. No progress for 1 min. The store is away.", health.execute().toString());
   }
 
   private void awaitFailedAttempts(int attempts) {
-    await(attempts + " attempts have failed", () -> Collections.frequency(server.steps, BackupStep.DATA_WRITTEN) >= attempts);
+    await(
+        attempts + " attempts have failed",
+        () -> Collections.frequency(server.steps, BackupStep.DATA_WRITTEN) >= attempts);
   }
 
   @Test
