@@ -47,7 +47,8 @@ public final class CassandraCluster implements AutoCloseable {
         "seed_provider: [{class_name: org.apache.cassandra.locator.SimpleSeedProvider, parameters: [{seeds: 127.0.0.1}]}]");
     for (int i = 1; i <= size; i++) {
       CassandraNode node =
-          new CassandraNode(new InetSocketAddress("127.0.0." + i, cqlPort), jvmOptions, settings);
+          new CassandraNode(
+              new InetSocketAddress("127.0.0." + i, cqlPort), jvmOptions, settings, size > 1);
       nodes.add(node);
       node.launch();
     }
@@ -103,6 +104,17 @@ public final class CassandraCluster implements AutoCloseable {
 
   public List<CassandraNode> nodes() {
     return List.copyOf(nodes);
+  }
+
+  /**
+   * Cuts the network between a node and some of its peers, in both directions, and restores all
+   * other links. Clients still reach every node. All nodes must be running.
+   */
+  public void partition(CassandraNode node, List<CassandraNode> peers) {
+    for (CassandraNode each : nodes) {
+      each.dropMessagesTo(
+          each.equals(node) ? peers : peers.contains(each) ? List.of(node) : List.of());
+    }
   }
 
   /** Returns the value of the {@code contactPoints} setting. */

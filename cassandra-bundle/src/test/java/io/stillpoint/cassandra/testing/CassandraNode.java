@@ -39,7 +39,8 @@ public final class CassandraNode implements AutoCloseable {
   private final List<String> command = new ArrayList<>(List.of("sh", "-c", SUPERVISOR, "sh"));
   private Process process;
 
-  CassandraNode(InetSocketAddress address, List<String> jvmOptions, List<String> settings) {
+  CassandraNode(
+      InetSocketAddress address, List<String> jvmOptions, List<String> settings, boolean hasPeers) {
     this.address = address;
     command.add(CassandraJdk.java().toString());
     try {
@@ -52,11 +53,25 @@ public final class CassandraNode implements AutoCloseable {
       command.addAll(jvmOptions);
       command.add("-Dcassandra.config=" + writeSettings(settings).toUri());
       command.add("-Djava.io.tmpdir=" + folder);
-      command.addAll(List.of("-cp", resource("/cassandra-server.classpath").strip()));
-      command.add("org.apache.cassandra.service.CassandraDaemon");
+      String classPath = resource("/cassandra-server.classpath").strip();
+      command.addAll(
+          hasPeers
+              ? List.of("-cp", copyDaemon() + ":" + classPath, PartitionableDaemon.class.getName())
+              : List.of("-cp", classPath, "org.apache.cassandra.service.CassandraDaemon"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns a class path entry that holds only {@link PartitionableDaemon}. */
+  private Path copyDaemon() throws IOException {
+    String name = PartitionableDaemon.class.getName().replace('.', '/') + ".class";
+    Path classes = folder.resolve("classes");
+    Files.createDirectories(classes.resolve(name).getParent());
+    try (InputStream in = CassandraNode.class.getResourceAsStream("/" + name)) {
+      Files.copy(in, classes.resolve(name));
+    }
+    return classes;
   }
 
   private Path writeSettings(List<String> overrides) throws IOException {
@@ -155,6 +170,18 @@ public final class CassandraNode implements AutoCloseable {
   /** Resumes a frozen node. */
   public void thaw() {
     signal("CONT");
+  }
+
+  /** Makes this running node drop its messages to exactly these peers, until it restarts. */
+  void dropMessagesTo(List<CassandraNode> peers) {
+    Path request = folder.resolve(PartitionableDaemon.REQUEST);
+    try {
+      List<String> hosts = peers.stream().map(peer -> peer.address.getHostString()).toList();
+      Files.move(Files.write(folder.resolve("request.tmp"), hosts), request);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    await("the node has read " + request, () -> !Files.exists(request));
   }
 
   private void signal(String name) {

@@ -5,6 +5,7 @@ import io.stillpoint.bench.load.PacedPuts;
 import io.stillpoint.bench.load.Wrk;
 import io.stillpoint.bench.measure.Contender;
 import io.stillpoint.bench.measure.Goal;
+import io.stillpoint.bench.server.CassandraServer;
 import io.stillpoint.bench.server.Client;
 import io.stillpoint.bench.server.PostgresServer;
 import io.stillpoint.bench.server.Scratch;
@@ -33,6 +34,12 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
       Duration.ofSeconds(Integer.getInteger("stillpoint.bench.seconds", 2));
   private static final Duration LONG_RUN = RUN.multipliedBy(4);
   private static final long POLL_MILLIS = 50;
+  private static final int STEADY_RATE = Integer.getInteger("stillpoint.bench.rate", 100);
+  private static final int PERIODS = 10;
+  private static final Duration PERIOD =
+      Duration.ofSeconds(Integer.getInteger("stillpoint.bench.periodSeconds", 60));
+  private static final int PAUSES_PER_PERIOD = 6;
+  private static final int POLLS_PER_PAUSE = 9;
   private static final Pattern SENT = Pattern.compile("\"NewImage\":\\{\"at\":\\{\"N\":\"(-?\\d+)");
 
   static void runOnSqlite(Report report) throws Exception {
@@ -46,6 +53,22 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
         PostgresServer postgres = new PostgresServer()) {
       postgres.configureAsHome(folder);
       run(report, folder, "PostgreSQL");
+    }
+  }
+
+  /** Checks that the lag and the cost of a poll do not grow with the number of earlier writes. */
+  static void runOnCassandra(Report report) throws Exception {
+    report.heading(
+        "cassandra-stream: %d puts/s for %d periods of %d s, one node",
+        STEADY_RATE, PERIODS, PERIOD.toSeconds());
+    try (CassandraServer cassandra = new CassandraServer();
+        Scratch folder = Scratch.create("stream")) {
+      cassandra.configureAsDefault(folder);
+      try (ServerProcess server = ServerProcess.startOn(folder, "")) {
+        server.shell().awaitInstances();
+        BenchTable.createTable(server.client());
+        new ChangeLogBenchmark(report, server.client(), "Cassandra").measureGrowth();
+      }
     }
   }
 
@@ -78,16 +101,74 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
     }
   }
 
-  /** Measures updates, including the time to sequence the backlog that they leave. */
-  private Contender.Measurement updates(boolean stream, Duration time) throws Exception {
-    if (describe().contains("StreamEnabled") != stream) {
+  /**
+   * Interrupts the writes a few times per period to time empty GetRecords calls, each of which
+   * polls the outbox once. The pauses are short, because the server would fence an idle table
+   * sooner.
+   */
+  private void measureGrowth() throws Exception {
+    setStream(true);
+    List<Double> lags = new ArrayList<>();
+    List<Double> polls = new ArrayList<>();
+    for (int period = 1; period <= PERIODS; period++) {
+      List<Long> lagNanos = new ArrayList<>();
+      List<Long> pollNanos = new ArrayList<>();
+      long slowestPut = 0;
+      for (int part = 0; part < PAUSES_PER_PERIOD; part++) {
+        try (PacedPuts puts =
+            new PacedPuts(
+                client.endpoint(), CONNECTIONS, STEADY_RATE, ChangeLogBenchmark::timedPut)) {
+          lagNanos.addAll(readLatencies(PERIOD.dividedBy(PAUSES_PER_PERIOD)));
+          slowestPut = Math.max(slowestPut, puts.takeMaxLatencyMillis());
+          puts.throwIfFailed();
+        }
+        pollNanos.addAll(timeEmptyPolls());
+      }
+      lags.add(percentileMillis(lagNanos, 50));
+      polls.add(percentileMillis(pollNanos, 50));
+      report.line(
+          "period %2d: %,d records, lag %.0f ms (p99 %.0f), poll %.1f ms, slowest put %d ms",
+          period,
+          lagNanos.size(),
+          lags.get(period - 1),
+          percentileMillis(lagNanos, 99),
+          polls.get(period - 1),
+          slowestPut);
+    }
+    report.evaluate(
+        Goal.atMost("Median stream lag in the last period", "x the second", 2),
+        lags.get(PERIODS - 1) / lags.get(1));
+    report.evaluate(
+        Goal.atMost("Median time of a poll in the last period", "x the second", 2),
+        polls.get(PERIODS - 1) / polls.get(1));
+  }
+
+  /** Returns the durations, in nanoseconds, of a few GetRecords calls that find nothing. */
+  private List<Long> timeEmptyPolls() throws Exception {
+    String request = json("{'ShardIterator':'%s'}", latestIterators().get(0));
+    List<Long> nanos = new ArrayList<>();
+    while (nanos.size() < POLLS_PER_PAUSE) {
+      long start = System.nanoTime();
+      String unused = client.call(STREAMS + "GetRecords", request);
+      nanos.add(System.nanoTime() - start);
+    }
+    return nanos;
+  }
+
+  private void setStream(boolean enabled) throws Exception {
+    if (describe().contains("StreamEnabled") != enabled) {
       String unused =
           client.call(
               "UpdateTable",
               json(
                   "{'TableName':'bench','StreamSpecification':{'StreamEnabled':%s,'StreamViewType':'NEW_AND_OLD_IMAGES'}}",
-                  stream));
+                  enabled));
     }
+  }
+
+  /** Measures updates, including the time to sequence the backlog that they leave. */
+  private Contender.Measurement updates(boolean stream, Duration time) throws Exception {
+    setStream(stream);
     long start = System.nanoTime();
     double perSecond = new Wrk(client.endpoint(), "update", PARTITIONS).run(time).perSecond();
     double count = perSecond * (System.nanoTime() - start) / 1e9;
@@ -97,8 +178,17 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
     return Contender.Measurement.rate((long) count, start);
   }
 
-  /** Polls each shard on its own thread, as the Kinesis Client Library does. */
   private double readLatencyMillis(Duration time) throws Exception {
+    return percentileMillis(readLatencies(time), 99);
+  }
+
+  private static double percentileMillis(List<Long> nanos, int percent) {
+    Collections.sort(nanos);
+    return nanos.get(nanos.size() * percent / 100) / 1e6;
+  }
+
+  /** Polls each shard on its own thread, as the Kinesis Client Library does. */
+  private List<Long> readLatencies(Duration time) throws Exception {
     List<Callable<List<Long>>> consumers = new ArrayList<>();
     for (String iterator : latestIterators()) {
       consumers.add(() -> pollShard(iterator, time));
@@ -112,8 +202,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
     } finally {
       threads.shutdownNow();
     }
-    Collections.sort(nanos);
-    return nanos.get(nanos.size() * 99 / 100) / 1e6;
+    return nanos;
   }
 
   /** Returns the latency, in nanoseconds, of each put that was sent after the call. */

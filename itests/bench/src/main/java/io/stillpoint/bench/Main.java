@@ -72,6 +72,7 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("cassandra-export", ExportMemoryBenchmark::runOnCassandra);
     benchmarks.put("stream", ChangeLogBenchmark::runOnSqlite);
     benchmarks.put("postgres-stream", ChangeLogBenchmark::runOnPostgres);
+    benchmarks.put("cassandra-stream", ChangeLogBenchmark::runOnCassandra);
     benchmarks.put("swap", SwapBenchmark::run);
     benchmarks.put("update", BundleUpdateBenchmark::run);
   }

@@ -1,11 +1,13 @@
 package io.stillpoint.system.kill;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromS;
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
-import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import io.stillpoint.cassandra.testing.CassandraCluster;
 import io.stillpoint.cassandra.testing.CassandraNode;
@@ -23,37 +25,41 @@ import io.stillpoint.tck.history.check.Report;
 import io.stillpoint.tck.history.check.TableModel;
 import io.stillpoint.tck.history.load.LoadPlan;
 import io.stillpoint.tck.history.load.SdkClient;
-import io.stillpoint.tck.history.load.SdkTable;
 import io.stillpoint.tck.history.load.Workload;
 import io.stillpoint.tck.history.load.WorkloadSchema;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
-import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
-import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /**
  * Runs transfers and a mixed workload through two servers on three Cassandra nodes, with
- * replication factor 3. Each round injects four faults, and requires transfers to continue during
- * each. It then checks the totals, the history and the indexes. The last round also takes the
- * quorum away.
+ * replication factor 3. Each round injects six faults, and requires transfers to continue during
+ * each. It then checks the totals, the history, the indexes, the stream and a point-in-time
+ * restore. The last round also takes the quorum away. A second test lets a replica revive change
+ * records.
  */
 @Tag("ring")
 @Tag("DDB-12")
@@ -62,16 +68,29 @@ class CassandraFaultsIT {
   private static final int TRANSFERS_PER_STEP = 10;
   private static final String ADDED_INDEX = "added";
 
-  /** Generous, because seven processes may share two busy cores. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = RingSteps.TIMEOUT;
 
   /** Has ten times the default step limit, because each unknown outcome widens the search. */
   private static final HistoryChecker CHECKER =
       new HistoryChecker(200_000_000, 16, Duration.ofSeconds(10));
 
+  private static CassandraCluster cluster;
+
   private final long seed = Workloads.seed("CassandraFaultsIT");
   private final String home = TestServer.createDatabase();
-  private final long startNanos = System.nanoTime();
+  private final RingSteps steps = new RingSteps();
+
+  @BeforeAll
+  static void startCluster() {
+    cluster = CassandraCluster.start(3);
+  }
+
+  @AfterAll
+  static void stopCluster() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
 
   @AfterEach
   void dropDatabase() {
@@ -81,30 +100,124 @@ class CassandraFaultsIT {
   @Test
   void staysConsistentThroughNodeAndServerFaults(
       @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path data) throws Exception {
-    try (CassandraCluster cluster = CassandraCluster.start(3);
-        ServerProcess first = startServer(data.resolve("first"), cluster);
-        ServerProcess second = startServer(data.resolve("second"), cluster)) {
-
+    try (ServerProcess first = startServer(data.resolve("first"), "faults", Map.of());
+        ServerProcess second = startServer(data.resolve("second"), "faults", Map.of())) {
       List<ServerProcess> servers = List.of(first, second);
       for (int round = 1; round <= ROUNDS; round++) {
-        runRound(round, cluster, servers.get(round % 2), servers.get(1 - round % 2));
+        runRound(round, servers.get(round % 2), servers.get(1 - round % 2));
       }
     }
   }
 
-  private ServerProcess startServer(Path data, CassandraCluster cluster) throws Exception {
+  /** A replica misses the deletion of two outbox entries, and returns after the log is trimmed. */
+  @Test
+  @Tag("DDB-6")
+  void ignoresRecordsThatReplicaRevivesOneDayLater(
+      @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path data) throws Exception {
+    String table = "people";
+    CassandraNode replica = cluster.nodes().get(2);
+    try (ServerProcess server = startServer(data.resolve("server"), "revival", yesterday());
+        DynamoDbClient sdk = Workloads.connect(server)) {
+      steps.createTable(sdk, table);
+      // Repeat until the server stops before its sequencer has taken the two records.
+      for (boolean pending = false; !pending; ) {
+        String old = "old " + UUID.randomUUID();
+        put(sdk, table, "alice", old);
+        put(sdk, table, "bob", old);
+        server.signal("STOP");
+        pending = countQueued(old) == 2;
+        if (pending) {
+          replica.kill();
+        }
+        server.signal("CONT");
+      }
+      steps.log("replica killed");
+      put(sdk, table, "alice", "new");
+      steps.retry("bob is deleted", () -> sdk.deleteItem(d -> d.tableName(table).key(key("bob"))));
+      steps.assertStreamAndRestoreMatch(sdk, table, Instant.now().minus(Duration.ofHours(25)));
+    }
+    try (ServerProcess server = startServer(data.resolve("server"), "revival", Map.of());
+        DynamoDbClient sdk = Workloads.connect(server)) {
+      steps.retryUntil("the log is trimmed", () -> steps.readStream(sdk, table).isEmpty());
+      steps.log("log trimmed");
+      replica.start();
+      cluster.awaitAllUp();
+      assertTrue(countQueued("old ") >= 2, "the replica has revived the records");
+      steps.log("records revived");
+
+      put(sdk, table, "carol", "new");
+      assertEquals(
+          Set.of(item("alice", "new"), item("carol", "new")),
+          steps.restoreLatest(sdk, table, "today", Instant.now()));
+      assertEquals(
+          List.of(item("carol", "new")),
+          steps.readStream(sdk, table).stream()
+              .map(record -> record.dynamodb().newImage())
+              .toList());
+    }
+  }
+
+  /** Returns the environment of a process whose clock is 25 hours behind. */
+  private static Map<String, String> yesterday() throws IOException {
+    try (Stream<Path> folders = Files.list(Path.of("/usr/lib"))) {
+      Optional<Path> library =
+          folders
+              .map(folder -> folder.resolve("faketime/libfaketimeMT.so.1"))
+              .filter(Files::exists)
+              .findFirst();
+      assumeTrue(library.isPresent(), "not run: install the Debian package libfaketime");
+      return Map.of(
+          "LD_PRELOAD", library.orElseThrow().toString(),
+          "FAKETIME", "-25h",
+          "FAKETIME_DONT_FAKE_MONOTONIC", "1",
+          "FAKETIME_FORCE_MONOTONIC_FIX", "0");
+    }
+  }
+
+  /** Counts the queue entries that contain a text. Reading all replicas also repairs them. */
+  private long countQueued(String text) throws Exception {
+    SimpleStatement select =
+        SimpleStatement.newInstance("SELECT entry FROM revival.queues")
+            .setConsistencyLevel(ConsistencyLevel.ALL);
+    return steps
+        .retry("the queues are read", () -> cluster.session().execute(select).all())
+        .stream()
+        .filter(row -> ISO_8859_1.decode(row.getByteBuffer(0)).toString().contains(text))
+        .count();
+  }
+
+  private void put(DynamoDbClient sdk, String table, String name, String value) throws Exception {
+    steps.retry(
+        name + " is put", () -> sdk.putItem(p -> p.tableName(table).item(item(name, value))));
+  }
+
+  private static Map<String, AttributeValue> key(String name) {
+    return Map.of(WorkloadSchema.HASH, fromS(name), WorkloadSchema.RANGE, fromS(name));
+  }
+
+  private static Map<String, AttributeValue> item(String name, String value) {
+    Map<String, AttributeValue> item = new HashMap<>(key(name));
+    item.put(WorkloadSchema.VALUE, fromS(value));
+    return item;
+  }
+
+  private ServerProcess startServer(Path data, String keyspace, Map<String, String> environment)
+      throws Exception {
     Map<String, List<String>> config = new HashMap<>(PostgresServers.homeConfig(home));
-    List<String> ring = new ArrayList<>(cluster.config("ring", "faults"));
+    List<String> ring = new ArrayList<>(cluster.config("ring", keyspace));
     // On a busy machine, several schema changes do not fit into one CreateTable request.
     ring.add("cqlTables=1");
     config.put(CassandraServers.FILE, ring);
     config.put("stillpoint.cfg", List.of("home=pg", "default=ring"));
-    return ServerProcess.start(data, config);
+    config.put("io.stillpoint.backup.cfg", List.of("store=" + data.resolveSibling("store")));
+    Path etc = Files.createDirectories(data.resolve("etc"));
+    for (Map.Entry<String, List<String>> file : config.entrySet()) {
+      Files.write(etc.resolve(file.getKey()), file.getValue());
+    }
+    return ServerProcess.start(data, List.of(), environment);
   }
 
-  private void runRound(
-      int round, CassandraCluster cluster, ServerProcess survivor, ServerProcess victim)
-      throws Exception {
+  private void runRound(int round, ServerProcess survivor, ServerProcess victim) throws Exception {
     History history = new History("round" + round);
     TableModel table = createAccounts(survivor, "round" + round, history);
     try (Clients onSurvivor = new Clients(survivor, table, history, seed + 2L * round);
@@ -135,6 +248,15 @@ class CassandraFaultsIT {
       cluster.awaitAllUp();
       awaitProgress("node resumed", onSurvivor, onVictim);
 
+      CassandraNode isolated = cluster.nodes().get((round + 2) % 3);
+      cluster.partition(isolated, List.of(killed, frozen));
+      awaitProgress("node cut off from both peers", onSurvivor, onVictim);
+      cluster.partition(isolated, List.of(killed));
+      awaitProgress("node cut off from one peer", onSurvivor, onVictim);
+      cluster.partition(isolated, List.of());
+      cluster.awaitAllUp();
+      awaitProgress("network healed", onSurvivor, onVictim);
+
       victim.kill();
       awaitProgress("server killed", onSurvivor);
       restart(() -> startAgain(victim), onSurvivor, onVictim);
@@ -150,10 +272,10 @@ class CassandraFaultsIT {
       victim.signal("CONT");
       onVictim.finishAndCheck();
     }
-    Report report = CHECKER.check(history.entries(), List.of(stableDump(cluster, survivor, table)));
+    Report report = CHECKER.check(history.entries(), List.of(stableDump(survivor, table)));
     report.assertAccepted();
     assertEquals(List.of(), report.weaklyChecked());
-    log(
+    steps.log(
         report
             + "; "
             + history.entries().stream()
@@ -161,23 +283,18 @@ class CassandraFaultsIT {
                     Collectors.groupingBy(
                         entry -> entry.outcome().getClass().getSimpleName(),
                         Collectors.counting())));
+    try (DynamoDbClient sdk = Workloads.connect(survivor)) {
+      steps.assertStreamAndRestoreMatch(sdk, table.name(), Instant.now());
+      // Otherwise each round would add the load of an archiver.
+      steps.setRecovery(sdk, table.name(), false);
+    }
   }
 
   private TableModel createAccounts(ServerProcess server, String name, History history)
       throws Exception {
     TableModel table = WorkloadSchema.model(name);
     try (DynamoDbClient sdk = Workloads.connect(server)) {
-      retryUntil(
-          "the table is active",
-          () -> {
-            try {
-              return sdk.describeTable(request -> request.tableName(name)).table().tableStatus()
-                  == TableStatus.ACTIVE;
-            } catch (ResourceNotFoundException absent) {
-              SdkTable.create(sdk, name, TIMEOUT);
-              return true;
-            }
-          });
+      steps.createTable(sdk, name);
       new Transfers(new SdkClient(sdk, table), name, history).openAccounts();
       return table;
     }
@@ -185,7 +302,7 @@ class CassandraFaultsIT {
 
   private TableModel addIndex(ServerProcess server, TableModel table) throws Exception {
     try (DynamoDbClient sdk = Workloads.connect(server)) {
-      retryUntil(
+      steps.retryUntil(
           "the index is active",
           () -> {
             IndexStatus status =
@@ -205,8 +322,7 @@ class CassandraFaultsIT {
    * Dumps a table until two dumps agree, because a request whose client has timed out may still be
    * running.
    */
-  private Dump stableDump(CassandraCluster cluster, ServerProcess server, TableModel table)
-      throws Exception {
+  private Dump stableDump(ServerProcess server, TableModel table) throws Exception {
     // An index scan asks one replica, which may have missed writes. Reading all replicas repairs
     // it.
     SimpleStatement repair =
@@ -214,7 +330,7 @@ class CassandraFaultsIT {
             .setConsistencyLevel(ConsistencyLevel.ALL)
             .setPageSize(200);
     AtomicReference<Dump> latest = new AtomicReference<>();
-    retryUntil(
+    steps.retryUntil(
         "the table stops changing",
         () -> {
           cluster.session().execute(repair).all();
@@ -225,28 +341,6 @@ class CassandraFaultsIT {
               && previous.indexes().equals(dump.indexes());
         });
     return latest.get();
-  }
-
-  /**
-   * Repeats a step that is not part of the history. Any request can time out while the cluster
-   * recovers.
-   */
-  private void retryUntil(String state, Callable<Boolean> step) throws Exception {
-    Set<String> errors = new HashSet<>();
-    Workloads.await(
-        state,
-        TIMEOUT,
-        () -> {
-          try {
-            return step.call();
-          } catch (SdkException | DriverException e) {
-            String error = e.toString().replaceAll("Request ID: [^)]*", "");
-            if (errors.add(error)) {
-              log("retrying until " + state + ": " + error);
-            }
-            return false;
-          }
-        });
   }
 
   /**
@@ -269,7 +363,7 @@ class CassandraFaultsIT {
     try {
       server.start();
     } catch (AssertionError e) {
-      log("starting the server once more: " + e.getMessage());
+      steps.log("starting the server once more: " + e.getMessage());
       server.start();
     }
   }
@@ -285,11 +379,7 @@ class CassandraFaultsIT {
           TIMEOUT,
           () -> target.getKey().committed() >= target.getValue());
     }
-    log(state);
-  }
-
-  private void log(String message) {
-    System.out.printf("%6.1f s  %s%n", (System.nanoTime() - startNanos) / 1e9, message);
+    steps.log(state);
   }
 
   /** The clients of one server. They are separate, so that a frozen server blocks only its own. */

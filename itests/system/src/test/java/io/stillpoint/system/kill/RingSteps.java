@@ -1,0 +1,182 @@
+package io.stillpoint.system.kill;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.datastax.oss.driver.api.core.DriverException;
+import io.stillpoint.system.StreamConsumer;
+import io.stillpoint.tck.history.load.SdkTable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.Record;
+import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
+import software.amazon.awssdk.services.dynamodb.model.TableDescription;
+import software.amazon.awssdk.services.dynamodb.model.TableStatus;
+
+/**
+ * The steps of {@link CassandraFaultsIT} that are not part of the history. Each is repeated until
+ * it succeeds.
+ */
+final class RingSteps {
+  /** Generous, because seven processes may share two busy cores. */
+  static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  private final long startNanos = System.nanoTime();
+
+  /** Creates a table with a stream and point-in-time recovery. */
+  void createTable(DynamoDbClient sdk, String name) throws Exception {
+    createOnce(sdk, name, () -> SdkTable.create(sdk, name, TIMEOUT));
+    retryUntil(
+        "the stream is enabled",
+        () -> {
+          TableDescription table = sdk.describeTable(d -> d.tableName(name)).table();
+          if (table.latestStreamArn() == null) {
+            sdk.updateTable(
+                u ->
+                    u.tableName(name)
+                        .streamSpecification(
+                            s -> s.streamEnabled(true).streamViewType("NEW_AND_OLD_IMAGES")));
+          }
+          return table.latestStreamArn() != null && table.tableStatus() == TableStatus.ACTIVE;
+        });
+    setRecovery(sdk, name, true);
+    awaitRestorable(sdk, name, Instant.EPOCH);
+  }
+
+  private void createOnce(DynamoDbClient sdk, String name, Runnable create) throws Exception {
+    retryUntil(
+        name + " is active",
+        () -> {
+          try {
+            return sdk.describeTable(request -> request.tableName(name)).table().tableStatus()
+                == TableStatus.ACTIVE;
+          } catch (ResourceNotFoundException absent) {
+            create.run();
+            return false;
+          }
+        });
+  }
+
+  void setRecovery(DynamoDbClient sdk, String table, boolean enabled) throws Exception {
+    retry(
+        "recovery is set",
+        () ->
+            sdk.updateContinuousBackups(
+                u ->
+                    u.tableName(table)
+                        .pointInTimeRecoverySpecification(
+                            s -> s.pointInTimeRecoveryEnabled(enabled))));
+  }
+
+  List<Record> readStream(DynamoDbClient sdk, String table) throws Exception {
+    return retry(
+        "the stream is read",
+        () -> {
+          try (StreamConsumer consumer = new StreamConsumer(sdk, table)) {
+            return consumer.poll();
+          }
+        });
+  }
+
+  /** Replaying the stream fails if a record is missing, repeated or out of order. */
+  void assertStreamAndRestoreMatch(DynamoDbClient sdk, String table, Instant now) throws Exception {
+    Set<Map<String, AttributeValue>> items = scan(sdk, table);
+    assertEquals(items, restoreLatest(sdk, table, table + "-restored", now), "the restored table");
+    try (StreamConsumer consumer =
+        retry("the stream opens", () -> new StreamConsumer(sdk, table))) {
+      // The restore has waited until the log was complete.
+      int records = -1;
+      for (int read = 0; read > records; read = retry("a page is read", consumer::poll).size()) {
+        records = read;
+      }
+      assertEquals(items, consumer.replay(), "the replayed stream");
+      log(records + " stream records and a restore match the " + items.size() + " items");
+    }
+  }
+
+  /** Returns the items of a restore that includes all writes until {@code now}. */
+  Set<Map<String, AttributeValue>> restoreLatest(
+      DynamoDbClient sdk, String table, String target, Instant now) throws Exception {
+    awaitRestorable(sdk, table, now);
+    createOnce(
+        sdk,
+        target,
+        () ->
+            sdk.restoreTableToPointInTime(
+                r ->
+                    r.sourceTableName(table)
+                        .targetTableName(target)
+                        .useLatestRestorableTime(true)
+                        .globalSecondaryIndexOverride(List.of())
+                        .localSecondaryIndexOverride(List.of())));
+    return scan(sdk, target);
+  }
+
+  private void awaitRestorable(DynamoDbClient sdk, String table, Instant time) throws Exception {
+    retryUntil(
+        table + " is restorable to " + time,
+        () -> {
+          Instant latest =
+              sdk.describeContinuousBackups(d -> d.tableName(table))
+                  .continuousBackupsDescription()
+                  .pointInTimeRecoveryDescription()
+                  .latestRestorableDateTime();
+          return latest != null && latest.isAfter(time);
+        });
+  }
+
+  private Set<Map<String, AttributeValue>> scan(DynamoDbClient sdk, String table) throws Exception {
+    return retry(
+        table + " is scanned",
+        () ->
+            sdk.scanPaginator(s -> s.tableName(table).consistentRead(true)).items().stream()
+                .collect(Collectors.toSet()));
+  }
+
+  /**
+   * Repeats a step that is not part of the history. Any request can time out while the cluster
+   * recovers.
+   */
+  void retryUntil(String state, Callable<Boolean> step) throws Exception {
+    Set<String> errors = new HashSet<>();
+    Workloads.await(
+        state,
+        TIMEOUT,
+        () -> {
+          try {
+            return step.call();
+          } catch (SdkException | DriverException e) {
+            String error = e.toString().replaceAll("Request ID: [^)]*", "");
+            if (errors.add(error)) {
+              log("retrying until " + state + ": " + error);
+            }
+            return false;
+          }
+        });
+  }
+
+  /** Repeats a step until it succeeds, and returns its result. */
+  <T> T retry(String state, Callable<T> step) throws Exception {
+    AtomicReference<T> result = new AtomicReference<>();
+    retryUntil(
+        state,
+        () -> {
+          result.set(step.call());
+          return true;
+        });
+    return result.get();
+  }
+
+  void log(String message) {
+    System.out.printf("%6.1f s  %s%n", (System.nanoTime() - startNanos) / 1e9, message);
+  }
+}
