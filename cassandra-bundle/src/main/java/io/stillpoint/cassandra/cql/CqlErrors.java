@@ -30,7 +30,7 @@ public final class CqlErrors {
       cause =
           all.getAllErrors().values().stream()
               .flatMap(List::stream)
-              .filter(CqlErrors::isLoginFailure)
+              .filter(error -> isLoginFailure(error) || error instanceof UnavailableException)
               .findAny()
               .orElse(all);
     }

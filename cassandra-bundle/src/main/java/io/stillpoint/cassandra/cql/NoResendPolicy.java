@@ -8,9 +8,12 @@ import com.datastax.oss.driver.internal.core.retry.DefaultRetryPolicy;
 
 /**
  * Disables the two retries that the driver makes even for statements that are not idempotent. A
- * lightweight transaction that is sent twice can report "not applied" although it was.
+ * lightweight transaction that is sent twice can report "not applied" although it was. An idempotent
+ * request still goes to another node if its coordinator has no quorum.
  */
 public final class NoResendPolicy extends DefaultRetryPolicy {
+  private static final int MAX_OTHER_COORDINATORS = 2;
+
   /** Called by the driver through reflection. */
   public NoResendPolicy(DriverContext context, String profile) {
     super(context, profile);
@@ -30,6 +33,12 @@ public final class NoResendPolicy extends DefaultRetryPolicy {
   @Override
   public RetryVerdict onUnavailableVerdict(
       Request request, ConsistencyLevel level, int required, int alive, int retryCount) {
-    return RetryVerdict.RETHROW;
+    return isIdempotent(request) && retryCount < MAX_OTHER_COORDINATORS
+        ? RetryVerdict.RETRY_NEXT
+        : RetryVerdict.RETHROW;
+  }
+
+  static boolean isIdempotent(Request request) {
+    return Boolean.TRUE.equals(request.isIdempotent());
   }
 }

@@ -73,6 +73,7 @@ final class Sessions {
         .withString(DefaultDriverOption.PROTOCOL_VERSION, "V4")
         .withBytes(DefaultDriverOption.PROTOCOL_MAX_FRAME_LENGTH, MAX_FRAME_BYTES)
         .withClass(DefaultDriverOption.RETRY_POLICY_CLASS, NoResendPolicy.class)
+        .withClass(DefaultDriverOption.LOAD_BALANCING_POLICY_CLASS, CoordinatorPolicy.class)
         .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofSeconds(5))
         // Statements limit their own results.
         .withInt(DefaultDriverOption.REQUEST_PAGE_SIZE, 0)

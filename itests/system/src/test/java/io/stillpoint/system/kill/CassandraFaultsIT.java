@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -58,8 +59,7 @@ import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
  * Runs transfers and a mixed workload through two servers on three Cassandra nodes, with
  * replication factor 3. Each round injects six faults, and requires transfers to continue during
  * each. It then checks the totals, the history, the indexes, the stream and a point-in-time
- * restore. The last round also takes the quorum away. A second test lets a replica revive change
- * records.
+ * restore. The last round also takes the quorum away. Two further tests each examine one fault.
  */
 @Tag("ring")
 @Tag("DDB-12")
@@ -106,6 +106,29 @@ class CassandraFaultsIT {
       for (int round = 1; round <= ROUNDS; round++) {
         runRound(round, servers.get(round % 2), servers.get(1 - round % 2));
       }
+    }
+  }
+
+  /** The isolated node still accepts connections, and rejects each request that it coordinates. */
+  @Test
+  void writesWithoutErrorsWhileNodeIsCutOff(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path data)
+      throws Exception {
+    CassandraNode isolated = cluster.nodes().get(2);
+    try (ServerProcess server = startServer(data.resolve("server"), "partition", Map.of());
+        DynamoDbClient sdk = Workloads.connect(server)) {
+      steps.createTable(sdk, "people");
+      cluster.partition(isolated, cluster.nodes().subList(0, 2));
+      steps.retry(
+          "30 writes in a row succeed",
+          () ->
+              IntStream.range(0, 30)
+                  .mapToObj(i -> sdk.putItem(p -> p.tableName("people").item(item("n" + i, "v"))))
+                  .toList());
+      steps.log("writes succeed without the node");
+      steps.assertStreamAndRestoreMatch(sdk, "people", Instant.now());
+    } finally {
+      cluster.partition(isolated, List.of());
+      cluster.awaitAllUp();
     }
   }
 
