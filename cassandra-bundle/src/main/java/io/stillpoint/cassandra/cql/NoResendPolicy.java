@@ -8,8 +8,8 @@ import com.datastax.oss.driver.internal.core.retry.DefaultRetryPolicy;
 
 /**
  * Disables the two retries that the driver makes even for statements that are not idempotent. A
- * lightweight transaction that is sent twice can report "not applied" although it was. An idempotent
- * request still goes to another node if its coordinator has no quorum.
+ * lightweight transaction that is sent twice can report "not applied" although it was. An
+ * idempotent request still goes to another node if its coordinator has no quorum.
  */
 public final class NoResendPolicy extends DefaultRetryPolicy {
   private static final int MAX_OTHER_COORDINATORS = 2;

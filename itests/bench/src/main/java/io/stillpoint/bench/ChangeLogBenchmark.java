@@ -40,6 +40,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
       Duration.ofSeconds(Integer.getInteger("stillpoint.bench.periodSeconds", 60));
   private static final int PAUSES_PER_PERIOD = 6;
   private static final int POLLS_PER_PAUSE = 9;
+  private static final int WARM_UP_PUTS = 500;
   private static final Pattern SENT = Pattern.compile("\"NewImage\":\\{\"at\":\\{\"N\":\"(-?\\d+)");
 
   static void runOnSqlite(Report report) throws Exception {
@@ -108,6 +109,11 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
    */
   private void measureGrowth() throws Exception {
     setStream(true);
+    // One request at a time, because cold JVMs could not keep up with the rate.
+    for (int number = 0; number < WARM_UP_PUTS; number++) {
+      String unused = client.call("PutItem", timedPut(number));
+    }
+    timeEmptyPolls();
     List<Double> lags = new ArrayList<>();
     List<Double> polls = new ArrayList<>();
     for (int period = 1; period <= PERIODS; period++) {
