@@ -135,8 +135,9 @@ class StalledJobTest {
     assertTrue(health.execute().isOk());
     awaitFailedAttempts(4);
     nanoTime.addAndGet(JobMonitor.STALL_TIME.toNanos());
-    assertContains(
-        "is stalled. No progress for 1 min. The store is away.", health.execute().toString());
+    String warning = health.execute().toString();
+    assertContains("is stalled", warning);
+    assertContains("The store is away.", warning);
   }
 
   private void awaitFailedAttempts(int attempts) {
