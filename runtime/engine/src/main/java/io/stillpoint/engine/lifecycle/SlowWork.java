@@ -1,13 +1,12 @@
 package io.stillpoint.engine.lifecycle;
 
-import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.engine.backend.InstanceScheduler;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -15,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Retries work that has timed out, with twice the time after each timeout, so that it finishes even
- * on a backend that must start over. Each instance has one thread for these attempts, and so cannot
- * delay the work on other instances. Thread-safe.
+ * on a backend that must start over. Each instance has its own threads for these attempts, and so
+ * cannot delay the work on other instances. Thread-safe.
  *
  * @param <K> identifies a piece of work
  */
@@ -27,8 +26,7 @@ final class SlowWork<K> implements AutoCloseable {
 
   private final Map<K, Duration> limits = new HashMap<>();
   private final Set<K> submitted = new HashSet<>();
-  private final Map<String, ExecutorService> threads = new HashMap<>();
-  private boolean closed;
+  private final InstanceScheduler threads = new InstanceScheduler("slow");
 
   /** Records a failed attempt. If it was slow, the next one gets more time. */
   synchronized void recordFailure(K key, Attempt attempt) {
@@ -46,10 +44,8 @@ final class SlowWork<K> implements AutoCloseable {
    */
   synchronized boolean submit(String instance, K key, Consumer<Attempt> work) {
     Duration limit = limits.get(key);
-    if (limit != null && !closed && submitted.add(key)) {
-      threads
-          .computeIfAbsent(instance, name -> Threads.elasticScheduler("stillpoint-slow-" + name, 1))
-          .execute(() -> run(key, limit, work));
+    if (limit != null && submitted.add(key)) {
+      threads.schedule(instance, () -> run(key, limit, work), Duration.ZERO);
     }
     return limit != null;
   }
@@ -78,8 +74,7 @@ final class SlowWork<K> implements AutoCloseable {
 
   /** Interrupts the running attempts. */
   @Override
-  public synchronized void close() {
-    closed = true;
-    threads.values().forEach(ExecutorService::shutdownNow);
+  public void close() {
+    threads.close();
   }
 }
