@@ -72,11 +72,11 @@
     <osgi.service.log.version>1.5.0</osgi.service.log.version>
     <osgi.util.promise.version>1.3.0</osgi.util.promise.version>
     <osgi.util.function.version>1.2.0</osgi.util.function.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <jline.version>3.30.16</jline.version>
-    <logback.version>1.5.38</logback.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <jackson.version>2.20.0</jackson.version>
+    <logback.version>1.6.8</logback.version>
+    <netty.version>4.2.21.Final</netty.version>
+    <jackson.version>2.23.0</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <preact.version>10.28.0</preact.version>
