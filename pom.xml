@@ -34,6 +34,7 @@
     <module>examples/cities</module>
     <module>itests/tck</module>
     <module>itests/vendor</module>
+    <module>itests/module-path</module>
     <module>itests/bench</module>
     <!-- Last, because ArchitectureTest inspects the classes of all other modules. -->
     <module>itests/system</module>
@@ -54,6 +55,8 @@
     <!-- The longest suites, those of Cassandra and MongoDB, must not start last. -->
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
+    <surefire.useModulePath>false</surefire.useModulePath>
+    <failsafe.useModulePath>false</failsafe.useModulePath>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
@@ -570,7 +573,6 @@
             <bnd><![CDATA[
 Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoint-;}
 -noimportjava: true
-Automatic-Module-Name: ${Bundle-SymbolicName}
 -noextraheaders: true
 -snapshot: SNAPSHOT
 ]]></bnd>
@@ -613,6 +615,8 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
             <release>17</release>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
+            <!-- Applies to tests only. They stay on the class path, because fixtures and mutants share packages with main code. -->
+            <useModulePath>false</useModulePath>
             <compilerArgs>
               <!-- By default, the JVM generates classes for a string concatenation on first use, which slows startup. -->
               <arg>-XDstringConcat=inline</arg>
@@ -714,7 +718,7 @@ Automatic-Module-Name: ${Bundle-SymbolicName}
             <configuration>
               <!-- Compiling in Maven's JVM keeps javac warm between modules. Error Prone needs .mvn/jvm.config for this. -->
               <compilerArgs combine.children="append">
-                <arg>-Xlint:all,-path,-processing,-serial,-options,-classfile,-exports,-requires-automatic,-module</arg>
+                <arg>-Xlint:all,-path,-processing,-serial,-options,-classfile,-exports,-requires-automatic,-module,-missing-explicit-ctor</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>

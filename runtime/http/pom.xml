@@ -79,7 +79,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <Bundle-ClassPath>.,lib/backend-support.jar,lib/netty-common.jar,lib/netty-buffer.jar,lib/netty-transport.jar,lib/netty-resolver.jar,lib/netty-codec-base.jar,lib/netty-codec-http.jar,lib/netty-handler.jar,lib/netty-unix-common.jar</Bundle-ClassPath>
+              <Bundle-ClassPath>.,OSGI-INF/lib/backend-support.jar,OSGI-INF/lib/netty-common.jar,OSGI-INF/lib/netty-buffer.jar,OSGI-INF/lib/netty-transport.jar,OSGI-INF/lib/netty-resolver.jar,OSGI-INF/lib/netty-codec-base.jar,OSGI-INF/lib/netty-codec-http.jar,OSGI-INF/lib/netty-handler.jar,OSGI-INF/lib/netty-unix-common.jar</Bundle-ClassPath>
             </manifestEntries>
           </archive>
         </configuration>

@@ -94,7 +94,7 @@ public final class TckRunner {
         Path unpacked = work.resolve(bundle.getSymbolicName());
         unpack(bundle, unpacked);
         classPath.add(unpacked.toString());
-        classPath.addAll(listJars(unpacked.resolve("lib")));
+        classPath.addAll(listJars(unpacked.resolve("OSGI-INF/lib")));
       }
     }
     ProcessBuilder builder =

@@ -4,44 +4,56 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.tck.bundle.BundleContract;
+import io.stillpoint.vendor.MemoryStorage;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleDescriptor.Exports;
 import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks the module names and SPI import ranges in the manifests of Stillpoint's bundles. */
+/** Checks the module descriptors and OSGi manifests of Stillpoint's libraries and bundles. */
 class ModulesIT {
-  private static final Path BUNDLES =
-      Path.of(System.getProperty("stillpoint.distribution"), "bundles");
+  private static final Path DISTRIBUTION = Path.of(System.getProperty("stillpoint.distribution"));
 
-  private static List<Path> jars() throws IOException {
-    try (Stream<Path> files = Files.walk(BUNDLES)) {
-      List<Path> jars =
-          files
-              .filter(file -> file.getFileName().toString().matches("stillpoint-.*\\.jar"))
-              .toList();
-      assertFalse(jars.isEmpty(), "no Stillpoint bundle in " + BUNDLES);
-      return jars;
+  /** Returns the shipped bundles and libraries, the TCK and the example backend. */
+  private static List<Path> jars() throws Exception {
+    List<Path> jars = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(DISTRIBUTION)) {
+      // The launcher and the contract:run program are applications on the class path.
+      files
+          .filter(file -> file.getFileName().toString().matches("stillpoint-(?!launcher|tck).*jar"))
+          .forEach(jars::add);
     }
+    assertFalse(jars.isEmpty(), "no Stillpoint jar in " + DISTRIBUTION);
+    for (Class<?> type : List.of(BundleContract.class, MemoryStorage.class)) {
+      jars.add(Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()));
+    }
+    return jars;
   }
 
   /** Returns the version range with which a bundle imports a package. */
-  private static String importRange(String bundle, String packageName) throws IOException {
+  private static String importRange(String bundle, String packageName) throws Exception {
     Path jar = jars().stream().filter(one -> one.endsWith(bundle)).findFirst().orElseThrow();
-    try (JarFile file = new JarFile(jar.toFile())) {
-      Matcher clause =
-          Pattern.compile(Pattern.quote(packageName) + ";version=\"([^\"]+)\"")
-              .matcher(file.getManifest().getMainAttributes().getValue("Import-Package"));
-      assertTrue(clause.find(), () -> bundle + " does not import " + packageName);
-      return clause.group(1);
-    }
+    Matcher clause =
+        Pattern.compile(Pattern.quote(packageName) + ";version=\"([^\"]+)\"")
+            .matcher(manifest(jar).getValue("Import-Package"));
+    assertTrue(clause.find(), () -> bundle + " does not import " + packageName);
+    return clause.group(1);
   }
 
   @Test
@@ -61,14 +73,50 @@ class ModulesIT {
 
   @Test
   @Tag("RT-9")
-  void moduleNameEqualsSymbolicName() throws Exception {
+  void descriptorsAgreeWithManifests() throws Exception {
     for (Path jar : jars()) {
-      try (JarFile file = new JarFile(jar.toFile())) {
+      ModuleDescriptor module = descriptor(jar);
+      assertFalse(module.isAutomatic(), () -> jar + " has no module descriptor");
+      Attributes manifest = manifest(jar);
+      String symbolicName = manifest.getValue("Bundle-SymbolicName");
+      if (symbolicName != null) {
+        assertEquals(symbolicName, module.name());
         assertEquals(
-            file.getManifest().getMainAttributes().getValue("Bundle-SymbolicName"),
-            ModuleFinder.of(jar).findAll().iterator().next().descriptor().name(),
-            jar.toString());
+            packages(manifest, "Export-Package"),
+            module.exports().stream().map(Exports::source).collect(Collectors.toSet()),
+            () -> "the exports of " + module.name());
       }
     }
+  }
+
+  /** A resource folder such as lib/ counts as a package, and two modules cannot share one. */
+  @Test
+  @Tag("RT-9")
+  void modulesShareNoPackage() throws Exception {
+    Map<String, String> owners = new HashMap<>();
+    for (Path jar : jars()) {
+      ModuleDescriptor module = descriptor(jar);
+      for (String name : module.packages()) {
+        assertEquals(module.name(), owners.computeIfAbsent(name, unused -> module.name()), name);
+      }
+    }
+  }
+
+  private static ModuleDescriptor descriptor(Path jar) {
+    return ModuleFinder.of(jar).findAll().iterator().next().descriptor();
+  }
+
+  private static Attributes manifest(Path jar) throws IOException {
+    try (JarFile file = new JarFile(jar.toFile())) {
+      return file.getManifest().getMainAttributes();
+    }
+  }
+
+  /** Returns the package names in an OSGi header, without their parameters. */
+  private static Set<String> packages(Attributes manifest, String header) {
+    return Stream.ofNullable(manifest.getValue(header))
+        .flatMap(value -> Stream.of(value.replaceAll("\"[^\"]*\"", "").split(",")))
+        .map(clause -> clause.replaceFirst(";.*", ""))
+        .collect(Collectors.toSet());
   }
 }

@@ -143,7 +143,7 @@ class ShippedHooksIT {
    */
   private List<JavaClass> hooksIn(JarFile bundle) throws IOException {
     List<Location> locations = new ArrayList<>(List.of(Location.of(bundle)));
-    JarEntry support = bundle.getJarEntry("lib/backend-support.jar");
+    JarEntry support = bundle.getJarEntry("OSGI-INF/lib/backend-support.jar");
     if (support != null) {
       Path copy = Files.createTempFile(folder, "support", ".jar");
       Files.write(copy, bundle.getInputStream(support).readAllBytes());
@@ -184,7 +184,7 @@ class ShippedHooksIT {
               new URLClassLoader(
                   new URL[] {jar.toUri().toURL()}, ShippedHooksIT.class.getClassLoader())) {
         for (JarEntry entry : file.stream().toList()) {
-          if (entry.getName().endsWith(".class")) {
+          if (entry.getName().matches("io/.*\\.class")) {
             classes++;
             String name = entry.getName().replaceFirst("\\.class$", "").replace('/', '.');
             findings.addAll(mutableStatics(Class.forName(name, false, loader)));

@@ -3,4 +3,5 @@ module io.stillpoint.check {
   requires io.stillpoint.api;
   requires io.stillpoint.engine;
   requires io.stillpoint.sqlite;
+  requires io.stillpoint.support;
 }

@@ -40,12 +40,13 @@ public final class Check {
   public static void main(String[] arguments) throws Exception {
     for (Class<?> type :
         new Class<?>[] {Check.class, Bytes.class, EngineService.class, SqliteInstance.class}) {
-      require(type.getModule().isNamed(), type + " is not in a named module");
+      require(!type.getModule().getDescriptor().isAutomatic(), type + " has no module descriptor");
       System.out.println("module " + type.getModule().getName());
     }
     require(
-        ModuleLayer.boot().modules().stream().noneMatch(m -> m.getName().contains("osgi")),
-        "an OSGi module was loaded");
+        ModuleLayer.boot().modules().stream()
+            .noneMatch(module -> module.getPackages().contains("org.osgi.framework")),
+        "an OSGi framework was loaded");
     CompletableFuture<String> started = new CompletableFuture<>();
     try (SqliteInstance instance =
         SqliteInstance.start(

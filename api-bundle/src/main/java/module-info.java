@@ -1,0 +1,12 @@
+/** The service provider interface that storage backends implement. */
+module io.stillpoint.api {
+  requires static org.osgi.annotation.bundle;
+  requires static org.osgi.annotation.versioning;
+
+  exports io.stillpoint.api.backend;
+  exports io.stillpoint.api.bytes;
+  exports io.stillpoint.api.coordination;
+  exports io.stillpoint.api.error;
+  exports io.stillpoint.api.snapshot;
+  exports io.stillpoint.api.storage;
+}

@@ -1,0 +1,12 @@
+/** The Cassandra backend. */
+module io.stillpoint.cassandra {
+  requires io.netty.common;
+  requires io.netty.handler;
+  requires io.stillpoint.api;
+  requires io.stillpoint.support;
+  requires java.driver.core;
+  requires org.slf4j;
+  requires static org.apache.felix.framework;
+  requires static org.osgi.service.component.annotations;
+  requires static org.osgi.service.metatype.annotations;
+}

@@ -1,0 +1,23 @@
+/** Shell commands, the web console, metrics and health checks. */
+module io.stillpoint.console {
+  requires com.fasterxml.jackson.databind;
+  requires com.fasterxml.jackson.datatype.jdk8;
+  requires com.fasterxml.jackson.datatype.jsr310;
+  requires info.picocli;
+  requires io.prometheus.metrics.instrumentation.jvm;
+  requires io.prometheus.metrics.model;
+  requires io.prometheus.writer.text;
+  requires io.stillpoint.engine;
+  requires io.stillpoint.plugins;
+  requires io.stillpoint.support;
+  requires java.management;
+  requires jdk.httpserver;
+  requires jdk.net;
+  requires org.apache.felix.healthcheck.api;
+  requires org.slf4j;
+  requires static org.apache.felix.configadmin;
+  requires static org.apache.felix.framework;
+  requires static org.apache.felix.gogo.runtime;
+  requires static org.osgi.service.component.annotations;
+  requires static org.osgi.service.metatype.annotations;
+}

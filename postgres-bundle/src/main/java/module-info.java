@@ -1,0 +1,13 @@
+/** The PostgreSQL backend. */
+module io.stillpoint.postgres {
+  requires com.zaxxer.hikari;
+  requires io.stillpoint.api;
+  requires io.stillpoint.support;
+  requires java.sql;
+  requires org.postgresql.jdbc;
+  requires org.slf4j;
+  requires static org.apache.felix.framework;
+  requires static org.checkerframework.checker.qual;
+  requires static org.osgi.service.component.annotations;
+  requires static org.osgi.service.metatype.annotations;
+}

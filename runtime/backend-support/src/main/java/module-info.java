@@ -1,0 +1,17 @@
+/** Lifecycle and concurrency code that backends and the server share. */
+module io.stillpoint.support {
+  requires transitive io.stillpoint.api;
+  requires java.sql;
+  requires org.slf4j;
+  requires static org.apache.felix.framework;
+
+  exports io.stillpoint.support.concurrent;
+  exports io.stillpoint.support.config;
+  exports io.stillpoint.support.coordination;
+  exports io.stillpoint.support.drop;
+  exports io.stillpoint.support.hook;
+  exports io.stillpoint.support.lifecycle;
+  exports io.stillpoint.support.net;
+  exports io.stillpoint.support.snapshot;
+  exports io.stillpoint.support.tls;
+}

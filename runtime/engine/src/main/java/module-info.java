@@ -1,0 +1,23 @@
+/** DynamoDB's semantics and the background work on tables. */
+module io.stillpoint.engine {
+  requires transitive io.stillpoint.api;
+  requires aircompressor;
+  requires com.fasterxml.jackson.core;
+  requires com.github.benmanes.caffeine;
+  requires de.siegmar.fastcsv;
+  requires io.stillpoint.format;
+  requires io.stillpoint.support;
+  // Aircompressor uses sun.misc.Unsafe, but has no descriptor that says so.
+  requires jdk.unsupported;
+  requires org.apache.felix.healthcheck.api;
+  requires org.slf4j;
+  requires static org.apache.felix.framework;
+  requires static org.osgi.annotation.bundle;
+  requires static org.osgi.annotation.versioning;
+  requires static org.osgi.service.component.annotations;
+  requires static org.osgi.service.metatype.annotations;
+
+  exports io.stillpoint.engine.admin;
+  exports io.stillpoint.engine.request;
+  exports io.stillpoint.engine.store;
+}
