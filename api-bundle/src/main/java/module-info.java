@@ -1,5 +1,7 @@
 /** The service provider interface that storage backends implement. */
+@org.jspecify.annotations.NullMarked
 module io.stillpoint.api {
+  requires static org.jspecify;
   requires static org.osgi.annotation.bundle;
   requires static org.osgi.annotation.versioning;
 

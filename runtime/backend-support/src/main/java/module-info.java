@@ -1,9 +1,11 @@
 /** Lifecycle and concurrency code that backends and the server share. */
+@org.jspecify.annotations.NullMarked
 module io.stillpoint.support {
   requires transitive io.stillpoint.api;
   requires java.sql;
   requires org.slf4j;
   requires static org.apache.felix.framework;
+  requires static org.jspecify;
 
   exports io.stillpoint.support.concurrent;
   exports io.stillpoint.support.config;

@@ -1,6 +1,8 @@
 /** The stored formats of items, keys and table definitions. */
+@org.jspecify.annotations.NullMarked
 module io.stillpoint.format {
   requires transitive io.stillpoint.api;
+  requires static org.jspecify;
   requires static org.osgi.annotation.bundle;
   requires static org.osgi.annotation.versioning;
 

@@ -62,6 +62,7 @@ class ReleasedVersionTest {
         Path.of(
             BackendProperties.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     Builder builder = new Builder();
+    builder.setProperties(Path.of("bnd.bnd").toAbsolutePath().toFile());
     builder.addClasspath(classes.toFile());
     builder.setProperty("-noimportjava", "true");
     builder.setProperty("Private-Package", PACKAGES + "*");
@@ -81,7 +82,12 @@ class ReleasedVersionTest {
     try (Jar before = new Jar(released.toFile())) {
       DiffPluginImpl differ = new DiffPluginImpl();
       Diff packages = differ.tree(jar).get("<api>").diff(differ.tree(before).get("<api>"));
-      return switch (packages.getDelta(diff -> RENAMED_PROPERTY.contains(diff.getName()))) {
+      // Nullness annotations do not affect binary compatibility.
+      Diff.Ignore compatible =
+          diff ->
+              diff.getName().startsWith("org.jspecify.")
+                  || RENAMED_PROPERTY.contains(diff.getName());
+      return switch (packages.getDelta(compatible)) {
         case UNCHANGED, IGNORED -> releasedVersion;
         case MICRO, MINOR, ADDED ->
             new Version(releasedVersion.getMajor(), releasedVersion.getMinor() + 1, 0);

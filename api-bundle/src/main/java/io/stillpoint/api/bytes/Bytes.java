@@ -5,6 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable byte string, ordered lexicographically by unsigned byte value.
@@ -78,7 +79,7 @@ public final class Bytes implements Comparable<Bytes> {
    * Returns the exclusive upper bound of all byte strings with this prefix, or null if there is
    * none because the prefix is empty or all 0xFF.
    */
-  public Bytes prefixEnd() {
+  public @Nullable Bytes prefixEnd() {
     int last = array.length;
     while (last > 0 && array[last - 1] == (byte) 0xFF) {
       last--;

@@ -1,5 +1,7 @@
 package io.stillpoint.api.error;
 
+import org.jspecify.annotations.Nullable;
+
 /** Thrown for corrupt stored data or a defect in the backend. Nothing was changed. */
 public final class InternalException extends StorageException {
   private static final long serialVersionUID = 1L;
@@ -8,7 +10,7 @@ public final class InternalException extends StorageException {
     this(message, null);
   }
 
-  public InternalException(String message, Throwable cause) {
+  public InternalException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

@@ -1,5 +1,7 @@
 package io.stillpoint.api.error;
 
+import org.jspecify.annotations.Nullable;
+
 /** Thrown without waiting when no permit or slot is free, or when a request is too large. */
 public final class LimitExceededException extends StorageException {
   private static final long serialVersionUID = 1L;
@@ -8,7 +10,7 @@ public final class LimitExceededException extends StorageException {
     this(message, null);
   }
 
-  public LimitExceededException(String message, Throwable cause) {
+  public LimitExceededException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

@@ -1,5 +1,7 @@
 package io.stillpoint.api.error;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown when a change may have been applied or may still be, for example after losing the
  * connection during a commit. Only idempotent calls may be retried.
@@ -11,7 +13,7 @@ public final class OutcomeUnknownException extends StorageException {
     this(message, null);
   }
 
-  public OutcomeUnknownException(String message, Throwable cause) {
+  public OutcomeUnknownException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

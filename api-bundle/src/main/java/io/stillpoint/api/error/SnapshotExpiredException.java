@@ -1,5 +1,7 @@
 package io.stillpoint.api.error;
 
+import org.jspecify.annotations.Nullable;
+
 /** Thrown when a snapshot ends before it was fully read. The caller may open a new one. */
 public final class SnapshotExpiredException extends StorageException {
   private static final long serialVersionUID = 1L;
@@ -8,7 +10,7 @@ public final class SnapshotExpiredException extends StorageException {
     this(message, null);
   }
 
-  public SnapshotExpiredException(String message, Throwable cause) {
+  public SnapshotExpiredException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

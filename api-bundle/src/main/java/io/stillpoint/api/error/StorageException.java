@@ -1,6 +1,7 @@
 package io.stillpoint.api.error;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The base class of all errors that a backend may throw. It is sealed so that the engine can map
@@ -23,7 +24,7 @@ public abstract sealed class StorageException extends RuntimeException
         InternalException {
   private static final long serialVersionUID = 1L;
 
-  protected StorageException(String message, Throwable cause) {
+  protected StorageException(String message, @Nullable Throwable cause) {
     super(Objects.requireNonNull(message, "message"), cause);
   }
 

@@ -1,5 +1,7 @@
 package io.stillpoint.api.error;
 
+import org.jspecify.annotations.Nullable;
+
 /** Thrown when the instance has no such table. Nothing was changed. */
 public final class TableNotFoundException extends StorageException {
   private static final long serialVersionUID = 1L;
@@ -8,7 +10,7 @@ public final class TableNotFoundException extends StorageException {
     this(message, null);
   }
 
-  public TableNotFoundException(String message, Throwable cause) {
+  public TableNotFoundException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

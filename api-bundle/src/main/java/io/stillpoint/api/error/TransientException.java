@@ -1,5 +1,7 @@
 package io.stillpoint.api.error;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown when a call was not applied and never will be, so that retrying is safe. Typical causes
  * are an unavailable or busy database and a deadline that expired before the call started.
@@ -11,7 +13,7 @@ public final class TransientException extends StorageException {
     this(message, null);
   }
 
-  public TransientException(String message, Throwable cause) {
+  public TransientException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

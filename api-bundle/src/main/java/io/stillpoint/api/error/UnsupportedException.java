@@ -1,5 +1,7 @@
 package io.stillpoint.api.error;
 
+import org.jspecify.annotations.Nullable;
+
 /** Thrown before any lookup when the backend lacks a feature. The message must name the backend. */
 public final class UnsupportedException extends StorageException {
   private static final long serialVersionUID = 1L;
@@ -8,7 +10,7 @@ public final class UnsupportedException extends StorageException {
     this(message, null);
   }
 
-  public UnsupportedException(String message, Throwable cause) {
+  public UnsupportedException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

@@ -1,6 +1,7 @@
 package io.stillpoint.api.snapshot;
 
 import io.stillpoint.api.storage.Entry;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -20,7 +21,7 @@ public interface EntryCursor extends AutoCloseable {
    *     database discarded it or the instance stopped
    * @throws io.stillpoint.api.error.InternalException if an entry cannot be read
    */
-  Entry next();
+  @Nullable Entry next();
 
   /** Closes this cursor. Closing the item cursor also closes the snapshot. Idempotent. */
   @Override

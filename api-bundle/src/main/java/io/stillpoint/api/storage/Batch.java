@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A set of changes that is applied atomically. It may span any tables of one instance.
@@ -60,7 +61,7 @@ public record Batch(WriteId writeId, List<TableRevision> tables, List<Change> ch
    * @return {@link CommitOutcome.Mismatch}, or the {@link CommitOutcome.Applied} to return after
    *     applying the changes
    */
-  public CommitOutcome evaluate(Function<Change, Entry> current) {
+  public CommitOutcome evaluate(Function<Change, @Nullable Entry> current) {
     Map<Integer, Entry> old = new HashMap<>();
     Map<Integer, CommitOutcome.Current> failed = new HashMap<>();
     for (int i = 0; i < changes.size(); i++) {

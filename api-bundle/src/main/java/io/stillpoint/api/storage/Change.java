@@ -2,6 +2,7 @@ package io.stillpoint.api.storage;
 
 import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An operation on one entry within a {@link Batch}.
@@ -22,7 +23,7 @@ public record Change(
     EntryKey key,
     Expectation expectation,
     Kind kind,
-    Bytes value,
+    @Nullable Bytes value,
     boolean wantOld,
     EntryKey owner) {
   /** The type of operation. */
@@ -56,7 +57,7 @@ public record Change(
       EntryKey key,
       Expectation expectation,
       Kind kind,
-      Bytes value,
+      @Nullable Bytes value,
       boolean wantOld) {
     this(table, space, key, expectation, kind, value, wantOld, key);
   }

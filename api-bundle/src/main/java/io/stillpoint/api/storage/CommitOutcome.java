@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a commit. {@link Applied} changed data, {@link Unknown} may have, and no other
@@ -27,9 +28,9 @@ public sealed interface CommitOutcome {
     try {
       return CompletableFuture.completedStage(commit.get());
     } catch (TransientException e) {
-      return CompletableFuture.completedStage(new Transient(e.getMessage()));
+      return CompletableFuture.completedStage(new Transient(String.valueOf(e.getMessage())));
     } catch (OutcomeUnknownException e) {
-      return CompletableFuture.completedStage(new Unknown(e.getMessage()));
+      return CompletableFuture.completedStage(new Unknown(String.valueOf(e.getMessage())));
     } catch (StorageException e) {
       return CompletableFuture.failedStage(e);
     }
@@ -64,7 +65,7 @@ public sealed interface CommitOutcome {
    *
    * @param entry null if the entry is absent
    */
-  record Current(Entry entry) {}
+  record Current(@Nullable Entry entry) {}
 
   /**
    * The batch was not applied because a table was altered or deleted.
@@ -72,7 +73,7 @@ public sealed interface CommitOutcome {
    * @param revision the current revision, or 0 if the table does not exist
    * @param state the current state, or null if the table does not exist
    */
-  record Stale(TableId table, long revision, TableState state) implements CommitOutcome {
+  record Stale(TableId table, long revision, @Nullable TableState state) implements CommitOutcome {
     public Stale {
       Objects.requireNonNull(table, "table");
     }

@@ -1,6 +1,7 @@
 package io.stillpoint.api.storage;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A precondition on an entry. A batch is applied only if all of its expectations hold. */
 public sealed interface Expectation {
@@ -34,12 +35,12 @@ public sealed interface Expectation {
   }
 
   /** Expects an entry to be unchanged since it was read. Pass null if it was absent. */
-  static Expectation unchanged(Entry read) {
+  static Expectation unchanged(@Nullable Entry read) {
     return read == null ? absent() : writtenBy(read.writeId());
   }
 
   /** Tests this expectation against the stored entry, which is null if absent. */
-  default boolean isMetBy(Entry current) {
+  default boolean isMetBy(@Nullable Entry current) {
     if (this instanceof WrittenBy written) {
       return current != null && current.writeId().equals(written.writeId());
     }

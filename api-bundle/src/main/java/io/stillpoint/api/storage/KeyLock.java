@@ -1,6 +1,7 @@
 package io.stillpoint.api.storage;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An exclusive lock on a set of keys, obtained from {@link StorageEngine#lock}. Not thread-safe;
@@ -8,7 +9,7 @@ import java.util.List;
  */
 public interface KeyLock extends AutoCloseable {
   /** Returns the current entry for each locked key in request order, with null for absent ones. */
-  List<Entry> entries();
+  List<@Nullable Entry> entries();
 
   /**
    * Commits a batch, which may include other keys, and releases the lock whatever the outcome. May

@@ -2,6 +2,7 @@ package io.stillpoint.api.storage;
 
 import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Selects the entries of a range read: part of one partition, or a scan of the whole space. */
 public sealed interface KeyRange {
@@ -9,11 +10,12 @@ public sealed interface KeyRange {
   EntryKey first();
 
   /** Returns the exclusive upper bound, or null if there is none. */
-  EntryKey end();
+  @Nullable EntryKey end();
 
   /** Returns whether the bounds exclude every key. */
   default boolean isEmpty() {
-    return end() != null && first().compareTo(end()) >= 0;
+    EntryKey end = end();
+    return end != null && first().compareTo(end) >= 0;
   }
 
   /** Returns whether entries are read in descending key order. */
@@ -22,7 +24,7 @@ public sealed interface KeyRange {
   }
 
   /** Returns the segment to filter by, or null for no filter. */
-  default Segment segment() {
+  default @Nullable Segment segment() {
     return null;
   }
 
@@ -53,14 +55,14 @@ public sealed interface KeyRange {
    *     EntryKey#next} to resume after an entry
    * @param segment the segment to filter by, or null for no filter
    */
-  record OfSpace(EntryKey from, Segment segment) implements KeyRange {
+  record OfSpace(@Nullable EntryKey from, @Nullable Segment segment) implements KeyRange {
     @Override
     public EntryKey first() {
       return from == null ? EntryKey.LEAST : from;
     }
 
     @Override
-    public EntryKey end() {
+    public @Nullable EntryKey end() {
       return null;
     }
   }

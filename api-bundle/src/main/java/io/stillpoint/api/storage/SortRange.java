@@ -2,6 +2,7 @@ package io.stillpoint.api.storage;
 
 import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A half-open range of sort keys within one partition.
@@ -9,7 +10,7 @@ import java.util.Objects;
  * @param from the inclusive lower bound; empty for the start of the partition
  * @param to the exclusive upper bound; null for the end of the partition
  */
-public record SortRange(Bytes from, Bytes to) {
+public record SortRange(Bytes from, @Nullable Bytes to) {
   /** The whole partition. */
   public static final SortRange ALL = new SortRange(Bytes.EMPTY, null);
 

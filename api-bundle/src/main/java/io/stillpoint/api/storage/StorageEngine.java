@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -107,14 +108,14 @@ public interface StorageEngine {
    *     with {@link StaleRevisionException} if a table is missing, DELETING or at a different
    *     revision
    */
-  CompletionStage<List<Entry>> read(
+  CompletionStage<List<@Nullable Entry>> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline);
 
   /**
    * Like {@link #read}, but each entry may be from a different instant. Override this method if an
    * atomic read costs more.
    */
-  default CompletionStage<List<Entry>> readEach(
+  default CompletionStage<List<@Nullable Entry>> readEach(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     return read(tables, keys, consistent, deadline);
   }

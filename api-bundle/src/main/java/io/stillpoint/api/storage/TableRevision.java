@@ -1,6 +1,7 @@
 package io.stillpoint.api.storage;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A table and the revision that the caller expects it to have. */
 public record TableRevision(TableId table, long revision) {
@@ -14,7 +15,7 @@ public record TableRevision(TableId table, long revision) {
    * @param current the table's catalog record, or null if it does not exist
    * @return null if the call may proceed; otherwise the outcome to report
    */
-  public CommitOutcome.Stale fence(StoredTable current) {
+  public CommitOutcome.@Nullable Stale fence(@Nullable StoredTable current) {
     if (current == null) {
       return new CommitOutcome.Stale(table, 0, null);
     }

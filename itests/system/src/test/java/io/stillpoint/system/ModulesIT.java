@@ -102,6 +102,15 @@ class ModulesIT {
     }
   }
 
+  @Test
+  void noBundleImportsNullnessAnnotations() throws Exception {
+    for (Path jar : jars()) {
+      assertFalse(
+          packages(manifest(jar), "Import-Package").contains("org.jspecify.annotations"),
+          () -> jar + " needs !org.jspecify.* in the Import-Package of its bnd.bnd");
+    }
+  }
+
   private static ModuleDescriptor descriptor(Path jar) {
     return ModuleFinder.of(jar).findAll().iterator().next().descriptor();
   }

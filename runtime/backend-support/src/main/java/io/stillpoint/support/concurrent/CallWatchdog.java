@@ -2,6 +2,7 @@ package io.stillpoint.support.concurrent;
 
 import io.stillpoint.api.storage.Deadline;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,6 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces deadlines and aborts on calls into a blocking database driver.
@@ -91,7 +93,7 @@ public final class CallWatchdog implements AutoCloseable {
   public final class Call {
     private final DriverAction cancelAction;
     private final DriverAction killAction;
-    private Future<?> timer;
+    private @Nullable Future<?> timer;
     private boolean committing;
     private boolean deadlineCleared;
     private volatile boolean ended;
@@ -190,7 +192,7 @@ public final class CallWatchdog implements AutoCloseable {
     /** Lets the call run past its deadline. An abort still kills it. */
     public synchronized void clearDeadline() {
       deadlineCleared = true;
-      timer.cancel(false);
+      Objects.requireNonNull(timer).cancel(false);
     }
 
     /** Stops watching the call, after waiting for any cancel request in flight. */

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -148,7 +149,7 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
     List<R> expired = new ArrayList<>();
     List<R> group;
     synchronized (this) {
-      RequestQueue<R> queue = queues.get(key);
+      RequestQueue<R> queue = Objects.requireNonNull(queues.get(key));
       queue.inFlight--;
       removeExpired(queue, expired);
       group = takeGroup(queue, minGroupSize(queue));

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Provides the control flow that {@link CompletionStage} lacks. An exception from a function passed
@@ -21,17 +22,18 @@ public final class Stages {
   private Stages() {}
 
   /** Returns a stage that has completed with a value, which may be null. */
-  public static <T> CompletionStage<T> completed(T value) {
+  public static <T extends @Nullable Object> CompletionStage<T> completed(T value) {
     return CompletableFuture.completedFuture(value);
   }
 
   /** Computes a value on the calling thread, and returns it or the failure as a stage. */
-  public static <T> CompletionStage<T> supply(Supplier<T> task) {
+  public static <T extends @Nullable Object> CompletionStage<T> supply(Supplier<T> task) {
     return call(() -> completed(task.get()));
   }
 
   /** Starts an asynchronous task, and returns a failed stage if starting it throws. */
-  public static <T> CompletionStage<T> call(Supplier<? extends CompletionStage<T>> task) {
+  public static <T extends @Nullable Object> CompletionStage<T> call(
+      Supplier<? extends CompletionStage<T>> task) {
     try {
       return task.get();
     } catch (RuntimeException | Error e) {
@@ -40,7 +42,8 @@ public final class Stages {
   }
 
   /** Runs a task on an executor. A rejection by the executor fails the stage. */
-  public static <T> CompletionStage<T> offload(Executor executor, Supplier<T> task) {
+  public static <T extends @Nullable Object> CompletionStage<T> offload(
+      Executor executor, Supplier<T> task) {
     return call(() -> CompletableFuture.supplyAsync(task, executor));
   }
 
@@ -49,7 +52,7 @@ public final class Stages {
    *
    * @param handler receives the unwrapped exception, never an {@link Error}, and may rethrow it
    */
-  public static <T> CompletionStage<T> recover(
+  public static <T extends @Nullable Object> CompletionStage<T> recover(
       CompletionStage<T> stage, Function<RuntimeException, CompletionStage<T>> handler) {
     return stage.exceptionallyCompose(failure -> handler.apply(unchecked(failure)));
   }
@@ -87,7 +90,7 @@ public final class Stages {
    * Applies a task to one element after another, and collects the results. Stops at the first
    * failure.
    */
-  public static <T, R> CompletionStage<List<R>> inOrder(
+  public static <T, R extends @Nullable Object> CompletionStage<List<R>> inOrder(
       Iterable<T> elements, Function<T, CompletionStage<R>> task) {
     Iterator<T> remaining = elements.iterator();
     List<R> results = new ArrayList<>();
@@ -105,7 +108,7 @@ public final class Stages {
    * @throws TransientException if the thread is interrupted. The task continues, so a caller that
    *     waits for a write must not take this to mean "not applied"
    */
-  public static <T> T await(CompletionStage<T> stage) {
+  public static <T extends @Nullable Object> T await(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().get();
     } catch (InterruptedException e) {
@@ -117,14 +120,14 @@ public final class Stages {
   }
 
   /** Removes the {@link CompletionException} that a dependent stage adds. Returns null for null. */
-  public static Throwable unwrap(Throwable failure) {
+  public static @Nullable Throwable unwrap(@Nullable Throwable failure) {
     return failure instanceof CompletionException && failure.getCause() != null
         ? failure.getCause()
         : failure;
   }
 
   /** Unwraps the failure of a stage as an unchecked exception. Rethrows an {@link Error}. */
-  public static RuntimeException unchecked(Throwable failure) {
+  public static RuntimeException unchecked(@Nullable Throwable failure) {
     Throwable cause = unwrap(failure);
     if (cause instanceof Error error) {
       throw error;

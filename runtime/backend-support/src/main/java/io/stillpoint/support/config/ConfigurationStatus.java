@@ -2,6 +2,7 @@ package io.stillpoint.support.config;
 
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
@@ -33,13 +34,13 @@ public final class ConfigurationStatus implements AutoCloseable {
    */
   public static final String TRIAL_FILTER = "(service.pid=*~.trial.*)";
 
-  private final BundleContext context;
+  private final @Nullable BundleContext context;
   private final String pid;
   private boolean usable;
-  private ServiceRegistration<?> registration;
+  private @Nullable ServiceRegistration<?> registration;
 
   /** Creates a status without a problem. With a null context, it publishes nothing. */
-  public ConfigurationStatus(BundleContext context, String pid) {
+  public ConfigurationStatus(@Nullable BundleContext context, String pid) {
     this.context = context;
     this.pid = pid;
   }

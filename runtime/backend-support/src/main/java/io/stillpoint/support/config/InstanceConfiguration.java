@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the values of a configuration file in {@code etc/}, and tracks which keys were read so
@@ -41,7 +42,7 @@ public final class InstanceConfiguration {
    *
    * @throws IllegalArgumentException if the name is null or invalid
    */
-  public static String requireName(String name) {
+  public static String requireName(@Nullable String name) {
     if (name == null || !name.matches("[A-Za-z0-9_-]{1,64}")) {
       throw new IllegalArgumentException(
           "instance='" + name + "': use 1 to 64 letters, digits, '-' and '_'");
@@ -118,7 +119,9 @@ public final class InstanceConfiguration {
 
   /** Names an unknown key, unless its line has no value and so may be a pasted secret. */
   public static String quoteKey(Map<String, ?> configuration, String key) {
-    return configuration.get(key).toString().matches("[\\s=]*") ? "a key without a value" : key;
+    return String.valueOf(configuration.get(key)).matches("[\\s=]*")
+        ? "a key without a value"
+        : key;
   }
 
   /** Returns the keys that are neither in {@code known} nor added by the framework, sorted. */

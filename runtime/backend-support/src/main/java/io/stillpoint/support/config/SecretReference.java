@@ -3,6 +3,7 @@ package io.stillpoint.support.config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refers to a secret as {@code file:PATH} or {@code env:NAME}, so that configuration files and logs
@@ -46,7 +47,7 @@ public final class SecretReference {
    *
    * @throws IOException if the file is unreadable or the environment variable is not set
    */
-  public String resolve() throws IOException {
+  public @Nullable String resolve() throws IOException {
     if (reference.startsWith(FILE)) {
       String path = reference.substring(FILE.length());
       try {

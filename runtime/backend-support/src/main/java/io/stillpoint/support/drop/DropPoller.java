@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,15 +42,15 @@ public final class DropPoller {
   private final Set<TableId> loggedAsFailing = ConcurrentHashMap.newKeySet();
 
   /** The thread that should be polling; null while stopped. */
-  private volatile Thread worker;
+  private volatile @Nullable Thread worker;
 
   // The fields that state() reports, guarded by this object's monitor.
   private final Map<WakeReason, Long> wakes = new EnumMap<>(WakeReason.class);
   private List<DeferredDrop> deferred = List.of();
   private boolean active;
   private long passes;
-  private Instant lastPass;
-  private Instant nextPass;
+  private @Nullable Instant lastPass;
+  private @Nullable Instant nextPass;
 
   /**
    * Creates a stopped poller.

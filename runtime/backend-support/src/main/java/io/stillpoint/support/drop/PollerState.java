@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a {@link DropPoller} at one moment (DROP-9).
@@ -22,8 +23,8 @@ import java.util.Map;
 public record PollerState(
     boolean active,
     long passes,
-    Instant lastPass,
-    Instant nextPass,
+    @Nullable Instant lastPass,
+    @Nullable Instant nextPass,
     Map<WakeReason, Long> wakes,
     List<DeferredDrop> deferred) {
   /** Returns this state as gauges for the shell and the metrics endpoint. */

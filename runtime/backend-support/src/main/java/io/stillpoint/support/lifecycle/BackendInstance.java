@@ -5,6 +5,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The services of one configured instance, for {@link InstanceRegistration} to publish. Each getter
@@ -15,15 +16,15 @@ public interface BackendInstance extends AutoCloseable {
   StorageEngine storage();
 
   /** Returns the snapshot service, or null to register none. */
-  SnapshotEngine snapshots();
+  @Nullable SnapshotEngine snapshots();
 
   /** Returns the coordination store, or null if the instance cannot be the home instance. */
-  default CoordinationStore coordination() {
+  default @Nullable CoordinationStore coordination() {
     return null;
   }
 
   /** Returns the online copy service, or null if the instance cannot copy its database. */
-  default OnlineCopy copies() {
+  default @Nullable OnlineCopy copies() {
     return null;
   }
 

@@ -114,7 +114,8 @@ public final class DelegatingStorage implements StorageEngine {
     try {
       storage = current.get();
     } catch (TransientException e) {
-      return CompletableFuture.completedStage(new CommitOutcome.Transient(e.getMessage()));
+      return CompletableFuture.completedStage(
+          new CommitOutcome.Transient(String.valueOf(e.getMessage())));
     }
     return storage.commit(batch, deadline);
   }

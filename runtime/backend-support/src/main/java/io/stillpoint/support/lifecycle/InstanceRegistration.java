@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
@@ -43,7 +44,7 @@ public final class InstanceRegistration implements AutoCloseable {
      * @throws IllegalArgumentException if the configuration is invalid
      */
     BackendInstance start(
-        InstanceConfiguration configuration, Path dataFolder, StatusListener listener);
+        InstanceConfiguration configuration, @Nullable Path dataFolder, StatusListener listener);
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(InstanceRegistration.class);
@@ -52,7 +53,7 @@ public final class InstanceRegistration implements AutoCloseable {
   private final BackendInstance instance;
 
   // Both maps are guarded by this.
-  private final Map<String, Object> properties = new HashMap<>();
+  private final Map<String, @Nullable Object> properties = new HashMap<>();
   private final Map<Class<?>, ServiceRegistration<?>> registrations = new LinkedHashMap<>();
 
   /**
@@ -94,7 +95,10 @@ public final class InstanceRegistration implements AutoCloseable {
   }
 
   private BackendInstance start(
-      Factory factory, InstanceConfiguration values, Path dataFolder, StatusListener listener) {
+      Factory factory,
+      InstanceConfiguration values,
+      @Nullable Path dataFolder,
+      StatusListener listener) {
     String name = values.instance();
     try {
       BackendInstance started = factory.start(values, dataFolder, listener);
@@ -110,7 +114,7 @@ public final class InstanceRegistration implements AutoCloseable {
     }
   }
 
-  private <S> void register(BundleContext context, Class<S> type, S service) {
+  private <S> void register(BundleContext context, Class<S> type, @Nullable S service) {
     if (service != null) {
       registrations.put(type, context.registerService(type, service, copyProperties()));
     }
@@ -137,11 +141,11 @@ public final class InstanceRegistration implements AutoCloseable {
 
   private final class Listener implements StatusListener {
     private final String name;
-    private final Path dataFolder;
+    private final @Nullable Path dataFolder;
     private final boolean mayOpen;
     private long changeCount;
 
-    Listener(String name, Path dataFolder, boolean mayOpen) {
+    Listener(String name, @Nullable Path dataFolder, boolean mayOpen) {
       this.name = name;
       this.dataFolder = dataFolder;
       this.mayOpen = mayOpen;
@@ -165,12 +169,12 @@ public final class InstanceRegistration implements AutoCloseable {
                     known.refusal(
                         dataFolder, location + " is missing or empty, and was left that way"));
       } catch (IOException e) {
-        return Optional.of(e.getMessage());
+        return Optional.of(String.valueOf(e.getMessage()));
       }
     }
 
     @Override
-    public void changed(InstanceStatus status, String reason) {
+    public void changed(InstanceStatus status, @Nullable String reason) {
       synchronized (InstanceRegistration.this) {
         properties.put(BackendProperties.STATUS, status.name());
         properties.put(BackendProperties.STATUS_REASON, reason);

@@ -12,6 +12,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stands in for an instance whose configuration is invalid, and rejects every call. It includes a
@@ -36,7 +37,7 @@ final class MisconfiguredInstance implements BackendInstance, CoordinationStore 
   }
 
   @Override
-  public SnapshotEngine snapshots() {
+  public @Nullable SnapshotEngine snapshots() {
     return null;
   }
 

@@ -10,9 +10,11 @@ import io.stillpoint.support.config.InstanceSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,12 +38,12 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
   private final StatusListener listener;
   private final Backoff backoff;
   private final Semaphore wakeups = new Semaphore(0);
-  private volatile Thread thread;
-  private volatile S session;
+  private volatile @Nullable Thread thread;
+  private volatile @Nullable S session;
   private volatile boolean closing;
   private volatile boolean aborted;
   private volatile String unavailableReason = "it is connecting";
-  private String lastLoggedReason;
+  private @Nullable String lastLoggedReason;
 
   protected ReconnectingInstance(
       InstanceSettings settings, StatusListener listener, Backoff backoff) {
@@ -116,7 +118,7 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
   }
 
   /** Makes a session available to calls, or withdraws it if {@code open} is null. */
-  protected final void setSession(S open) {
+  protected final void setSession(@Nullable S open) {
     session = open;
     if (aborted && open != null) {
       abortSession(open, STOPPED);
@@ -155,7 +157,7 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
    *
    * @param reason a sentence for the operator; null if the instance is fully operational
    */
-  protected void report(InstanceStatus status, String reason) {
+  protected void report(InstanceStatus status, @Nullable String reason) {
     if (reason == null) {
       LOG.info("Instance {} is serving from {}", settings.instance(), settings.location());
     } else {
@@ -183,7 +185,7 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
    *
    * @param timeout the longest wait, or null for no limit
    */
-  protected final void awaitWakeup(Duration timeout) {
+  protected final void awaitWakeup(@Nullable Duration timeout) {
     try {
       long nanos = timeout == null ? Long.MAX_VALUE : timeout.toNanos();
       if (!closing && wakeups.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
@@ -205,13 +207,14 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
    *
    * @param timeout the longest wait (at least a millisecond), or null for no limit
    */
-  protected final void awaitClosed(Duration timeout) {
+  protected final void awaitClosed(@Nullable Duration timeout) {
+    Thread started = Objects.requireNonNull(thread, "the instance was not started");
     try {
-      thread.join(timeout == null ? 0 : timeout.toMillis());
+      started.join(timeout == null ? 0 : timeout.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    if (thread.isAlive()) {
+    if (started.isAlive()) {
       LOG.warn(
           "Instance {} did not close in time and is still using {}",
           settings.instance(),

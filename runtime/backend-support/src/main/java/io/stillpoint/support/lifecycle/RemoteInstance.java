@@ -8,6 +8,7 @@ import io.stillpoint.support.config.InstanceSettings;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Base class for an instance whose database is a separate server. The driver recovers from short
@@ -75,7 +76,7 @@ public abstract class RemoteInstance<S> extends ReconnectingInstance<S> {
 
   /** Ignores the connection errors that closing the instance causes. */
   @Override
-  protected final void report(InstanceStatus status, String reason) {
+  protected final void report(InstanceStatus status, @Nullable String reason) {
     if (!isClosing()) {
       super.report(status, reason);
     }

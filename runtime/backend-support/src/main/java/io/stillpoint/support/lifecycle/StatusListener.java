@@ -2,6 +2,7 @@ package io.stillpoint.support.lifecycle;
 
 import io.stillpoint.api.backend.InstanceStatus;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Connects a backend instance to its server. Any of the instance's threads may call it. */
 public interface StatusListener {
@@ -10,7 +11,7 @@ public interface StatusListener {
    *
    * @param reason a sentence for the operator; null if the instance is fully operational
    */
-  void changed(InstanceStatus status, String reason);
+  void changed(InstanceStatus status, @Nullable String reason);
 
   /** Reports that another server changed the coordination store, so the engine should poll it. */
   default void coordinationChanged() {}

@@ -4,6 +4,8 @@ import io.stillpoint.support.tls.ReloadingTls;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The load and the certificates of a listener.
@@ -21,7 +23,8 @@ public record ListenerStatus(
     List<X509Certificate> certificates,
     String tlsProblem) {
   /** Describes a listener, and reads its TLS files again. {@code tls} is null for plain HTTP. */
-  public static ListenerStatus of(int connections, int limit, long rejected, ReloadingTls tls) {
+  public static ListenerStatus of(
+      int connections, int limit, long rejected, @Nullable ReloadingTls tls) {
     String problem = tls == null ? "" : tls.reload();
     return new ListenerStatus(
         connections, limit, rejected, tls == null ? List.of() : tls.chain(), problem);
@@ -40,10 +43,14 @@ public record ListenerStatus(
   /** Reverses {@link #toMap}. */
   public static ListenerStatus fromMap(Map<?, ?> values) {
     return new ListenerStatus(
-        (Integer) values.get("connections"),
-        (Integer) values.get("limit"),
-        (Long) values.get("rejected"),
-        ((List<?>) values.get("certificates")).stream().map(X509Certificate.class::cast).toList(),
-        (String) values.get("tlsProblem"));
+        (Integer) get(values, "connections"),
+        (Integer) get(values, "limit"),
+        (Long) get(values, "rejected"),
+        ((List<?>) get(values, "certificates")).stream().map(X509Certificate.class::cast).toList(),
+        (String) get(values, "tlsProblem"));
+  }
+
+  private static Object get(Map<?, ?> values, String key) {
+    return Objects.requireNonNull(values.get(key), key);
   }
 }

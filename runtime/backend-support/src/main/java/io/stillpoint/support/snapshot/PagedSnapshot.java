@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the cursor rules of {@link TableSnapshot} for a backend that reads in pages. A
@@ -54,7 +55,7 @@ public abstract class PagedSnapshot implements TableSnapshot {
   private final StoredTable stored;
   private final boolean keyOrdered;
   private final SnapshotMarker marker;
-  private Cursor current;
+  private @Nullable Cursor current;
   private boolean itemsOpened;
 
   /** Creates a snapshot of {@code stored}, the catalog record as of the snapshot. */
@@ -73,7 +74,7 @@ public abstract class PagedSnapshot implements TableSnapshot {
   protected abstract PageReader openReader(int space, boolean anyOrder);
 
   /** Returns why the snapshot ended, or null while it is open. */
-  protected abstract String endReason();
+  protected abstract @Nullable String endReason();
 
   /**
    * Releases all of the snapshot's resources before returning. Must be idempotent and thread-safe.
@@ -155,7 +156,7 @@ public abstract class PagedSnapshot implements TableSnapshot {
     }
 
     @Override
-    public Entry next() {
+    public @Nullable Entry next() {
       if (errorThrown) {
         return null;
       }

@@ -11,6 +11,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
@@ -18,6 +19,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +50,7 @@ public final class ReloadingTls {
   private final Map<String, PemIdentity> identities = new ConcurrentHashMap<>();
 
   private int serial;
-  private List<String> loadedContents;
+  private List<String> loadedContents = List.of();
   private long checkedNanos = System.nanoTime();
   private String problem = "";
 
@@ -107,10 +109,11 @@ public final class ReloadingTls {
       load();
       problem = "";
     } catch (IOException e) {
-      if (!e.getMessage().equals(problem)) {
-        LOG.warn("{} The previous certificate stays in use.", e.getMessage());
+      String message = String.valueOf(e.getMessage());
+      if (!message.equals(problem)) {
+        LOG.warn("{} The previous certificate stays in use.", message);
       }
-      problem = e.getMessage();
+      problem = message;
     }
     checkedNanos = System.nanoTime();
     return problem;
@@ -118,52 +121,58 @@ public final class ReloadingTls {
 
   /** Returns the certificates that new sessions receive, leaf first. */
   public synchronized List<X509Certificate> chain() {
-    return identities.get(Integer.toString(serial)).chain();
+    return identity(Integer.toString(serial)).chain();
   }
 
   /** Returns the alias of the current identity, or null if its key is of another type. */
-  private synchronized String currentAlias(String keyType) {
+  private synchronized @Nullable String currentAlias(String keyType) {
     if (System.nanoTime() - checkedNanos > CHECK_INTERVAL_NANOS) {
       reload();
     }
     String alias = Integer.toString(serial);
-    return identities.get(alias).key().getAlgorithm().equals(keyType) ? alias : null;
+    return identity(alias).key().getAlgorithm().equals(keyType) ? alias : null;
+  }
+
+  private PemIdentity identity(String alias) {
+    return Objects.requireNonNull(identities.get(alias), alias);
   }
 
   private final class CurrentKey extends X509ExtendedKeyManager {
     @Override
-    public String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
+    public @Nullable String chooseEngineServerAlias(
+        String keyType, Principal[] issuers, SSLEngine engine) {
       return currentAlias(keyType);
     }
 
     @Override
-    public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
+    public @Nullable String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
       return currentAlias(keyType);
     }
 
     @Override
-    public String[] getServerAliases(String keyType, Principal[] issuers) {
+    public String @Nullable [] getServerAliases(String keyType, Principal[] issuers) {
       String alias = currentAlias(keyType);
       return alias == null ? null : new String[] {alias};
     }
 
     @Override
     public X509Certificate[] getCertificateChain(String alias) {
-      return identities.get(alias).chain().toArray(X509Certificate[]::new);
+      return identity(alias).chain().toArray(X509Certificate[]::new);
     }
 
     @Override
     public PrivateKey getPrivateKey(String alias) {
-      return identities.get(alias).key();
+      return identity(alias).key();
     }
 
     @Override
-    public String[] getClientAliases(String keyType, Principal[] issuers) {
+    public String @Nullable [] getClientAliases(String keyType, Principal[] issuers) {
       return null;
     }
 
     @Override
-    public String chooseClientAlias(String[] keyTypes, Principal[] issuers, Socket socket) {
+    public @Nullable String chooseClientAlias(
+        String[] keyTypes, Principal[] issuers, Socket socket) {
       return null;
     }
   }

@@ -5,10 +5,12 @@ import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.key.KeyCodec;
+import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.KeySchema;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 
 /** Encodes items as entries. A value is an {@link EntryHeader} followed by canonical JSON. */
 public final class ItemEntry {
@@ -16,9 +18,13 @@ public final class ItemEntry {
 
   /** Encodes the primary key of an item or key map, which must contain valid key attributes. */
   public static EntryKey key(KeySchema schema, Map<String, AttributeValue> item) {
+    KeyAttribute range = schema.range();
     return new EntryKey(
-        KeyCodec.encode(item.get(schema.hash().name())),
-        schema.hasRange() ? KeyCodec.encode(item.get(schema.range().name())) : Bytes.EMPTY);
+        encode(schema.hash(), item), range == null ? Bytes.EMPTY : encode(range, item));
+  }
+
+  private static Bytes encode(KeyAttribute attribute, Map<String, AttributeValue> item) {
+    return KeyCodec.encode(Objects.requireNonNull(item.get(attribute.name()), attribute.name()));
   }
 
   /**
@@ -36,12 +42,10 @@ public final class ItemEntry {
   /** Decodes a primary key to its attributes. */
   public static Map<String, AttributeValue> keyAttributes(KeySchema schema, EntryKey key) {
     AttributeValue hash = KeyCodec.decode(schema.hash().type(), key.partition());
-    return schema.hasRange()
+    KeyAttribute range = schema.range();
+    return range != null
         ? Map.of(
-            schema.hash().name(),
-            hash,
-            schema.range().name(),
-            KeyCodec.decode(schema.range().type(), key.sort()))
+            schema.hash().name(), hash, range.name(), KeyCodec.decode(range.type(), key.sort()))
         : Map.of(schema.hash().name(), hash);
   }
 

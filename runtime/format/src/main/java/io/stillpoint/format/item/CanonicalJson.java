@@ -3,6 +3,7 @@ package io.stillpoint.format.item;
 import io.stillpoint.api.bytes.Bytes;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes canonical DynamoDB JSON, the UTF-8 form in which items are stored, exported
@@ -112,7 +113,7 @@ public final class CanonicalJson {
    * @return null if the item has no such attribute
    * @throws IllegalArgumentException if the input is malformed up to the end of that attribute
    */
-  public static AttributeValue attribute(Bytes item, String name) {
+  public static @Nullable AttributeValue attribute(Bytes item, String name) {
     return attributes(item, Set.of(name)).get(name);
   }
 

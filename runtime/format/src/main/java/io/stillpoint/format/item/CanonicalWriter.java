@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Serializes attribute values as {@link CanonicalJson}. */
 final class CanonicalWriter {
@@ -46,7 +47,7 @@ final class CanonicalWriter {
       first = false;
       writeString(name);
       out.append(':');
-      writeValue(members.get(name), depth);
+      writeValue(Objects.requireNonNull(members.get(name)), depth);
     }
     out.append('}');
   }

@@ -3,6 +3,7 @@ package io.stillpoint.format.key;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.SortRange;
+import java.util.Objects;
 
 /**
  * Translates a Query's sort key condition into a {@link SortRange}. Tables and indexes lay out
@@ -38,7 +39,7 @@ public enum SortKeyLayout {
 
     @Override
     Bytes after(Bytes value) {
-      return EntryKey.terminated(value).prefixEnd();
+      return Objects.requireNonNull(EntryKey.terminated(value).prefixEnd());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.stillpoint.format.table;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The key of a table or an index. Only a global index can have more than one attribute in a list.
@@ -19,7 +20,7 @@ public record KeySchema(List<KeyAttribute> partition, List<KeyAttribute> sort) {
   }
 
   /** Creates a key with one partition key attribute and, unless null, one sort key attribute. */
-  public KeySchema(KeyAttribute hash, KeyAttribute range) {
+  public KeySchema(KeyAttribute hash, @Nullable KeyAttribute range) {
     this(List.of(hash), range == null ? List.of() : List.of(range));
   }
 
@@ -29,7 +30,7 @@ public record KeySchema(List<KeyAttribute> partition, List<KeyAttribute> sort) {
   }
 
   /** Returns the first sort key attribute, or null if there is no sort key. */
-  public KeyAttribute range() {
+  public @Nullable KeyAttribute range() {
     return sort.isEmpty() ? null : sort.get(0);
   }
 

@@ -7,6 +7,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes one stream of a table. Enabling streams again creates a new stream.
@@ -14,7 +15,7 @@ import java.util.Map;
  * @param id the creation time in epoch milliseconds, unique within the table
  * @param disabledAt when the stream was disabled, or null while it is enabled
  */
-public record StreamDefinition(long id, ViewType viewType, Instant disabledAt) {
+public record StreamDefinition(long id, ViewType viewType, @Nullable Instant disabledAt) {
   /** How long records and disabled streams stay readable (Developer Guide, "DynamoDB Streams"). */
   public static final Duration RETENTION = Duration.ofHours(24);
 
@@ -40,7 +41,7 @@ public record StreamDefinition(long id, ViewType viewType, Instant disabledAt) {
 
   /** Returns whether the stream is enabled or may still have records. */
   public boolean isReadable(Instant now) {
-    return isEnabled() || now.isBefore(disabledAt.plus(RETENTION));
+    return disabledAt == null || now.isBefore(disabledAt.plus(RETENTION));
   }
 
   /** Returns the StreamLabel, which is the last part of the stream's ARN. */
@@ -58,7 +59,7 @@ public record StreamDefinition(long id, ViewType viewType, Instant disabledAt) {
             "viewType",
             AttributeValue.s(viewType.name()),
             "disabledAt",
-            AttributeValue.n(isEnabled() ? 0 : disabledAt.toEpochMilli())));
+            AttributeValue.n(disabledAt == null ? 0 : disabledAt.toEpochMilli())));
   }
 
   static StreamDefinition decode(DocumentFields fields) {

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table's immutable schema, settings and status. Backends store it as an opaque {@link
@@ -37,8 +38,8 @@ public record TableDefinition(
     boolean deletionProtection,
     List<IndexDefinition> indexes,
     int nextSpace,
-    Instant dueAt,
-    TableSwap swap,
+    @Nullable Instant dueAt,
+    @Nullable TableSwap swap,
     TableLineage lineage,
     TableSettings settings) {
   public static final String PROVISIONED = "PROVISIONED";
@@ -73,7 +74,7 @@ public record TableDefinition(
       boolean deletionProtection,
       List<IndexDefinition> indexes,
       int nextSpace,
-      Instant dueAt) {
+      @Nullable Instant dueAt) {
     this(
         id,
         account,
@@ -115,7 +116,7 @@ public record TableDefinition(
     return spaces;
   }
 
-  public TableDefinition withStatus(TableStatus newStatus, Instant newDueAt) {
+  public TableDefinition withStatus(TableStatus newStatus, @Nullable Instant newDueAt) {
     return new TableDefinition(
         id,
         account,
@@ -180,12 +181,12 @@ public record TableDefinition(
   }
 
   /** Returns a copy with the given swap state. Null clears it. */
-  public TableDefinition withSwap(TableSwap newSwap) {
+  public TableDefinition withSwap(@Nullable TableSwap newSwap) {
     return withSwap(newSwap, lineage);
   }
 
   /** Returns a copy with the given swap state, which may be null, and lineage. */
-  public TableDefinition withSwap(TableSwap newSwap, TableLineage newLineage) {
+  public TableDefinition withSwap(@Nullable TableSwap newSwap, TableLineage newLineage) {
     return new TableDefinition(
         id,
         account,
@@ -211,7 +212,7 @@ public record TableDefinition(
   }
 
   /** Returns a copy with the given value of an optional setting. Null removes the setting. */
-  public <T> TableDefinition with(TableSetting<T> setting, T value) {
+  public <T> TableDefinition with(TableSetting<T> setting, @Nullable T value) {
     return new TableDefinition(
         id,
         account,

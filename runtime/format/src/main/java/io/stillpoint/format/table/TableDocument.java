@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a {@link TableDefinition} to and from the document that backends store. The document is
@@ -149,7 +150,7 @@ public final class TableDocument {
             : TableSettings.NONE);
   }
 
-  private static TableLineage lineage(DocumentFields item, TableSwap swap) {
+  private static TableLineage lineage(DocumentFields item, @Nullable TableSwap swap) {
     if (item.has("generation")) {
       return new TableLineage(item.number("generation"), item.number("scanOrderSince"));
     }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Holds a table's optional settings and decodes each on first use. Immutable and thread-safe. */
 public final class TableSettings {
@@ -34,7 +35,7 @@ public final class TableSettings {
                 setting.name(), name -> setting.decoder().apply(DocumentFields.of(value))));
   }
 
-  <T> TableSettings with(TableSetting<T> setting, T value) {
+  <T> TableSettings with(TableSetting<T> setting, @Nullable T value) {
     Map<String, AttributeValue> next = new HashMap<>(stored);
     if (value == null) {
       next.remove(setting.name());
