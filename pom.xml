@@ -108,6 +108,7 @@
     <junit.version>5.13.4</junit.version>
     <archunit.version>1.4.1</archunit.version>
     <jmh.version>1.37</jmh.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -762,6 +763,56 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
                 </goals>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Records which code the tests execute. See docs/internals/testing.md. -->
+    <profile>
+      <id>coverage</id>
+      <properties>
+        <!-- All JVMs append to one file, because many classes are tested from other modules. -->
+        <jacoco.destFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</jacoco.destFile>
+        <jacoco.dataFile>${jacoco.destFile}</jacoco.dataFile>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <configuration>
+              <includes>
+                <include>io/stillpoint/**</include>
+              </includes>
+            </configuration>
+            <executions>
+              <execution>
+                <id>tests</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+              </execution>
+              <execution>
+                <id>servers</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>server.agent</propertyName>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <!-- The JVM option for servers that tests start as processes. -->
+                <stillpoint.agent>${server.agent}</stillpoint.agent>
+              </systemPropertyVariables>
+            </configuration>
           </plugin>
         </plugins>
       </build>

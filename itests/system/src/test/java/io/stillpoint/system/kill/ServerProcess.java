@@ -114,7 +114,10 @@ public final class ServerProcess implements AutoCloseable {
     ProcessBuilder builder = builder(command);
     builder
         .environment()
-        .put("STILLPOINT_JAVA_OPTS", "-Xms112m -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+        .put(
+            "STILLPOINT_JAVA_OPTS",
+            "-Xms112m -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "
+                + System.getProperty("stillpoint.agent", ""));
     builder.environment().putAll(environment);
     Process started = builder.start();
     process = started;

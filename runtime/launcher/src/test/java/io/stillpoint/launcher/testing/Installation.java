@@ -18,7 +18,8 @@ public final class Installation implements AutoCloseable {
   private static final String DISTRIBUTION = "stillpoint.distribution";
 
   /** JVM options that reduce the CPU cost of short-lived servers. */
-  private static final String FAST_START_OPTIONS = "-XX:TieredStopAtLevel=1";
+  private static final String FAST_START_OPTIONS =
+      "-XX:TieredStopAtLevel=1 " + System.getProperty("stillpoint.agent", "");
 
   private final Path script;
   private final Path home;
