@@ -686,6 +686,29 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <!-- This project is built first, so the message opens the output of verify. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>duration</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <echo level="info">A full build takes about 15 minutes on two cores. With -Pquick it takes under three.</echo>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>
@@ -766,6 +789,17 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- The check for everyday edits: builds and analyzes everything, but runs only a few fast tests. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <test>io/stillpoint/api/**/*Test,io/stillpoint/format/**/*Test,io/stillpoint/system/*Test,*MutantsTest#areUpToDate</test>
+        <it.test>ModulesIT,ModulePathIT,MemoryBundleIT,BuiltServerIT#keepsTablesAcrossRestart</it.test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+      </properties>
     </profile>
     <!-- Records which code the tests execute. See docs/internals/testing.md. -->
     <profile>
