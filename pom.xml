@@ -19,6 +19,7 @@
     <module>api-bundle</module>
     <module>runtime/backend-support</module>
     <module>runtime/format</module>
+    <module>runtime/protocol</module>
     <module>sqlite-bundle</module>
     <module>postgres-bundle</module>
     <module>mongodb-bundle</module>
@@ -126,6 +127,17 @@
         <groupId>io.stillpoint</groupId>
         <artifactId>stillpoint-format</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-protocol</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.stillpoint</groupId>

@@ -31,8 +31,8 @@
       <artifactId>stillpoint-format</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-protocol</artifactId>
     </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
@@ -69,6 +69,12 @@
     <dependency>
       <groupId>org.osgi</groupId>
       <artifactId>org.osgi.annotation.versioning</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-protocol</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <!-- The engine is tested against real backends. -->
     <dependency>

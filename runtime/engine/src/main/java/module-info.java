@@ -2,10 +2,10 @@
 module io.stillpoint.engine {
   requires transitive io.stillpoint.api;
   requires aircompressor;
-  requires com.fasterxml.jackson.core;
   requires com.github.benmanes.caffeine;
   requires de.siegmar.fastcsv;
   requires io.stillpoint.format;
+  requires io.stillpoint.protocol;
   requires io.stillpoint.support;
   // Aircompressor uses sun.misc.Unsafe, but has no descriptor that says so.
   requires jdk.unsupported;
@@ -18,6 +18,6 @@ module io.stillpoint.engine {
   requires static org.osgi.service.metatype.annotations;
 
   exports io.stillpoint.engine.admin;
+  exports io.stillpoint.engine.backup.store;
   exports io.stillpoint.engine.request;
-  exports io.stillpoint.engine.store;
 }

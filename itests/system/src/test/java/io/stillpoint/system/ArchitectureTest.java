@@ -14,6 +14,7 @@ import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -27,16 +28,22 @@ class ArchitectureTest {
   private static final String PROJECT = "io.stillpoint.";
   private static final String ENGINE = PROJECT + "engine.";
 
-  /** The engine's packages, from the top layer down. Each name includes its subpackages. */
+  /**
+   * The engine's packages, from the top layer down. Each name includes its subpackages. The classes
+   * of the root package are above them all.
+   */
   private static final List<String> ENGINE_LAYERS =
       List.of(
-          "dispatch admin",
-          "dynamodb auth",
-          "swap backup stream recovery lifecycle backfill ttl snapshot",
-          "read write transfer job changelog",
-          "catalog index",
+          "admin",
+          "dynamodb",
+          "backup",
+          "table",
+          "changelog",
+          "job",
+          "item",
+          "catalog",
           "backend",
-          "partiql expression model validation json request error memory settings store");
+          "request");
 
   private static JavaClasses main;
 
@@ -63,7 +70,7 @@ class ArchitectureTest {
   void everyEngineClassBelongsToALayer() {
     classes()
         .that()
-        .resideInAPackage(ENGINE + ".")
+        .resideInAPackage(ENGINE + "*..")
         .should()
         .resideInAnyPackage(packages(ENGINE, String.join(" ", ENGINE_LAYERS)))
         .check(main);
@@ -71,15 +78,16 @@ class ArchitectureTest {
 
   @Test
   void engineLayersDoNotDependOnHigherLayers() {
-    for (int layer = 1; layer < ENGINE_LAYERS.size(); layer++) {
-      String higher = String.join(" ", ENGINE_LAYERS.subList(0, layer));
+    List<String> higher = new ArrayList<>(List.of(PROJECT + "engine"));
+    for (String layer : ENGINE_LAYERS) {
       noClasses()
           .that()
-          .resideInAnyPackage(packages(ENGINE, ENGINE_LAYERS.get(layer)))
+          .resideInAPackage(ENGINE + layer + "..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(packages(ENGINE, higher))
+          .resideInAnyPackage(higher.toArray(String[]::new))
           .check(main);
+      higher.add(ENGINE + layer + "..");
     }
   }
 
@@ -94,11 +102,12 @@ class ArchitectureTest {
     "cassandra, api support",
     "vendor, api support",
     "tck, api support format",
-    "engine, api support format",
+    "protocol, api format",
+    "engine, api support format protocol",
     "plugins, api support engine.admin",
     "http, api support engine.request",
     "console, api support engine.admin plugins",
-    "s3, api support engine.store",
+    "s3, api support engine.backup.store",
     "launcher, support plugins"
   })
   void moduleUsesOnlyItsDeclaredDependencies(String module, String allowed) {

@@ -1,8 +1,8 @@
 package io.stillpoint.s3;
 
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.store.BackupStore;
-import io.stillpoint.engine.store.S3Connector;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupStore;
+import io.stillpoint.engine.backup.store.S3Connector;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.stillpoint.s3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.stillpoint.engine.store.S3Connector.Address;
+import io.stillpoint.engine.backup.store.S3Connector.Address;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;

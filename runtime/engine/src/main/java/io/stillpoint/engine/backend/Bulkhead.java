@@ -1,7 +1,7 @@
 package io.stillpoint.engine.backend;
 
-import io.stillpoint.engine.error.ErrorType;
-import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.ExpiryTimer;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -3,7 +3,7 @@ package io.stillpoint.engine.backend;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.guard.BackendMonitor;
 import io.stillpoint.engine.backend.guard.ContractViolation;
-import io.stillpoint.engine.settings.SettingsSource;
+import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.backend;
 
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.error.ErrorType;
-import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

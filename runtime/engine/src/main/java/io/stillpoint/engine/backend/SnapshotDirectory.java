@@ -6,7 +6,7 @@ import io.stillpoint.api.backend.OnlineCopy;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.guard.GuardedSnapshots;
-import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SortedSet;

@@ -2,10 +2,10 @@ package io.stillpoint.engine.backup;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.backup.files.BackupInfo;
-import io.stillpoint.engine.json.JsonFields;
-import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -2,8 +2,8 @@ package io.stillpoint.engine.backup;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backup.files.Manifest;
+import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.engine.job.JobHandler.Step;
-import io.stillpoint.engine.store.BackupStore;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 

@@ -7,7 +7,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.transfer.TableData;
+import io.stillpoint.engine.job.transfer.TableData;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

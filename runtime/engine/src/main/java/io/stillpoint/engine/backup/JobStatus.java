@@ -1,8 +1,8 @@
 package io.stillpoint.engine.backup;
 
 import io.stillpoint.engine.backup.files.SourceCursor.Checkpoint;
-import io.stillpoint.engine.json.JsonFields;
-import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
 import java.time.Instant;
 
 /**

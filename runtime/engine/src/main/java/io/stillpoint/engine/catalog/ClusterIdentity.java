@@ -45,7 +45,7 @@ public final class ClusterIdentity {
    * to. The ID is cached, so that other instances can be admitted while the home instance is
    * unavailable.
    *
-   * @throws io.stillpoint.engine.error.ServiceException if the ID is not cached and the home
+   * @throws io.stillpoint.protocol.error.ServiceException if the ID is not cached and the home
    *     instance is unavailable or has no coordination store
    */
   public String id(Deadline deadline) {

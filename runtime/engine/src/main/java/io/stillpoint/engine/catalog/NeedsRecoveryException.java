@@ -1,7 +1,7 @@
 package io.stillpoint.engine.catalog;
 
-import io.stillpoint.engine.error.ErrorType;
-import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
 
 /** Reports that a table's instance contradicts the name registry. Clients receive a 503. */
 public final class NeedsRecoveryException extends ServiceException {

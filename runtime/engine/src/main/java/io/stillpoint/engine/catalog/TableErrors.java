@@ -1,8 +1,8 @@
 package io.stillpoint.engine.catalog;
 
-import io.stillpoint.engine.error.ClientMessages;
-import io.stillpoint.engine.error.ErrorType;
-import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.protocol.error.ClientMessages;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
 
 /** Creates the errors of table operations, using DynamoDB's wording where it has an equivalent. */
 public final class TableErrors {

@@ -10,7 +10,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;

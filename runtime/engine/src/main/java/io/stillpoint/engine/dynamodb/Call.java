@@ -2,8 +2,8 @@ package io.stillpoint.engine.dynamodb;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.memory.MemoryBudget;
-import io.stillpoint.engine.model.TableRef;
+import io.stillpoint.protocol.memory.MemoryBudget;
+import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

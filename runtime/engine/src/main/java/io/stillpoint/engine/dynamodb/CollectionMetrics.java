@@ -2,14 +2,14 @@ package io.stillpoint.engine.dynamodb;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.model.TableRef;
-import io.stillpoint.engine.read.CollectionSizes;
-import io.stillpoint.engine.write.WriteResult;
+import io.stillpoint.engine.item.read.CollectionSizes;
+import io.stillpoint.engine.item.write.WriteResult;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.support.concurrent.Stages;
 import java.math.BigDecimal;
 import java.util.ArrayList;

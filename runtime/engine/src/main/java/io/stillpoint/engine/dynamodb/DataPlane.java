@@ -1,14 +1,14 @@
 package io.stillpoint.engine.dynamodb;
 
-import io.stillpoint.engine.expression.Expression;
-import io.stillpoint.engine.expression.ExpressionCache;
-import io.stillpoint.engine.expression.Projection;
-import io.stillpoint.engine.model.ExpressionAttributes;
-import io.stillpoint.engine.read.CollectionSizes;
-import io.stillpoint.engine.read.ItemReader;
-import io.stillpoint.engine.read.RangeReader;
-import io.stillpoint.engine.write.ItemWriter;
-import io.stillpoint.engine.write.TransactionWriter;
+import io.stillpoint.engine.item.read.CollectionSizes;
+import io.stillpoint.engine.item.read.ItemReader;
+import io.stillpoint.engine.item.read.RangeReader;
+import io.stillpoint.engine.item.write.ItemWriter;
+import io.stillpoint.engine.item.write.TransactionWriter;
+import io.stillpoint.protocol.expression.Expression;
+import io.stillpoint.protocol.expression.ExpressionCache;
+import io.stillpoint.protocol.expression.Projection;
+import io.stillpoint.protocol.model.ExpressionAttributes;
 
 /**
  * The executors and caches that the item, query, batch and transaction operations share.

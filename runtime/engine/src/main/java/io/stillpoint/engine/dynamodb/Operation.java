@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb;
 
-import io.stillpoint.engine.json.Json;
 import io.stillpoint.engine.request.Caller;
+import io.stillpoint.protocol.json.Json;
 
 /** One operation of the DynamoDB API. Implementations are thread-safe. */
 @FunctionalInterface
@@ -9,7 +9,7 @@ public interface Operation {
   /**
    * Parses a request and performs all validation that needs no table definition. Does not block.
    *
-   * @throws io.stillpoint.engine.error.ServiceException if the request is invalid
+   * @throws io.stillpoint.protocol.error.ServiceException if the request is invalid
    */
   Call parse(Caller caller, Json.Obj body);
 

@@ -1,16 +1,16 @@
 package io.stillpoint.engine.dynamodb;
 
-import io.stillpoint.engine.expression.Condition;
-import io.stillpoint.engine.expression.Expression;
-import io.stillpoint.engine.expression.ExpressionCache;
-import io.stillpoint.engine.expression.ExpressionKind;
-import io.stillpoint.engine.expression.KeyConditionExpression;
-import io.stillpoint.engine.expression.Placeholders;
-import io.stillpoint.engine.expression.Projection;
-import io.stillpoint.engine.expression.UpdateProgram;
-import io.stillpoint.engine.model.ExpressionAttributes;
-import io.stillpoint.engine.model.ReturnValuesOnConditionCheckFailure;
-import io.stillpoint.engine.write.Precondition;
+import io.stillpoint.engine.item.write.Precondition;
+import io.stillpoint.protocol.expression.Condition;
+import io.stillpoint.protocol.expression.Expression;
+import io.stillpoint.protocol.expression.ExpressionCache;
+import io.stillpoint.protocol.expression.ExpressionKind;
+import io.stillpoint.protocol.expression.KeyConditionExpression;
+import io.stillpoint.protocol.expression.Placeholders;
+import io.stillpoint.protocol.expression.Projection;
+import io.stillpoint.protocol.expression.UpdateProgram;
+import io.stillpoint.protocol.model.ExpressionAttributes;
+import io.stillpoint.protocol.model.ReturnValuesOnConditionCheckFailure;
 
 /**
  * Binds the expressions of one request to its placeholders, and tracks which placeholders they use.
@@ -55,7 +55,8 @@ public final class RequestExpressions {
   /**
    * Rejects unused placeholders. Call this after binding the last expression.
    *
-   * @throws io.stillpoint.engine.error.ServiceException VALIDATION, naming the unused placeholders
+   * @throws io.stillpoint.protocol.error.ServiceException VALIDATION, naming the unused
+   *     placeholders
    */
   public void requireAllUsed() {
     placeholders.requireAllUsed();

@@ -6,7 +6,7 @@ import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.coordination.JobQueue.ClaimStatus;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.util.Objects;
 import org.slf4j.Logger;

@@ -18,7 +18,7 @@ public interface JobHandler {
    * confirms that it still owns the job before it calls again. If a step throws, the runner
    * releases the job for a later retry, which uses a new handler.
    *
-   * @throws io.stillpoint.engine.error.ServiceException if an instance is unavailable
+   * @throws io.stillpoint.protocol.error.ServiceException if an instance is unavailable
    * @throws io.stillpoint.api.error.StorageException if a backend call fails
    */
   Step step();

@@ -9,7 +9,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Backoff;
 import java.time.Duration;
 import java.util.List;

@@ -24,6 +24,11 @@ public record Caller(String account, String host, Grant grant) {
     this(account, host, null);
   }
 
+  /** Returns whether a List operation may show the resources of a table of any account. */
+  public boolean maySee(String tableAccount, String table) {
+    return account.equals(tableAccount) && maySee(table);
+  }
+
   /** Returns whether a List operation may show a table of this account, or its resources. */
   public boolean maySee(String table) {
     return grant == null || grant.covers(table);

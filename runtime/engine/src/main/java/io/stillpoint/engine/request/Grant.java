@@ -1,6 +1,6 @@
 package io.stillpoint.engine.request;
 
-import io.stillpoint.engine.validation.TableNames;
+import io.stillpoint.protocol.validation.TableNames;
 import java.util.List;
 import java.util.Objects;
 

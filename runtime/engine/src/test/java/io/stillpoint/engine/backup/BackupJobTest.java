@@ -2,8 +2,8 @@ package io.stillpoint.engine.backup;
 
 import static io.stillpoint.engine.backup.BackupServer.TABLE;
 import static io.stillpoint.engine.backup.BackupServer.assertContains;
-import static io.stillpoint.engine.lifecycle.TestEngine.ACCOUNT;
-import static io.stillpoint.engine.lifecycle.TestEngine.await;
+import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
+import static io.stillpoint.engine.table.lifecycle.TestEngine.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,11 +12,11 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.impl.BackupMonitor;
+import io.stillpoint.engine.backup.snapshot.OpenSnapshot;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.json.Json;
-import io.stillpoint.engine.lifecycle.TestEngine;
-import io.stillpoint.engine.snapshot.OpenSnapshot;
-import io.stillpoint.engine.transfer.TableData;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
+import io.stillpoint.protocol.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +87,7 @@ class BackupJobTest extends BackupFixture {
     String id = server.backUp();
     server.expect(server.backups.restore(id, "Copy", null), "COMPLETED");
     assertContains("'Count':5", server.client.ok("Scan", "{'TableName':'Copy','IndexName':'byV'}"));
-    try (OpenSnapshot snapshot = server.snapshots.openForBackup(ACCOUNT, "Copy", "test")) {
+    try (OpenSnapshot snapshot = server.source.openForBackup(ACCOUNT, "Copy", "test")) {
       Json summary = server.engine.operations.describe(snapshot.definition()).get("RestoreSummary");
       assertContains(id, summary.toString());
       assertEquals(server.engine.describe("Copy").get("RestoreSummary"), summary);
@@ -97,7 +97,7 @@ class BackupJobTest extends BackupFixture {
   @Test
   @Tag("LITE-3")
   void waitsForSlotAndNamesItsHolder() {
-    OpenSnapshot holder = server.snapshots.openForBackup(ACCOUNT, TABLE, "test");
+    OpenSnapshot holder = server.source.openForBackup(ACCOUNT, TABLE, "test");
     String id = server.startBackup();
     awaitProblem("the only slot is taken: 1 snapshot");
     holder.close();

@@ -4,7 +4,7 @@ import static io.stillpoint.engine.backup.BackupServer.TABLE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.engine.backup.config.BackupStores;
-import io.stillpoint.engine.lifecycle.TestEngine;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.tck.process.WorkerProcess;
 import java.nio.file.Path;

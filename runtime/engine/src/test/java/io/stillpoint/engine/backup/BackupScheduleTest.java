@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.backup.config.BackupStores;
-import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,29 +1,30 @@
 package io.stillpoint.engine.backup;
 
-import static io.stillpoint.engine.lifecycle.TestEngine.ACCOUNT;
-import static io.stillpoint.engine.lifecycle.TestEngine.await;
+import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
+import static io.stillpoint.engine.table.lifecycle.TestEngine.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.impl.BackupAdmin;
 import io.stillpoint.engine.admin.impl.JobAdmin;
 import io.stillpoint.engine.admin.impl.SnapshotAdmin;
-import io.stillpoint.engine.auth.Authenticator;
 import io.stillpoint.engine.backend.SnapshotDirectory;
+import io.stillpoint.engine.backend.settings.EngineSettings;
+import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.backup.config.BackupStores;
 import io.stillpoint.engine.backup.files.Digests;
-import io.stillpoint.engine.dispatch.Client;
-import io.stillpoint.engine.dispatch.EngineService;
+import io.stillpoint.engine.backup.snapshot.SnapshotSource;
+import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.backup.BackupOperations;
+import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.job.JobMonitor;
-import io.stillpoint.engine.lifecycle.StepListeners;
-import io.stillpoint.engine.lifecycle.TestEngine;
-import io.stillpoint.engine.settings.EngineSettings;
-import io.stillpoint.engine.settings.SettingsSource;
+import io.stillpoint.engine.table.lifecycle.StepListeners;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,6 +54,7 @@ final class BackupServer implements AutoCloseable {
   final List<BackupStep> steps = new CopyOnWriteArrayList<>();
   final TestEngine engine;
   final SnapshotDirectory directory;
+  final SnapshotSource source;
   final SnapshotAdmin snapshots;
   final BackupContext context;
   final BackupService service;
@@ -76,7 +78,8 @@ final class BackupServer implements AutoCloseable {
     engine = TestEngine.on(backend);
     directory = new SnapshotDirectory(engine.backends);
     directory.addSnapshots(backend.snapshots(), TestEngine.properties("local"));
-    snapshots = new SnapshotAdmin(engine.backends, engine.registry, directory);
+    source = new SnapshotSource(engine.backends, engine.registry, directory);
+    snapshots = new SnapshotAdmin(engine.backends, source, directory);
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
     BackupStores stores =
         BackupStores.of(folder, Map.of("gzipLevel", "0", "bucket.files.location", "files"), null);
@@ -86,7 +89,7 @@ final class BackupServer implements AutoCloseable {
             engine.registry,
             engine.tables,
             engine.control,
-            snapshots,
+            source,
             stores,
             // A checkpoint follows every batch.
             Duration.ZERO,

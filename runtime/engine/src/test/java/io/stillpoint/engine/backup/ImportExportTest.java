@@ -2,7 +2,7 @@ package io.stillpoint.engine.backup;
 
 import static io.stillpoint.engine.backup.BackupServer.TABLE;
 import static io.stillpoint.engine.backup.BackupServer.assertContains;
-import static io.stillpoint.engine.lifecycle.TestEngine.ACCOUNT;
+import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -12,14 +12,14 @@ import io.stillpoint.engine.admin.Backups;
 import io.stillpoint.engine.admin.ExportRequest;
 import io.stillpoint.engine.backup.files.ImportReader;
 import io.stillpoint.engine.backup.files.ItemSource;
-import io.stillpoint.engine.dispatch.Client;
-import io.stillpoint.engine.model.ImportFormat;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupStore;
+import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.store.BackupStore;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.protocol.model.ImportFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.stillpoint.engine.backup;
 
 import static io.stillpoint.engine.backup.BackupServer.assertContains;
-import static io.stillpoint.engine.lifecycle.TestEngine.ACCOUNT;
+import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stillpoint.engine.lifecycle.TestEngine;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.mongodb.MongoInstance;
 import io.stillpoint.mongodb.MongoInstances;
 import io.stillpoint.mongodb.database.StepListener;

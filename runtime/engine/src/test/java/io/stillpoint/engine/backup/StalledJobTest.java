@@ -2,7 +2,7 @@ package io.stillpoint.engine.backup;
 
 import static io.stillpoint.engine.backup.BackupServer.TABLE;
 import static io.stillpoint.engine.backup.BackupServer.assertContains;
-import static io.stillpoint.engine.lifecycle.TestEngine.await;
+import static io.stillpoint.engine.table.lifecycle.TestEngine.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,7 +12,7 @@ import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.impl.JobAdmin;
 import io.stillpoint.engine.admin.impl.JobProblems;
 import io.stillpoint.engine.job.JobMonitor;
-import io.stillpoint.engine.lifecycle.TestEngine;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.SlowBackend;
 import io.stillpoint.engine.testing.TestBackend;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.stillpoint.engine.catalog;
 
-import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
+import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.api.bytes.Bytes;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.lifecycle.TestEngine;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import java.time.Duration;
 import java.util.List;

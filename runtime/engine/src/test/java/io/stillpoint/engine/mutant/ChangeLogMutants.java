@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Mutants that lose, repeat or reorder change records. */
 final class ChangeLogMutants {
-  private static final String LOG = "io.stillpoint.engine.dispatch.ChangeLogTest#";
+  private static final String LOG = "io.stillpoint.engine.dynamodb.dispatch.ChangeLogTest#";
   private static final String ARCHIVE = "io.stillpoint.engine.backup.continuous.ArchiverTest#";
 
   private ChangeLogMutants() {}
@@ -38,7 +38,7 @@ final class ChangeLogMutants {
                 LOG + "keepsOrderAcrossDeletionWhenAnotherClockIsAhead",
                 "DDB-6/order")
             .edit(
-                "write/DeletionNoteContributor.java",
+                "item/write/DeletionNoteContributor.java",
                 "Expectation.unchanged(known)",
                 "Expectation.any()"),
         Mutant.ofEngine(
@@ -58,7 +58,7 @@ final class ChangeLogMutants {
                 LOG + "raisesTimestampOfWriterWhoseClockIsBehind",
                 "DDB-6/floor")
             .edit(
-                "write/WritePlan.java",
+                "item/write/WritePlan.java",
                 "ChangeLogSettings.of(write.table().definition()).floor()",
                 "0"),
         Mutant.ofEngine(
@@ -93,10 +93,10 @@ final class ChangeLogMutants {
             .edit("changelog/Sequencer.java", "log.settings().hasRecovery()", "false"),
         Mutant.ofEngine(
                 "leaves the outbox behind at cutover",
-                "io.stillpoint.engine.swap.StreamSwapTest#iteratorsSurviveSwapAndReturnEachChangeOnce",
+                "io.stillpoint.engine.table.swap.StreamSwapTest#iteratorsSurviveSwapAndReturnEachChangeOnce",
                 "DDB-6/swap")
             .edit(
-                "swap/SwappedTable.java",
+                "table/swap/SwappedTable.java",
                 "source.definition().setting(ChangeLogSettings.SETTING).isEmpty()",
                 "true"));
   }

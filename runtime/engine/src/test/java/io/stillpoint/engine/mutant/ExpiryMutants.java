@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Mutants that delete an item too early . */
 final class ExpiryMutants {
-  private static final String TEST = "io.stillpoint.engine.swap.ExpiryTest#";
+  private static final String TEST = "io.stillpoint.engine.table.swap.ExpiryTest#";
 
   private ExpiryMutants() {}
 
@@ -15,6 +15,9 @@ final class ExpiryMutants {
                 "expiry trusts the index instead of the item",
                 TEST + "keepsItemThatIsExtendedDuringItsDeletion",
                 "DDB-6/extended")
-            .edit("write/ExpireAction.java", "ExpiryIndex.isExpired(ttl, current, now)", "true"));
+            .edit(
+                "item/write/ExpireAction.java",
+                "ExpiryIndex.isExpired(ttl, current, now)",
+                "true"));
   }
 }

@@ -7,8 +7,8 @@ import java.util.List;
  * Mutants that mishandle another server's table intents, or delete a table without revalidating.
  */
 final class SharedHomeMutants {
-  private static final String SHARED = "io.stillpoint.engine.lifecycle.SharedHomeTest#";
-  private static final String DELETION = "io.stillpoint.engine.lifecycle.TableDeletionTest#";
+  private static final String SHARED = "io.stillpoint.engine.table.lifecycle.SharedHomeTest#";
+  private static final String DELETION = "io.stillpoint.engine.table.lifecycle.TableDeletionTest#";
 
   private SharedHomeMutants() {}
 
@@ -19,7 +19,7 @@ final class SharedHomeMutants {
                 SHARED + "slowServerDoesNotRecreateDeletedTable",
                 "RT-11/stays-deleted")
             .edit(
-                "lifecycle/TableCreation.java",
+                "table/lifecycle/TableCreation.java",
                 "if (wasDeleted(intent, deadline)) {",
                 "if (deadline.hasPassed()) {"),
         Mutant.ofEngine(
@@ -27,7 +27,7 @@ final class SharedHomeMutants {
                 SHARED + "slowServerDoesNotReregisterDeletedTable",
                 "RT-11/stays-deleted")
             .edit(
-                "lifecycle/TableCreation.java",
+                "table/lifecycle/TableCreation.java",
                 "if (wasDeleted(intent, deadline)) {",
                 "if (stored.revision() == 1 && wasDeleted(intent, deadline)) {"),
         Mutant.ofEngine(
@@ -35,7 +35,7 @@ final class SharedHomeMutants {
                 DELETION + "keepsTableProtectedDuringDeletion",
                 "RT-11/protected")
             .edit(
-                "lifecycle/TableDeletion.java",
+                "table/lifecycle/TableDeletion.java",
                 ".delete(new TableRevision(intent.table(), revision), attempt.deadline())",
                 ".delete(intent.table(), deadline)"),
         Mutant.ofEngine(
@@ -43,7 +43,7 @@ final class SharedHomeMutants {
                 DELETION + "resumedDeletionKeepsTableInSwap",
                 "RT-11/kept")
             .edit(
-                "lifecycle/TableDeletion.java",
+                "table/lifecycle/TableDeletion.java",
                 " && mustKeepTable(intent, deadline)",
                 " && deadline.hasPassed()"));
   }

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Mutants that authorize PartiQL statements wrongly. */
 final class StatementMutants {
-  private static final String TESTS = "io.stillpoint.engine.dispatch.";
+  private static final String TESTS = "io.stillpoint.engine.dynamodb.dispatch.";
 
   private StatementMutants() {}
 

@@ -5,12 +5,12 @@ import java.util.List;
 
 /** Mutants that make a swap lose data or serve the wrong copy. */
 final class SwapMutants {
-  private static final String TEST = "io.stillpoint.engine.swap.SwapTest#";
+  private static final String TEST = "io.stillpoint.engine.table.swap.SwapTest#";
 
-  private static final String STALLED = "io.stillpoint.engine.swap.StalledServerTest#";
-  private static final String ORDER = "io.stillpoint.engine.swap.ScanOrderSwapTest#";
-  private static final String RECOVERY = "io.stillpoint.engine.swap.RecoveryTest#";
-  private static final String RESUME = "io.stillpoint.engine.swap.SwapResumeTest#";
+  private static final String STALLED = "io.stillpoint.engine.table.swap.StalledServerTest#";
+  private static final String ORDER = "io.stillpoint.engine.table.swap.ScanOrderSwapTest#";
+  private static final String RECOVERY = "io.stillpoint.engine.table.swap.RecoveryTest#";
+  private static final String RESUME = "io.stillpoint.engine.table.swap.SwapResumeTest#";
 
   private SwapMutants() {}
 
@@ -21,20 +21,20 @@ final class SwapMutants {
                 TEST + "writerEndsOverlongPause",
                 "RT-5/pause-admits")
             .edit(
-                "write/WriteCommitter.java",
+                "item/write/WriteCommitter.java",
                 "if (write.table().definition().isPaused()) {",
                 "if (write.table().definition().isPaused() && writes.isEmpty()) {"),
         Mutant.ofEngine(
                 "does not replicate the last dirty keys",
                 TEST + "preservesWriteJustBeforePause",
                 "RT-5/lost")
-            .edit("swap/Cutover.java", "!pass.drain(", "budget < 0 && !pass.drain("),
+            .edit("table/swap/Cutover.java", "!pass.drain(", "budget < 0 && !pass.drain("),
         Mutant.ofEngine(
                 "cuts over after a writer ended the pause",
                 TEST + "writerEndsOverlongPause",
                 "RT-5/lost")
             .edit(
-                "swap/Cutover.java",
+                "table/swap/Cutover.java",
                 "table.onStep(SwapStep.DRAINED);",
                 "table.onStep(SwapStep.DRAINED); source = table.context.locator()"
                     + ".describe(source.instance(), source.stored().id(), defaultDeadline()).get();"),
@@ -42,18 +42,19 @@ final class SwapMutants {
                 "does not compare values",
                 ORDER + "abortsOnMissingExtraOrChangedEntry",
                 "RT-5/verified")
-            .edit("transfer/Comparison.java", "one.value().equals(other.value())", "true"),
+            .edit("job/transfer/Comparison.java", "one.value().equals(other.value())", "true"),
         Mutant.ofEngine(
                 "scans only the source if the orders differ",
                 ORDER + "abortsOnMissingExtraOrChangedEntry",
                 "RT-5/verified")
-            .edit("transfer/Comparison.java", "lookUp(target, source,", "lookUp(source, target,"),
+            .edit(
+                "job/transfer/Comparison.java", "lookUp(target, source,", "lookUp(source, target,"),
         Mutant.ofEngine(
                 "does not copy idempotency tokens",
                 TEST + "movesItemsIndexesAndTokensAndBack",
                 "RT-5/copies-equal")
             .edit(
-                "write/WriteContributors.java",
+                "item/write/WriteContributors.java",
                 "spaces.addAll(spaces(table, Treatment.COPY));",
                 ""),
         Mutant.ofEngine(
@@ -61,7 +62,7 @@ final class SwapMutants {
                 TEST + "rejectsEntriesInUnclaimedSpace",
                 "RT-5/unclaimed-space")
             .edit(
-                "swap/SwapPreconditions.java",
+                "table/swap/SwapPreconditions.java",
                 "!WriteContributors.isClaimed(table, space)",
                 "false"),
         Mutant.ofEngine(
@@ -77,21 +78,22 @@ final class SwapMutants {
                 STALLED + "doesNotRegisterOutdatedCutover",
                 "RT-5/stalled")
             .edit(
-                "swap/Cutover.java",
+                "table/swap/Cutover.java",
                 "table.registration",
                 "table.context.registration(table.record, table.member).get()"),
         Mutant.ofEngine(
                 "acts on an outdated swap record",
                 STALLED + "doesNotStartCaptureForEndedSwap",
                 "RT-5/stalled")
-            .edit("swap/SwappedTable.java", "context.records().requireUnchanged(record);", ""),
+            .edit(
+                "table/swap/SwappedTable.java", "context.records().requireUnchanged(record);", ""),
         Mutant.ofEngine(
                 "exports the registered copy instead of the serving copy",
                 TEST + "exportReadsServingCopy",
                 "RT-5/export")
-            .edit("admin/impl/SnapshotAdmin.java", "swap == null || swap.serves()", "true")
+            .edit("backup/snapshot/SnapshotSource.java", "swap == null || swap.serves()", "true")
             .edit(
-                "admin/impl/SnapshotAdmin.java",
+                "backup/snapshot/SnapshotSource.java",
                 "= servingCopy(row).instance()",
                 "= row.instance()"),
         Mutant.ofEngine(
@@ -127,7 +129,9 @@ final class SwapMutants {
                 RECOVERY + "startsAgainIfTargetFallsBehindCheckpoint",
                 "RT-5/copies-equal")
             .edit(
-                "swap/SwappedTable.java", "progress.watermark = next;", "progress.watermark = 1;"),
+                "table/swap/SwappedTable.java",
+                "progress.watermark = next;",
+                "progress.watermark = 1;"),
         Mutant.ofEngine(
                 "discards writes without consent",
                 RECOVERY + "fallsBackToOldCopyOnlyWithConsent",
@@ -140,6 +144,6 @@ final class SwapMutants {
                 "resumes as if the target were empty",
                 RESUME + "removesIndexEntriesOfItemsChangedBeforeResume",
                 "RT-5/resumes")
-            .edit("swap/TableMover.java", "new BulkCopy(resumed)", "new BulkCopy(false)"));
+            .edit("table/swap/TableMover.java", "new BulkCopy(resumed)", "new BulkCopy(false)"));
   }
 }

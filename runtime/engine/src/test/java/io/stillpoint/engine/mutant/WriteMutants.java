@@ -7,11 +7,12 @@ import java.util.List;
  * Mutants that mishandle a write whose outcome is unknown, a contended item, or combined writes.
  */
 final class WriteMutants {
-  private static final String COMMIT = "write/OptimisticCommit.java";
-  private static final String PROOF = "write/CommitProof.java";
-  private static final String PLAN = "write/WritePlan.java";
-  private static final String OUTCOMES = "io.stillpoint.engine.dispatch.OutcomesTest#";
-  private static final String COMBINING = "io.stillpoint.engine.dispatch.WriteCombiningTest#";
+  private static final String COMMIT = "item/write/OptimisticCommit.java";
+  private static final String PROOF = "item/write/CommitProof.java";
+  private static final String PLAN = "item/write/WritePlan.java";
+  private static final String OUTCOMES = "io.stillpoint.engine.dynamodb.dispatch.OutcomesTest#";
+  private static final String COMBINING =
+      "io.stillpoint.engine.dynamodb.dispatch.WriteCombiningTest#";
   private static final String PROVED = OUTCOMES + "succeedsWhenUnknownOutcomeIsProvedApplied";
   private static final String WITHOUT_PROOF = OUTCOMES + "returns500WithoutRetryForUnprovedOutcome";
   private static final String OTHER_ATTEMPT = OUTCOMES + "entryOfAnotherAttemptIsNotProof";
@@ -81,7 +82,7 @@ final class WriteMutants {
                 "splits a combined write after an unknown outcome",
                 COMBINING + "returns500ToAllAfterUnknownOutcome",
                 "DDB-12/combined-unknown")
-            .edit("write/WriteCommitter.java", "instanceof LimitExceededException", "!= null"),
+            .edit("item/write/WriteCommitter.java", "instanceof LimitExceededException", "!= null"),
         Mutant.ofEngine(
                 "fails conditions on an item that it has not read",
                 COMBINING + "readsBeforeFailingEveryCondition",
@@ -92,7 +93,7 @@ final class WriteMutants {
                 "commits a combined write after a member's deadline",
                 COMBINING + "neverAppliesWriteThatExpiredInQueue",
                 "DDB-12/combined-deadline")
-            .edit("write/CombinedWrite.java", "deadline = member.deadline;", ""),
+            .edit("item/write/CombinedWrite.java", "deadline = member.deadline;", ""),
         Mutant.ofEngine(
                 "records only the last combined write",
                 COMBINING + "limitsRecordsPerBatch",
@@ -103,7 +104,7 @@ final class WriteMutants {
                 COMBINING + "leavesDeletionNoteOfItemThatWasNeverStored",
                 "DDB-6/combined-deletion")
             .edit(
-                "write/NetChange.java",
+                "item/write/NetChange.java",
                 "removes = newImage != null",
                 "removes = oldImage != null"));
   }

@@ -6,7 +6,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.write.Commits;
+import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.postgres.PostgresInstance;
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.sqlite.Settings;

@@ -2,8 +2,8 @@ package io.stillpoint.engine.admin.impl;
 
 import io.stillpoint.engine.admin.AccessKeys;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.auth.KeyRing;
-import io.stillpoint.engine.auth.StoredKey;
+import io.stillpoint.engine.dynamodb.auth.KeyRing;
+import io.stillpoint.engine.dynamodb.auth.StoredKey;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.Role;
 import java.util.Arrays;

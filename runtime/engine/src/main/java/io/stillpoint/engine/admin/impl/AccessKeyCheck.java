@@ -2,7 +2,7 @@ package io.stillpoint.engine.admin.impl;
 
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
-import io.stillpoint.engine.auth.KeyRing;
+import io.stillpoint.engine.dynamodb.auth.KeyRing;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -4,8 +4,8 @@ import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.protocol.error.ServiceException;
 import java.util.function.Supplier;
 
 /** Converts the engine's failures to messages for the operator. */

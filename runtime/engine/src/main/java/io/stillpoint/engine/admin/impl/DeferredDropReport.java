@@ -9,7 +9,7 @@ import io.stillpoint.engine.admin.PollerStatus;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.protocol.error.ServiceException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

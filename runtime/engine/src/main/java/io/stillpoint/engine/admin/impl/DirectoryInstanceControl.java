@@ -6,7 +6,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.RequestSuspension;
 import io.stillpoint.engine.backend.RequestSuspensions;
-import io.stillpoint.engine.settings.SettingsSource;
+import io.stillpoint.engine.backend.settings.SettingsSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;

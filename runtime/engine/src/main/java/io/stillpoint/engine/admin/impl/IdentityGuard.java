@@ -8,7 +8,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.error.ServiceException;
+import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;

@@ -1,6 +1,6 @@
 package io.stillpoint.engine.admin.impl;
 
-import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
+import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Disagreement;
@@ -10,11 +10,11 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
-import io.stillpoint.engine.recovery.CopyActivation;
-import io.stillpoint.engine.recovery.Inventory;
-import io.stillpoint.engine.recovery.TableCopies;
-import io.stillpoint.engine.recovery.TableCopies.Diagnosis;
 import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.table.recovery.CopyActivation;
+import io.stillpoint.engine.table.recovery.Inventory;
+import io.stillpoint.engine.table.recovery.TableCopies;
+import io.stillpoint.engine.table.recovery.TableCopies.Diagnosis;
 import io.stillpoint.format.table.TableSwap.Role;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -3,7 +3,7 @@ package io.stillpoint.engine.admin.impl;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.changelog.ChangeLogs;
-import io.stillpoint.engine.lifecycle.ControlPlane;
+import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import java.util.ArrayList;
 import java.util.List;
 import org.osgi.service.component.annotations.Activate;

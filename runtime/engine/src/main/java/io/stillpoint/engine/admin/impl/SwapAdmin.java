@@ -1,6 +1,6 @@
 package io.stillpoint.engine.admin.impl;
 
-import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
+import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
@@ -9,6 +9,8 @@ import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.settings.EngineSettings;
+import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
@@ -16,11 +18,9 @@ import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.JobMonitor;
-import io.stillpoint.engine.settings.EngineSettings;
-import io.stillpoint.engine.settings.SettingsSource;
-import io.stillpoint.engine.swap.SwapContext;
-import io.stillpoint.engine.swap.SwapJobs;
-import io.stillpoint.engine.swap.SwapPreconditions;
+import io.stillpoint.engine.table.swap.SwapContext;
+import io.stillpoint.engine.table.swap.SwapJobs;
+import io.stillpoint.engine.table.swap.SwapPreconditions;
 import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.stillpoint.engine.admin.impl;
 
-import static io.stillpoint.engine.transfer.TableData.defaultDeadline;
+import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.SpaceSize;
@@ -13,8 +13,8 @@ import io.stillpoint.engine.catalog.SwapPhase;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
-import io.stillpoint.engine.swap.SwapContext;
-import io.stillpoint.engine.swap.SwapPreconditions;
+import io.stillpoint.engine.table.swap.SwapContext;
+import io.stillpoint.engine.table.swap.SwapPreconditions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.backup.config;
 
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.store.BackupStore;
-import io.stillpoint.engine.store.S3Connector;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupStore;
+import io.stillpoint.engine.backup.store.S3Connector;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.osgi.framework.Bundle;

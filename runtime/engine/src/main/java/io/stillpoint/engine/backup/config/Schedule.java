@@ -1,6 +1,6 @@
 package io.stillpoint.engine.backup.config;
 
-import io.stillpoint.engine.settings.Placement;
+import io.stillpoint.engine.backend.settings.Placement;
 import io.stillpoint.support.config.InstanceConfiguration;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.stillpoint.engine.backup.config;
 
-import io.stillpoint.engine.store.S3Connector;
+import io.stillpoint.engine.backup.store.S3Connector;
 import io.stillpoint.support.config.InstanceConfiguration;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.stillpoint.engine.backup.continuous;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.json.JsonFields;
-import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.store.BackupStore;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

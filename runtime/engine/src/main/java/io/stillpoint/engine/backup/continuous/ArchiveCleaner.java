@@ -1,7 +1,7 @@
 package io.stillpoint.engine.backup.continuous;
 
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.store.BackupStore;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupStore;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.backup.continuous;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.store.BackupStore;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;

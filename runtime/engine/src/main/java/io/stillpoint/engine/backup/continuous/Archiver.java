@@ -2,11 +2,11 @@ package io.stillpoint.engine.backup.continuous;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.TablePoller;
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.store.BackupStore;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.concurrent.BatchSizer;

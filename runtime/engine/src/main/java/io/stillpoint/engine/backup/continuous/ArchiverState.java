@@ -2,8 +2,8 @@ package io.stillpoint.engine.backup.continuous;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.EntryKey;
-import io.stillpoint.engine.json.JsonFields;
-import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
 import java.util.HexFormat;
 
 /**

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.backup.continuous;
 
-import io.stillpoint.engine.json.JsonFields;
-import io.stillpoint.engine.json.JsonWriter;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
 import java.time.Duration;
 import java.time.Instant;
 

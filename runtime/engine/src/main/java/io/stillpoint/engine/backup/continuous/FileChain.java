@@ -1,9 +1,9 @@
 package io.stillpoint.engine.backup.continuous;
 
-import io.stillpoint.engine.json.JsonFields;
-import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.store.BackupStore;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupStore;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

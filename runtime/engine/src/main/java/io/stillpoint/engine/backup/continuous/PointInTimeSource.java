@@ -2,11 +2,11 @@ package io.stillpoint.engine.backup.continuous;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backup.files.ItemSource;
-import io.stillpoint.engine.model.StoredItem;
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.store.BackupStore;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.protocol.model.StoredItem;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

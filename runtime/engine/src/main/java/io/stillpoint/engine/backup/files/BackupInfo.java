@@ -1,10 +1,10 @@
 package io.stillpoint.engine.backup.files;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.json.JsonFields;
-import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
 import java.time.Instant;
 
 /**

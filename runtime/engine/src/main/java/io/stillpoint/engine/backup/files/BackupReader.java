@@ -1,11 +1,11 @@
 package io.stillpoint.engine.backup.files;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.model.ImportFormat;
-import io.stillpoint.engine.model.StoredItem;
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.store.BackupStore;
-import io.stillpoint.engine.validation.KeyValidation;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupStore;
+import io.stillpoint.protocol.model.ImportFormat;
+import io.stillpoint.protocol.model.StoredItem;
+import io.stillpoint.protocol.validation.KeyValidation;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.HashMap;

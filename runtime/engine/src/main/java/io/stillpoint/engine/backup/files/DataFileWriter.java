@@ -1,9 +1,9 @@
 package io.stillpoint.engine.backup.files;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.model.StoredItem;
-import io.stillpoint.engine.store.BackupStore;
+import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.format.item.BytesBuilder;
+import io.stillpoint.protocol.model.StoredItem;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;

@@ -1,9 +1,9 @@
 package io.stillpoint.engine.backup.files;
 
 import io.airlift.compress.zstd.ZstdInputStream;
-import io.stillpoint.engine.model.ImportFormat;
-import io.stillpoint.engine.model.StoredItem;
-import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.protocol.model.ImportFormat;
+import io.stillpoint.protocol.model.StoredItem;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

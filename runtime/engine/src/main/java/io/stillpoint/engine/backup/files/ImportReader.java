@@ -1,14 +1,14 @@
 package io.stillpoint.engine.backup.files;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.model.ImportFormat;
-import io.stillpoint.engine.model.StoredItem;
-import io.stillpoint.engine.store.BackupException;
-import io.stillpoint.engine.store.BackupStore;
-import io.stillpoint.engine.write.ItemAction;
-import io.stillpoint.engine.write.Precondition;
-import io.stillpoint.engine.write.PutAction;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupStore;
+import io.stillpoint.engine.item.write.ItemAction;
+import io.stillpoint.engine.item.write.Precondition;
+import io.stillpoint.engine.item.write.PutAction;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.model.ImportFormat;
+import io.stillpoint.protocol.model.StoredItem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

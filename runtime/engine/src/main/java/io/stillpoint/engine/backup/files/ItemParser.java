@@ -1,6 +1,6 @@
 package io.stillpoint.engine.backup.files;
 
-import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.protocol.model.StoredItem;
 import java.io.IOException;
 
 /** Parses the items of one uncompressed file. The caller owns the stream. */

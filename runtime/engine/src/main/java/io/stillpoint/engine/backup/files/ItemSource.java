@@ -1,14 +1,14 @@
 package io.stillpoint.engine.backup.files;
 
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.protocol.model.StoredItem;
 
 /**
  * Supplies the items of a restore, import or export, in parts that can be read again after a crash.
  *
  * <p>One thread at a time calls a source. Calls may block, but each must return well within a job's
- * lease of one minute. A {@link io.stillpoint.engine.store.BackupException} fails the job unless it
- * is retryable.
+ * lease of one minute. A {@link io.stillpoint.engine.backup.store.BackupException} fails the job
+ * unless it is retryable.
  */
 public interface ItemSource {
   /** Reads one part. */

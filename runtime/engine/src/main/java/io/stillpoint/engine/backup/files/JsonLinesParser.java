@@ -1,11 +1,11 @@
 package io.stillpoint.engine.backup.files;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.json.JsonFields;
-import io.stillpoint.engine.model.ImportTable;
-import io.stillpoint.engine.model.StoredItem;
 import io.stillpoint.format.item.BytesBuilder;
 import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.model.ImportTable;
+import io.stillpoint.protocol.model.StoredItem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Function;

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.backup.files;
 
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.model.StoredItem;
-import io.stillpoint.engine.store.BackupException;
+import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.protocol.model.StoredItem;
 
 /**
  * Reads the parts of a source in sequence, and tracks where a later attempt can resume. Not

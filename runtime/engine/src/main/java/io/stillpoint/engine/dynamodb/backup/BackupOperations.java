@@ -12,23 +12,23 @@ import io.stillpoint.engine.backup.files.BackupInfo;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
-import io.stillpoint.engine.error.ClientMessages;
-import io.stillpoint.engine.error.ErrorType;
-import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.json.Json;
-import io.stillpoint.engine.json.JsonFields;
-import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.model.CreateBackup;
-import io.stillpoint.engine.model.ListBackups;
-import io.stillpoint.engine.model.ResourceArn;
-import io.stillpoint.engine.model.RestoreTableToPointInTime;
-import io.stillpoint.engine.model.RestoreTarget;
+import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.transfer.TableData;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.protocol.error.ClientMessages;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.CreateBackup;
+import io.stillpoint.protocol.model.ListBackups;
+import io.stillpoint.protocol.model.ResourceArn;
+import io.stillpoint.protocol.model.RestoreTableToPointInTime;
+import io.stillpoint.protocol.model.RestoreTarget;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -125,9 +125,11 @@ public final class BackupOperations {
                   .filter(
                       backup ->
                           request.userBackups()
-                              && request
-                                  .query()
-                                  .selects(caller, backup.info().table(), backup.info().id()))
+                              && request.query().selects(backup.info().table(), backup.info().id()))
+                  .filter(
+                      backup ->
+                          caller.maySee(
+                              backup.info().table().account(), backup.info().table().name()))
                   .filter(
                       backup ->
                           !backup.info().created().isBefore(request.earliest())

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.dynamodb.backup;
 
-import io.stillpoint.engine.json.Json;
-import io.stillpoint.engine.json.JsonFields;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonFields;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -12,17 +12,17 @@ import io.stillpoint.engine.backup.files.Digests;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
-import io.stillpoint.engine.error.ClientMessages;
-import io.stillpoint.engine.error.ErrorType;
-import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.json.Json;
-import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.model.ExportTable;
-import io.stillpoint.engine.model.ImportFormat;
-import io.stillpoint.engine.model.ImportTable;
-import io.stillpoint.engine.model.ResourceArn;
-import io.stillpoint.engine.model.ResourceQuery;
 import io.stillpoint.engine.request.Caller;
+import io.stillpoint.protocol.error.ClientMessages;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.ExportTable;
+import io.stillpoint.protocol.model.ImportFormat;
+import io.stillpoint.protocol.model.ImportTable;
+import io.stillpoint.protocol.model.ResourceArn;
+import io.stillpoint.protocol.model.ResourceQuery;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -197,7 +197,8 @@ final class TransferOperations {
                         job ->
                             job.kind() == kind
                                 && job.get(Parameter.BUCKET) != null
-                                && query.selects(caller, job.table(), job.id()))
+                                && caller.maySee(job.table().account(), job.table().name())
+                                && query.selects(job.table(), job.id()))
                     .toList();
             JsonWriter out = new JsonWriter().object().name(resultMember).array();
             jobs.stream()

@@ -1,13 +1,13 @@
 package io.stillpoint.engine.dynamodb.capacity;
 
-import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.model.ReturnConsumedCapacity;
-import io.stillpoint.engine.model.TableRef;
-import io.stillpoint.engine.read.ItemPage;
-import io.stillpoint.engine.read.PageSpec;
-import io.stillpoint.engine.write.Transaction;
-import io.stillpoint.engine.write.WriteResult;
+import io.stillpoint.engine.item.read.ItemPage;
+import io.stillpoint.engine.item.read.PageSpec;
+import io.stillpoint.engine.item.write.Transaction;
+import io.stillpoint.engine.item.write.WriteResult;
 import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.ReturnConsumedCapacity;
+import io.stillpoint.protocol.model.TableRef;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

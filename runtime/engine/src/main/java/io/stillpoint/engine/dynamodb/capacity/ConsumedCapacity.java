@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.capacity;
 
-import io.stillpoint.engine.json.JsonWriter;
 import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.protocol.json.JsonWriter;
 import java.util.Map;
 import java.util.TreeMap;
 

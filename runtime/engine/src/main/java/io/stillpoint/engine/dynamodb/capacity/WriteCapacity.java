@@ -1,13 +1,13 @@
 package io.stillpoint.engine.dynamodb.capacity;
 
 import io.stillpoint.api.storage.EntryKey;
-import io.stillpoint.engine.index.IndexEntries;
-import io.stillpoint.engine.model.StoredItem;
-import io.stillpoint.engine.write.WriteResult;
+import io.stillpoint.engine.catalog.index.IndexEntries;
+import io.stillpoint.engine.item.write.WriteResult;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.model.StoredItem;
 import java.util.Map;
 
 /**

@@ -4,11 +4,11 @@ import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
-import io.stillpoint.engine.json.Json;
-import io.stillpoint.engine.model.DeleteItem;
+import io.stillpoint.engine.item.write.DeleteAction;
+import io.stillpoint.engine.item.write.Precondition;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.write.DeleteAction;
-import io.stillpoint.engine.write.Precondition;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.model.DeleteItem;
 
 /** Maps DeleteItem requests to {@link DeleteAction}. */
 public record DeleteItemOperation(DataPlane engine) implements Operation {

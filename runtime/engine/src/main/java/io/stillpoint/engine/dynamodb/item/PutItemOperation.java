@@ -4,12 +4,12 @@ import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
-import io.stillpoint.engine.json.Json;
-import io.stillpoint.engine.model.PutItem;
-import io.stillpoint.engine.model.StoredItem;
+import io.stillpoint.engine.item.write.Precondition;
+import io.stillpoint.engine.item.write.PutAction;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.write.Precondition;
-import io.stillpoint.engine.write.PutAction;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.model.PutItem;
+import io.stillpoint.protocol.model.StoredItem;
 
 /** Maps PutItem requests to {@link PutAction}. */
 public record PutItemOperation(DataPlane engine) implements Operation {

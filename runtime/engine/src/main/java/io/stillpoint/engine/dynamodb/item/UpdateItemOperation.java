@@ -4,14 +4,14 @@ import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
-import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.expression.UpdateProgram;
-import io.stillpoint.engine.json.Json;
-import io.stillpoint.engine.model.UpdateItem;
+import io.stillpoint.engine.item.write.Precondition;
+import io.stillpoint.engine.item.write.UpdateAction;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.write.Precondition;
-import io.stillpoint.engine.write.UpdateAction;
 import io.stillpoint.format.item.ItemSize;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.expression.UpdateProgram;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.model.UpdateItem;
 
 /** Maps UpdateItem requests to {@link UpdateAction}. */
 public record UpdateItemOperation(DataPlane engine) implements Operation {

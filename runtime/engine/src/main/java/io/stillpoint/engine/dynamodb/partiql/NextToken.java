@@ -1,10 +1,10 @@
 package io.stillpoint.engine.dynamodb.partiql;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.partiql.BoundStatement;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.partiql.BoundStatement;
 import java.util.Base64;
 import java.util.Map;
 

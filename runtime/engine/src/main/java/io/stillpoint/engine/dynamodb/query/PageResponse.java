@@ -2,11 +2,11 @@ package io.stillpoint.engine.dynamodb.query;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
-import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.model.ReturnConsumedCapacity;
-import io.stillpoint.engine.read.ItemPage;
-import io.stillpoint.engine.read.PageSpec;
-import io.stillpoint.engine.read.ReadItem;
+import io.stillpoint.engine.item.read.ItemPage;
+import io.stillpoint.engine.item.read.PageSpec;
+import io.stillpoint.engine.item.read.ReadItem;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.ReturnConsumedCapacity;
 import java.util.List;
 
 /** Builds the response to a Query or Scan. */

@@ -4,17 +4,17 @@ import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
-import io.stillpoint.engine.expression.Condition;
-import io.stillpoint.engine.expression.Expression;
-import io.stillpoint.engine.expression.ExpressionKind;
-import io.stillpoint.engine.expression.KeyConditionExpression;
-import io.stillpoint.engine.expression.KeyConditions;
-import io.stillpoint.engine.expression.Projection;
-import io.stillpoint.engine.json.Json;
-import io.stillpoint.engine.model.Query;
-import io.stillpoint.engine.read.PageSpec;
-import io.stillpoint.engine.read.RangeReader;
+import io.stillpoint.engine.item.read.PageSpec;
+import io.stillpoint.engine.item.read.RangeReader;
 import io.stillpoint.engine.request.Caller;
+import io.stillpoint.protocol.expression.Condition;
+import io.stillpoint.protocol.expression.Expression;
+import io.stillpoint.protocol.expression.ExpressionKind;
+import io.stillpoint.protocol.expression.KeyConditionExpression;
+import io.stillpoint.protocol.expression.KeyConditions;
+import io.stillpoint.protocol.expression.Projection;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.model.Query;
 import java.util.List;
 
 /** Maps Query requests to {@link RangeReader#query}. */

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.dynamodb.table;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.settings.SettingsSource;
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.protocol.json.JsonWriter;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;

@@ -5,10 +5,10 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
-import io.stillpoint.engine.error.ErrorType;
-import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.model.AwsOnlyRequest;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.AwsOnlyRequest;
 import java.util.List;
 import java.util.Map;
 

@@ -1,11 +1,11 @@
 package io.stillpoint.engine.dynamodb.table;
 
-import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.model.SseSpecification;
-import io.stillpoint.engine.settings.EngineSettings;
+import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableEncryption;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.SseSpecification;
 import java.util.Objects;
 import java.util.Optional;
 

@@ -1,12 +1,12 @@
 package io.stillpoint.engine.dynamodb.table;
 
-import io.stillpoint.engine.error.ServiceException;
-import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.model.StreamRef;
-import io.stillpoint.engine.model.StreamSpecification;
-import io.stillpoint.engine.model.TableRef;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.StreamRef;
+import io.stillpoint.protocol.model.StreamSpecification;
+import io.stillpoint.protocol.model.TableRef;
 import java.time.Instant;
 
 /** Applies and describes the stream setting of a table. */

@@ -1,9 +1,9 @@
 package io.stillpoint.engine.dynamodb.table;
 
-import io.stillpoint.engine.error.ServiceException;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.Throughput;
 import io.stillpoint.format.table.Throughput.Units;
+import io.stillpoint.protocol.error.ServiceException;
 
 /**
  * Applies DynamoDB's rules for the capacity settings of a table or global index (Developer Guide,

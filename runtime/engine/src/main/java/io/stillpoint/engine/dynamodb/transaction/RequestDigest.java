@@ -1,9 +1,9 @@
 package io.stillpoint.engine.dynamodb.transaction;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.model.TransactWriteItems;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.protocol.model.TransactWriteItems;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

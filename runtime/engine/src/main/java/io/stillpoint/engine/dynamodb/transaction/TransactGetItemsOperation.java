@@ -6,14 +6,14 @@ import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
-import io.stillpoint.engine.expression.Expression;
-import io.stillpoint.engine.expression.Projection;
-import io.stillpoint.engine.json.Json;
-import io.stillpoint.engine.json.JsonWriter;
-import io.stillpoint.engine.model.TransactGetItems;
-import io.stillpoint.engine.read.KeyLookup;
-import io.stillpoint.engine.read.ReadItem;
+import io.stillpoint.engine.item.read.KeyLookup;
+import io.stillpoint.engine.item.read.ReadItem;
 import io.stillpoint.engine.request.Caller;
+import io.stillpoint.protocol.expression.Expression;
+import io.stillpoint.protocol.expression.Projection;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.TransactGetItems;
 import java.util.List;
 
 /** Maps TransactGetItems requests and responses. */

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.engine.admin.PollerStatus;
-import io.stillpoint.engine.lifecycle.TestEngine;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import java.time.Duration;
 import java.util.List;

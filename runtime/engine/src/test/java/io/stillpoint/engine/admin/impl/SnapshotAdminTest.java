@@ -23,10 +23,11 @@ import io.stillpoint.engine.admin.ExportSummary;
 import io.stillpoint.engine.admin.SnapshotSummary;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.SnapshotDirectory;
+import io.stillpoint.engine.backup.snapshot.LogicalCopy;
+import io.stillpoint.engine.backup.snapshot.SnapshotSource;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableRegistration;
-import io.stillpoint.engine.snapshot.LogicalCopy;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
@@ -86,7 +87,8 @@ class SnapshotAdminTest {
   private final BackendDirectory backends = new BackendDirectory(true);
   private final NameRegistry registry = NameRegistry.on(backends, () -> "local");
   private final SnapshotDirectory directory = new SnapshotDirectory(backends);
-  private final SnapshotAdmin snapshots = new SnapshotAdmin(backends, registry, directory);
+  private final SnapshotAdmin snapshots =
+      new SnapshotAdmin(backends, new SnapshotSource(backends, registry, directory), directory);
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private TestBackend backend;
 

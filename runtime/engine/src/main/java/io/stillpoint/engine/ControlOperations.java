@@ -1,0 +1,114 @@
+package io.stillpoint.engine;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.table.AccountOperations;
+import io.stillpoint.engine.dynamodb.table.AwsOnlyOperations;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.table.TagOperations;
+import io.stillpoint.engine.dynamodb.table.TimeToLiveOperations;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.model.CreateTable;
+import io.stillpoint.protocol.model.DeleteTable;
+import io.stillpoint.protocol.model.DescribeTable;
+import io.stillpoint.protocol.model.DescribeTimeToLive;
+import io.stillpoint.protocol.model.ListTables;
+import io.stillpoint.protocol.model.ListTagsOfResource;
+import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.protocol.model.TagChange;
+import io.stillpoint.protocol.model.UpdateTable;
+import io.stillpoint.protocol.model.UpdateTimeToLive;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Registers the table and account operations under their API names. */
+final class ControlOperations {
+  private ControlOperations() {}
+
+  /**
+   * Runs a parsed request and returns the response as JSON.
+   *
+   * @param <R> the request type
+   */
+  @FunctionalInterface
+  private interface Handler<R> {
+    Bytes run(String account, R request, Deadline deadline);
+  }
+
+  static Map<String, Operation> of(TableOperations tables, AccountOperations account) {
+    Map<String, Operation> operations = new LinkedHashMap<>(tables.streams().byName());
+    operations.put(
+        "CreateTable", operation(CreateTable::from, CreateTable::table, tables::createTable));
+    operations.put(
+        "DescribeTable", lookup(DescribeTable::from, DescribeTable::table, tables::describeTable));
+    operations.put(
+        "ListTables",
+        (caller, json) -> {
+          ListTables request = ListTables.from(json);
+          return Call.control(
+              List.of(), (deadline, memory) -> tables.listTables(caller, request, deadline));
+        });
+    operations.put(
+        "UpdateTable", operation(UpdateTable::from, UpdateTable::table, tables::updateTable));
+    operations.put(
+        "DeleteTable", operation(DeleteTable::from, DeleteTable::table, tables::deleteTable));
+    operations.put(
+        "DescribeLimits",
+        (caller, json) -> Call.control(List.of(), (deadline, memory) -> account.describeLimits()));
+    operations.put(
+        "DescribeEndpoints",
+        (caller, json) ->
+            Call.control(
+                List.of(), (deadline, memory) -> account.describeEndpoints(caller.host())));
+    TimeToLiveOperations ttl = new TimeToLiveOperations(tables);
+    operations.put(
+        "UpdateTimeToLive",
+        operation(UpdateTimeToLive::from, UpdateTimeToLive::table, ttl::update));
+    operations.put(
+        "DescribeTimeToLive",
+        lookup(DescribeTimeToLive::from, DescribeTimeToLive::table, ttl::describe));
+    TagOperations tags = new TagOperations(tables);
+    operations.put(
+        "ListTagsOfResource",
+        lookup(ListTagsOfResource::from, ListTagsOfResource::table, tags::list));
+    operations.put(
+        "TagResource", operation(TagChange::fromTagResource, TagChange::table, tags::change));
+    operations.put(
+        "UntagResource", operation(TagChange::fromUntagResource, TagChange::table, tags::change));
+    operations.putAll(new AwsOnlyOperations(tables).byName());
+
+    return operations;
+  }
+
+  /**
+   * Creates an operation on one table that is admitted through the home instance, which holds the
+   * name registry.
+   */
+  private static <R> Operation operation(
+      Function<Json.Obj, R> parser, Function<R, TableRef> table, Handler<R> handler) {
+    return (caller, json) -> {
+      R request = parser.apply(json);
+      return Call.control(
+          List.of(table.apply(request)),
+          (deadline, memory) -> handler.run(caller.account(), request, deadline));
+    };
+  }
+
+  /**
+   * Creates an operation that reads one table's definition. The table's own instance admits it, so
+   * that it does not queue behind the calls to a home instance that hangs.
+   */
+  private static <R> Operation lookup(
+      Function<Json.Obj, R> parser, Function<R, TableRef> table, Handler<R> handler) {
+    return (caller, json) -> {
+      R request = parser.apply(json);
+      return Call.blocking(
+          List.of(table.apply(request)),
+          (deadline, memory) -> handler.run(caller.account(), request, deadline));
+    };
+  }
+}

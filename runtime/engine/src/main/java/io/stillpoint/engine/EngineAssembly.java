@@ -1,0 +1,134 @@
+package io.stillpoint.engine;
+
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TransactionAffinity;
+import io.stillpoint.engine.dynamodb.DataPlane;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.auth.Authenticator;
+import io.stillpoint.engine.dynamodb.batch.BatchGetItemOperation;
+import io.stillpoint.engine.dynamodb.batch.BatchWriteItemOperation;
+import io.stillpoint.engine.dynamodb.dispatch.Dispatcher;
+import io.stillpoint.engine.dynamodb.dispatch.OperationRegistry;
+import io.stillpoint.engine.dynamodb.dispatch.RequestListener;
+import io.stillpoint.engine.dynamodb.dispatch.WorkerPool;
+import io.stillpoint.engine.dynamodb.item.DeleteItemOperation;
+import io.stillpoint.engine.dynamodb.item.GetItemOperation;
+import io.stillpoint.engine.dynamodb.item.PutItemOperation;
+import io.stillpoint.engine.dynamodb.item.UpdateItemOperation;
+import io.stillpoint.engine.dynamodb.partiql.BatchExecuteStatementOperation;
+import io.stillpoint.engine.dynamodb.partiql.ExecuteStatementOperation;
+import io.stillpoint.engine.dynamodb.partiql.ExecuteTransactionOperation;
+import io.stillpoint.engine.dynamodb.query.QueryOperation;
+import io.stillpoint.engine.dynamodb.query.ScanOperation;
+import io.stillpoint.engine.dynamodb.transaction.TransactGetItemsOperation;
+import io.stillpoint.engine.dynamodb.transaction.TransactWriteItemsOperation;
+import io.stillpoint.engine.item.read.CollectionSizes;
+import io.stillpoint.engine.item.read.ItemReader;
+import io.stillpoint.engine.item.read.RangeReader;
+import io.stillpoint.engine.item.write.ItemWriter;
+import io.stillpoint.engine.item.write.TokenSweeper;
+import io.stillpoint.engine.item.write.TransactionWriter;
+import io.stillpoint.engine.item.write.WriteCommitter;
+import io.stillpoint.engine.request.RequestHandler;
+import io.stillpoint.protocol.expression.ExpressionCache;
+import io.stillpoint.protocol.memory.MemoryBudget;
+import io.stillpoint.protocol.partiql.StatementCache;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Wires the executors, operations and dispatcher together. Does not depend on OSGi. */
+public final class EngineAssembly implements AutoCloseable {
+  /** Larger than an instance's bulkhead, so that one stuck instance cannot occupy all workers. */
+  private static final int MAX_WORKERS = 512;
+
+  private final WorkerPool workers = WorkerPool.withoutQueue("stillpoint-call", MAX_WORKERS);
+  private final Dispatcher dispatcher;
+  private final OperationRegistry operationRegistry;
+  private final TokenSweeper tokenSweeper;
+
+  /**
+   * Assembles the request path.
+   *
+   * @param home supplies the name of the home instance
+   * @param controlOperations the table and account operations, by API name
+   * @param timeout the time allowed for a call
+   * @param clock timestamps and expires idempotency tokens
+   */
+  public EngineAssembly(
+      Authenticator authenticator,
+      RequestListener listener,
+      BackendDirectory backends,
+      TableDirectory tables,
+      Supplier<String> home,
+      Map<String, Operation> controlOperations,
+      Duration timeout,
+      InstantSource clock,
+      MemoryBudget requestBudget,
+      MemoryBudget responseBudget) {
+    TableAccess access = new TableAccess(backends, tables, workers);
+    tokenSweeper = new TokenSweeper(access, backends.batchSizers(), clock);
+    WriteCommitter committer = new WriteCommitter(access.workers());
+    TransactionAffinity affinity = new TransactionAffinity(NameRegistry.on(backends, home), clock);
+    DataPlane engine =
+        new DataPlane(
+            new ItemReader(access),
+            new RangeReader(access),
+            new ItemWriter(access, committer),
+            new TransactionWriter(access, committer, tokenSweeper, affinity, clock),
+            new CollectionSizes(access),
+            new ExpressionCache());
+    Map<String, Operation> operations = new LinkedHashMap<>(controlOperations);
+    operations.put("GetItem", new GetItemOperation(engine));
+    operations.put("PutItem", new PutItemOperation(engine));
+    operations.put("UpdateItem", new UpdateItemOperation(engine));
+    operations.put("DeleteItem", new DeleteItemOperation(engine));
+    operations.put("Query", new QueryOperation(engine));
+    operations.put("Scan", new ScanOperation(engine));
+    operations.put("BatchGetItem", new BatchGetItemOperation(engine));
+    operations.put("BatchWriteItem", new BatchWriteItemOperation(engine));
+    operations.put("TransactGetItems", new TransactGetItemsOperation(engine));
+    operations.put("TransactWriteItems", new TransactWriteItemsOperation(engine));
+    StatementCache statements = new StatementCache();
+    operations.put("ExecuteStatement", new ExecuteStatementOperation(engine, access, statements));
+    operations.put(
+        "BatchExecuteStatement", new BatchExecuteStatementOperation(engine, access, statements));
+    operations.put(
+        "ExecuteTransaction", new ExecuteTransactionOperation(engine, access, statements));
+    operationRegistry = new OperationRegistry(operations);
+    dispatcher =
+        new Dispatcher(
+            authenticator,
+            listener,
+            operationRegistry,
+            backends,
+            access,
+            home,
+            timeout,
+            requestBudget,
+            responseBudget);
+  }
+
+  OperationRegistry operations() {
+    return operationRegistry;
+  }
+
+  public RequestHandler handler() {
+    return dispatcher;
+  }
+
+  public TokenSweeper tokenSweeper() {
+    return tokenSweeper;
+  }
+
+  @Override
+  public void close() {
+    dispatcher.close();
+    workers.close();
+  }
+}

@@ -1,0 +1,152 @@
+package io.stillpoint.engine;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.RequestCounts;
+import io.stillpoint.engine.admin.RequestStatistics;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.RegistryCache;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.dynamodb.auth.Authenticator;
+import io.stillpoint.engine.dynamodb.backup.BackupOperations;
+import io.stillpoint.engine.dynamodb.table.AccountOperations;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.request.Request;
+import io.stillpoint.engine.request.RequestHandler;
+import io.stillpoint.engine.request.Response;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.memory.MemoryBudget;
+import io.stillpoint.support.concurrent.Threads;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes the engine as the {@link RequestHandler} service and schedules the removal of expired
+ * idempotency tokens. Activation does not wait for backends: a request for an unavailable instance
+ * gets 503.
+ */
+@Component(service = {RequestHandler.class, RequestStatistics.class})
+public final class EngineService implements RequestHandler, RequestStatistics {
+  private static final Logger LOG = LoggerFactory.getLogger(EngineService.class);
+
+  /** The time allowed for a call. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private static final long SWEEP_INTERVAL_SECONDS = 60;
+
+  private final EngineAssembly engine;
+  private final NameRegistry registry;
+  private final RequestRecorder recorder;
+  private final RegistryCache registrations;
+  private final Authenticator authenticator;
+  private final ScheduledExecutorService scheduler = Threads.scheduler("stillpoint-token-sweep", 1);
+
+  private final Future<?> sweeps;
+
+  /**
+   * Whether the sweeper knows the existing tables, which may hold tokens from before this start.
+   */
+  private boolean existingTablesTracked;
+
+  @Activate
+  public EngineService(
+      @Reference Authenticator authenticator,
+      @Reference BackendDirectory backends,
+      @Reference TableDirectory tables,
+      @Reference NameRegistry registry,
+      @Reference TableOperations tableOperations,
+      @Reference AccountOperations accountOperations,
+      @Reference SettingsSource settings) {
+    ClassPreloader.load();
+    this.registry = registry;
+    recorder = new RequestRecorder(() -> settings.current().slowRequest());
+    this.authenticator = authenticator;
+    registrations = tables.registrations();
+    engine =
+        new EngineAssembly(
+            authenticator,
+            recorder,
+            backends,
+            tables,
+            () -> settings.current().home(),
+            ControlOperations.of(tableOperations, accountOperations),
+            TIMEOUT,
+            InstantSource.system(),
+            MemoryBudget.forRequests(),
+            MemoryBudget.forResponses());
+    sweeps =
+        scheduler.scheduleWithFixedDelay(
+            this::sweep, SWEEP_INTERVAL_SECONDS, SWEEP_INTERVAL_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /**
+   * Adds the backup, import and export operations. The framework calls this before any request; an
+   * embedded engine may omit it.
+   */
+  @Reference
+  public void addBackups(BackupOperations backups) {
+    engine.operations().addAll(backups.operations());
+  }
+
+  @Override
+  public void handle(Request request, Consumer<Response> reply) {
+    engine.handler().handle(request, reply);
+  }
+
+  @Override
+  public Response checkHeaders(Request request) {
+    return engine.handler().checkHeaders(request);
+  }
+
+  @Override
+  public boolean isReady() {
+    return registrations.isReady() && authenticator.isReady();
+  }
+
+  @Override
+  public List<RequestCounts> counts() {
+    return recorder.counts();
+  }
+
+  private void sweep() {
+    try {
+      if (!existingTablesTracked) {
+        trackExistingTables();
+        existingTablesTracked = true;
+      }
+      engine.tokenSweeper().sweep();
+    } catch (ServiceException | StorageException e) {
+      LOG.debug("Postponed the removal of expired client request tokens: {}", e.getMessage());
+    } catch (RuntimeException e) {
+      // An uncaught exception would silently cancel the schedule.
+      LOG.error("Failed to remove expired client request tokens; the next sweep will try again", e);
+    }
+  }
+
+  private void trackExistingTables() {
+    registry
+        .listAll(Deadline.after(TIMEOUT))
+        .forEach(row -> engine.tokenSweeper().track(row.account(), row.name()));
+  }
+
+  /** Rejects new requests and waits briefly for those in flight. */
+  @Deactivate
+  public void close() {
+    sweeps.cancel(true);
+    scheduler.shutdownNow();
+    engine.close();
+  }
+}

@@ -1,0 +1,118 @@
+package io.stillpoint.engine;
+
+import io.stillpoint.engine.admin.RequestCounts;
+import io.stillpoint.engine.admin.RequestStatistics;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.dispatch.RequestListener;
+import io.stillpoint.engine.request.ApiOperation;
+import io.stillpoint.engine.request.Request;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.model.TableRef;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.DoubleAdder;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts completed requests and logs the slow ones (OPS-7). Thread-safe. */
+final class RequestRecorder implements RequestListener, RequestStatistics {
+  /** Outside the engine's logger hierarchy, so that it has its own rate limit. */
+  private static final Logger SLOW_LOG = LoggerFactory.getLogger("io.stillpoint.slow");
+
+  private static final double NANOS_PER_SECOND = 1e9;
+  private static final long[] BOUNDS_NANOS =
+      BUCKET_BOUNDS.stream().mapToLong(seconds -> Math.round(seconds * NANOS_PER_SECOND)).toArray();
+
+  private final Supplier<Duration> slowThreshold;
+  private final Map<String, Map<String, Series>> byInstanceAndOperation = new ConcurrentHashMap<>();
+
+  /** Creates a recorder whose slow-request log is off while the threshold is zero. */
+  RequestRecorder(Supplier<Duration> slowThreshold) {
+    this.slowThreshold = slowThreshold;
+  }
+
+  @Override
+  public void record(Request request, Call call, String instance, ErrorType error, long nanos) {
+    // Clients choose the name, so only known names may create a series.
+    String operation =
+        ApiOperation.find(request.operation()) == null ? "Unknown" : request.operation();
+    seriesOf(instance, operation).add(error, nanos);
+    long threshold = slowThreshold.get().toNanos();
+    if (threshold > 0 && nanos >= threshold) {
+      List<String> tables =
+          call == null
+              ? List.of()
+              : call.resources().stream().map(TableRef::name).distinct().toList();
+      SLOW_LOG.info(
+          "Slow request: operation={} millis={} status={} account={} tables={} instance={} id={}",
+          operation,
+          TimeUnit.NANOSECONDS.toMillis(nanos),
+          error == null ? 200 : error.status(),
+          request.caller().account(),
+          String.join(",", tables).replaceAll("[^\\w.,-]", "?"),
+          instance,
+          request.id());
+    }
+  }
+
+  private Series seriesOf(String instance, String operation) {
+    // computeIfAbsent may lock even if the key is present.
+    Series known = byInstanceAndOperation.getOrDefault(instance, Map.of()).get(operation);
+    return known != null
+        ? known
+        : byInstanceAndOperation
+            .computeIfAbsent(instance, key -> new ConcurrentHashMap<>())
+            .computeIfAbsent(operation, key -> new Series());
+  }
+
+  @Override
+  public List<RequestCounts> counts() {
+    List<RequestCounts> counts = new ArrayList<>();
+    byInstanceAndOperation.forEach(
+        (instance, byOperation) ->
+            byOperation.forEach(
+                (operation, series) -> counts.add(series.read(operation, instance))));
+    return counts;
+  }
+
+  private static final class Series {
+    private final List<LongAdder> buckets =
+        Stream.generate(LongAdder::new).limit(BOUNDS_NANOS.length + 1L).toList();
+    private final DoubleAdder seconds = new DoubleAdder();
+    private final Map<ErrorType, LongAdder> errors = new ConcurrentHashMap<>();
+
+    void add(ErrorType error, long nanos) {
+      int position = Arrays.binarySearch(BOUNDS_NANOS, nanos);
+      buckets.get(position < 0 ? -position - 1 : position).increment();
+      seconds.add(nanos / NANOS_PER_SECOND);
+      if (error != null) {
+        errors.computeIfAbsent(error, key -> new LongAdder()).increment();
+      }
+    }
+
+    RequestCounts read(String operation, String instance) {
+      List<RequestCounts.ErrorCount> failed = new ArrayList<>();
+      errors.forEach(
+          (type, count) ->
+              failed.add(
+                  new RequestCounts.ErrorCount(
+                      type.wireName().substring(type.wireName().indexOf('#') + 1),
+                      type.status(),
+                      count.sum())));
+      return new RequestCounts(
+          operation,
+          instance,
+          buckets.stream().map(LongAdder::sum).toList(),
+          seconds.sum(),
+          failed);
+    }
+  }
+}

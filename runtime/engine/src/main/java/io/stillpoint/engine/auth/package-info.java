@@ -1,2 +1,0 @@
-/** Access keys and the verification of AWS Signature Version 4 (DDB-10). */
-package io.stillpoint.engine.auth;

@@ -1,0 +1,215 @@
+package io.stillpoint.engine.backend.settings;
+
+import io.stillpoint.support.config.InstanceConfiguration;
+import io.stillpoint.support.config.SecretReference;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * The validated contents of {@code etc/stillpoint.cfg}.
+ *
+ * @param home the instance that holds the metadata store
+ * @param region the region used in ARNs
+ * @param endpoint the host and port that DescribeEndpoints returns; empty to echo those the client
+ *     used
+ * @param masterKey a reference to the key that encrypts access keys; empty for the generated one
+ * @param slowRequest the duration from which a request is logged; zero to log none
+ * @param defaultInstance the instance for tables that match no placement
+ * @param encryptedAtRest whether the operator declares that all storage is encrypted
+ * @param instantTables whether table operations respond only once their effect is complete
+ * @param placements the placement rules, most specific first
+ * @param groups the table name patterns of each swap group, by group name
+ */
+public record EngineSettings(
+    String home,
+    String region,
+    String endpoint,
+    String masterKey,
+    Duration slowRequest,
+    String defaultInstance,
+    boolean encryptedAtRest,
+    boolean instantTables,
+    List<Placement> placements,
+    Map<String, List<Placement>> groups) {
+  public static final EngineSettings DEFAULT =
+      new EngineSettings(
+          "local", "us-east-1", "", "", Duration.ZERO, "local", false, false, List.of(), Map.of());
+
+  private static final String PLACE = "place.";
+  private static final String GROUP = "group.";
+
+  /** Known keys. The plugins bundle reads the trust keys. */
+  private static final Set<String> KEYS =
+      Set.of(
+          "home",
+          "region",
+          "endpoint",
+          "default",
+          "encryptedAtRest",
+          "instantTables",
+          "masterKey",
+          "slowRequestMillis",
+          "trust",
+          "trust.sha256",
+          "trust.certificates");
+
+  private static final Pattern INSTANCE = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+  private static final Pattern BOOLEAN = Pattern.compile("true|false");
+  private static final Pattern TRUST = Pattern.compile("(?i)any|pinned|signed");
+  private static final Pattern REGION = Pattern.compile("[a-z0-9-]{1,32}");
+  private static final Pattern ENDPOINT = Pattern.compile("[A-Za-z0-9.\\-\\[\\]:]{1,255}");
+  private static final Pattern MILLIS = Pattern.compile("[0-9]{1,9}");
+  private static final Pattern TABLES = Pattern.compile("[A-Za-z0-9_.*-]{1,255}");
+
+  public EngineSettings {
+    Objects.requireNonNull(home, "home");
+    Objects.requireNonNull(region, "region");
+    Objects.requireNonNull(endpoint, "endpoint");
+    Objects.requireNonNull(defaultInstance, "defaultInstance");
+    placements = placements.stream().sorted(Placement.MOST_SPECIFIC_FIRST).toList();
+    groups = Map.copyOf(groups);
+  }
+
+  /**
+   * Returns whether a table belongs to a swap group.
+   *
+   * @throws IllegalArgumentException if the group is not defined
+   */
+  public boolean isInGroup(String group, String table) {
+    List<Placement> patterns = groups.get(group);
+    if (patterns == null) {
+      throw new IllegalArgumentException(
+          "There is no group '"
+              + group
+              + "'. To define it, set group."
+              + group
+              + "=<table name pattern> in etc/stillpoint.cfg. Defined groups: "
+              + (groups.isEmpty() ? "none" : String.join(", ", new TreeSet<>(groups.keySet())))
+              + ".");
+    }
+    return patterns.stream().anyMatch(pattern -> pattern.matches(table));
+  }
+
+  /** Returns the instance on which to create a table. */
+  public String instanceFor(String table) {
+    return placements.stream()
+        .filter(placement -> placement.matches(table))
+        .map(Placement::instance)
+        .findFirst()
+        .orElse(defaultInstance);
+  }
+
+  /**
+   * Parses a configuration, using defaults for absent keys.
+   *
+   * @throws IllegalArgumentException listing each invalid value with its key and the expected
+   *     syntax
+   */
+  public static EngineSettings of(Map<String, ?> configuration) {
+    List<String> problems = new ArrayList<>();
+    Reader reader = new Reader(new TreeMap<>(configuration), problems);
+    String home = reader.value("home", DEFAULT.home(), INSTANCE, "an instance name");
+    String region = reader.value("region", DEFAULT.region(), REGION, "a region such as us-east-1");
+    String endpoint = reader.value("endpoint", DEFAULT.endpoint(), ENDPOINT, "a host and port");
+    String fallback = reader.value("default", home, INSTANCE, "an instance name");
+    String masterKey = Objects.toString(configuration.get("masterKey"), "").trim();
+    try {
+      SecretReference.parse("masterKey", masterKey);
+    } catch (IllegalArgumentException e) {
+      problems.add(e.getMessage() + ".");
+    }
+    String slowMillis = reader.value("slowRequestMillis", "0", MILLIS, "a number of milliseconds");
+    reader.value("trust", "any", TRUST, "a trust policy");
+    boolean encrypted = reader.flag("encryptedAtRest");
+    boolean instant = reader.flag("instantTables");
+    List<Placement> placements = new ArrayList<>();
+    Map<String, List<Placement>> groups = new TreeMap<>();
+    for (String key : reader.configuration().keySet()) {
+      if (key.startsWith(PLACE)) {
+        String instance = reader.value(key, "", INSTANCE, "an instance name");
+        reader.pattern(key, key.substring(PLACE.length()), instance).ifPresent(placements::add);
+      } else if (key.startsWith(GROUP)) {
+        String group = key.substring(GROUP.length());
+        for (String pattern : reader.configuration().get(key).toString().split(",", -1)) {
+          reader
+              .pattern(key, pattern.trim(), "")
+              .ifPresent(
+                  member -> groups.computeIfAbsent(group, g -> new ArrayList<>()).add(member));
+        }
+      }
+    }
+    if (!problems.isEmpty()) {
+      throw new IllegalArgumentException(String.join(" ", problems));
+    }
+    return new EngineSettings(
+        home,
+        region,
+        endpoint,
+        masterKey,
+        Duration.ofMillis(Long.parseLong(slowMillis)),
+        fallback,
+        encrypted,
+        instant,
+        placements,
+        groups);
+  }
+
+  /** Lists the valid keys for an operator. */
+  static String knownKeys() {
+    return String.join(", ", new TreeSet<>(KEYS)) + ", place.<table name pattern>, group.<name>";
+  }
+
+  /** Returns the unrecognized keys, sorted. */
+  public static List<String> unknownKeys(Map<String, ?> configuration) {
+    return InstanceConfiguration.unknown(configuration, KEYS).stream()
+        .filter(key -> !key.startsWith(PLACE) && !key.startsWith(GROUP))
+        .toList();
+  }
+
+  private record Reader(Map<String, Object> configuration, List<String> problems) {
+    /** Parses a pattern. If it is invalid, records a problem and returns empty. */
+    Optional<Placement> pattern(String key, String pattern, String instance) {
+      if (TABLES.matcher(pattern).matches()) {
+        return Optional.of(new Placement(pattern, instance));
+      }
+      problems.add(
+          key
+              + ": '"
+              + pattern
+              + "' is not a table name pattern; use only letters, digits, '_', '-', '.' and '*'.");
+      return Optional.empty();
+    }
+
+    boolean flag(String key) {
+      return Boolean.parseBoolean(value(key, "false", BOOLEAN, "a boolean"));
+    }
+
+    String value(String key, String fallback, Pattern syntax, String expected) {
+      Object value = configuration.get(key);
+      if (value == null) {
+        return fallback;
+      }
+      String text = value.toString().trim();
+      if (!syntax.matcher(text).matches()) {
+        problems.add(
+            key
+                + ": '"
+                + text
+                + "' is not "
+                + expected
+                + "; it must match "
+                + syntax.pattern()
+                + ".");
+      }
+      return text;
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.stillpoint.engine.backend.settings;
+
+import io.stillpoint.protocol.validation.TableNames;
+import java.util.Comparator;
+import java.util.Objects;
+
+/**
+ * A rule that assigns new tables to an instance by name.
+ *
+ * @param pattern a table name in which {@code *} matches any characters
+ */
+public record Placement(String pattern, String instance) {
+  /**
+   * Orders rules by descending number of literal characters, then alphabetically. File order cannot
+   * be used, because configuration keys are unordered.
+   */
+  static final Comparator<Placement> MOST_SPECIFIC_FIRST =
+      Comparator.comparingInt((Placement placement) -> -placement.fixedCharacters())
+          .thenComparing(Placement::pattern);
+
+  public Placement {
+    Objects.requireNonNull(pattern, "pattern");
+    Objects.requireNonNull(instance, "instance");
+  }
+
+  public boolean matches(String table) {
+    return TableNames.matches(pattern, table);
+  }
+
+  private int fixedCharacters() {
+    return pattern.replace("*", "").length();
+  }
+}

@@ -1,0 +1,88 @@
+package io.stillpoint.engine.backend.settings;
+
+import io.stillpoint.support.config.ConfigurationStatus;
+import io.stillpoint.support.config.InstanceConfiguration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.metatype.annotations.Designate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Provides the current {@link EngineSettings}. An invalid configuration is reported and rejected as
+ * a whole; the last valid one, initially {@link EngineSettings#DEFAULT}, stays in effect. Thread
+ * safe.
+ */
+@Component(service = SettingsSource.class, configurationPid = SettingsSource.PID)
+@Designate(ocd = EngineConfiguration.class)
+public final class SettingsSource {
+  static final String PID = "stillpoint";
+
+  private static final Logger LOG = LoggerFactory.getLogger(SettingsSource.class);
+
+  private final boolean forceInstantTables;
+  private final ConfigurationStatus status;
+  private volatile EngineSettings current = EngineSettings.DEFAULT;
+
+  /** Creates the component. The launcher's {@code --instant-tables} overrides the file. */
+  @Activate
+  public SettingsSource(BundleContext context, Map<String, ?> configuration) {
+    forceInstantTables = Boolean.parseBoolean(context.getProperty("stillpoint.instantTables"));
+    status = new ConfigurationStatus(context, PID);
+    configure(configuration);
+  }
+
+  /** Creates a source from a configuration, for use without OSGi. */
+  public SettingsSource(Map<String, ?> configuration) {
+    forceInstantTables = false;
+    status = new ConfigurationStatus(null, PID);
+    configure(configuration);
+  }
+
+  /** Creates a source with fixed settings, for use without OSGi. */
+  public SettingsSource(EngineSettings settings) {
+    forceInstantTables = false;
+    status = new ConfigurationStatus(null, PID);
+    current = Objects.requireNonNull(settings, "settings");
+  }
+
+  @Modified
+  void modified(Map<String, ?> configuration) {
+    configure(configuration);
+  }
+
+  @Deactivate
+  void close() {
+    status.close();
+  }
+
+  private void configure(Map<String, ?> configuration) {
+    Optional<String> unknown =
+        InstanceConfiguration.describeUnknown(
+            configuration, EngineSettings.unknownKeys(configuration), EngineSettings.knownKeys());
+    Map<String, Object> effective = new HashMap<>(configuration);
+    if (forceInstantTables) {
+      effective.put("instantTables", true);
+    }
+    try {
+      status.requireKnown(unknown);
+      current = EngineSettings.of(effective);
+      status.accepted(unknown);
+      unknown.ifPresent(warning -> LOG.warn("etc/stillpoint.cfg: {}", warning));
+    } catch (IllegalArgumentException e) {
+      status.rejected(e.getMessage());
+      LOG.error("etc/stillpoint.cfg was rejected: {}", e.getMessage());
+    }
+  }
+
+  public EngineSettings current() {
+    return current;
+  }
+}

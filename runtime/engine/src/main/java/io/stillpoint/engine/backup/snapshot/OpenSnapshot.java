@@ -1,0 +1,113 @@
+package io.stillpoint.engine.backup.snapshot;
+
+import io.stillpoint.api.error.SnapshotExpiredException;
+import io.stillpoint.api.snapshot.EntryCursor;
+import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableSnapshots;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * A table snapshot that the engine is reading. One thread reads; any thread may query the progress
+ * or expire the snapshot.
+ */
+public final class OpenSnapshot implements AutoCloseable {
+
+  private final SnapshotEngine openedBy;
+  private final TableSnapshot snapshot;
+  private final EntryCursor cursor;
+  private final boolean keyOrdered;
+  private final Runnable onClosed;
+
+  private final Instant openedAt = Instant.now();
+  private final long startNanos = System.nanoTime();
+  private volatile long items;
+  private volatile String expiryReason;
+
+  /**
+   * Takes ownership of a snapshot and opens its cursor.
+   *
+   * @param openedBy null for a {@link LogicalCopy}
+   * @param anyOrder whether to read in the fastest order instead of key order
+   * @param onClosed called after each {@link #close}
+   */
+  public OpenSnapshot(
+      SnapshotEngine openedBy, TableSnapshot snapshot, boolean anyOrder, Runnable onClosed) {
+
+    this.openedBy = openedBy;
+    this.snapshot = snapshot;
+    this.onClosed = onClosed;
+    cursor = anyOrder ? snapshot.itemsInAnyOrder() : snapshot.items();
+    keyOrdered = !anyOrder && snapshot.keyOrdered();
+  }
+
+  /** Returns the next item, or null at the end; see {@link EntryCursor#next}. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
+  public Entry next() {
+    Entry entry;
+    try {
+      entry = cursor.next();
+    } catch (SnapshotExpiredException e) {
+      throw expiryReason == null ? e : new SnapshotExpiredException(expiryReason, e);
+    }
+    if (entry != null && expiryReason != null) {
+      // The backend is still returning items that it buffered before the close.
+      throw new SnapshotExpiredException(expiryReason);
+    }
+    if (entry != null) {
+      items++;
+    }
+    return entry;
+  }
+
+  public boolean wasOpenedBy(SnapshotEngine engine) {
+    return openedBy == engine;
+  }
+
+  public long items() {
+    return items;
+  }
+
+  public Duration age() {
+    return Duration.ofNanos(System.nanoTime() - startNanos);
+  }
+
+  /** Returns the time at which the snapshot was opened, by this server's clock. */
+  public Instant openedAt() {
+    return openedAt;
+  }
+
+  /** Returns whether items are guaranteed to arrive in key order. */
+  public boolean keyOrdered() {
+    return keyOrdered;
+  }
+
+  /** Returns the definition as of the snapshot. */
+  public TableDefinition definition() {
+    return TableSnapshots.definition(snapshot.table());
+  }
+
+  /** Returns whether this is a {@link LogicalCopy}, which is not of one instant. */
+  public boolean isLogical() {
+    return snapshot instanceof LogicalCopy;
+  }
+
+  public String marker() {
+    return snapshot.marker().kind() + " " + snapshot.marker().text();
+  }
+
+  /** Closes the snapshot, so that the next read fails with the given reason. */
+  public void expire(String reason) {
+    expiryReason = reason;
+    close();
+  }
+
+  @Override
+  public void close() {
+    snapshot.close();
+    onClosed.run();
+  }
+}

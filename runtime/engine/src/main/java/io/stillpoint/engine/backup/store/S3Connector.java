@@ -1,0 +1,25 @@
+package io.stillpoint.engine.backup.store;
+
+import java.net.URI;
+
+/** Creates stores on S3-compatible servers. The S3 bundle registers this service. Thread-safe. */
+public interface S3Connector {
+  /**
+   * Locates a store.
+   *
+   * @param prefix empty, or a key prefix that ends with a slash
+   * @param endpoint the server, or null for Amazon S3
+   * @param accessKey empty to use the AWS SDK's default credentials
+   * @param secretKey a {@code file:} or {@code env:} reference, or empty
+   */
+  record Address(
+      String bucket,
+      String prefix,
+      URI endpoint,
+      String region,
+      String accessKey,
+      String secretKey) {}
+
+  /** Returns a store without contacting the server. The connector owns its resources. */
+  BackupStore connect(Address address);
+}

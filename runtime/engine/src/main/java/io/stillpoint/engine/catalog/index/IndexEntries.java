@@ -1,0 +1,151 @@
+package io.stillpoint.engine.catalog.index;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.format.entry.IndexEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.ItemSize;
+import io.stillpoint.format.key.KeyCodec;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.Projection;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.model.StoredItem;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Computes the secondary index entries of an item. Writes, backfills and swaps all use this class,
+ * so they produce identical entries.
+ *
+ * <p>Indexes are sparse: an item has no entry if an index key attribute is missing or invalid (see
+ * {@link IndexKeys}). An entry records the write ID of the item version it was derived from.
+ */
+public final class IndexEntries {
+  private IndexEntries() {}
+
+  /**
+   * Computes the index changes for one item write. The changes are unconditional, so the caller
+   * must commit them with an item change that expects {@code old}, at the revision of {@code
+   * table}.
+   *
+   * @param old the stored item, or null if there is none
+   * @param item the new item, or null for a delete
+   * @param writeId the write ID of the batch
+   * @param out receives each change
+   */
+  public static void changes(
+      TableDefinition table,
+      EntryKey baseKey,
+      Map<String, AttributeValue> old,
+      StoredItem item,
+      WriteId writeId,
+      Consumer<Change> out) {
+    List<IndexDefinition> indexes = table.indexes();
+    Bytes digest = indexes.isEmpty() ? null : KeyCodec.digest(baseKey);
+    for (int i = 0; i < indexes.size(); i++) {
+      IndexDefinition index = indexes.get(i);
+      if (!index.isMaintained()) {
+        continue;
+      }
+      EntryKey before = old == null ? null : key(index, digest, old);
+      EntryKey after = item == null ? null : key(index, digest, item.attributes());
+      if (before != null && !before.equals(after)) {
+        out.accept(Change.delete(table.id(), index.space(), before, Expectation.any()));
+      }
+      if (after != null) {
+        out.accept(
+            Change.put(
+                table.id(),
+                index.space(),
+                after,
+                Expectation.any(),
+                value(table, index, baseKey, after, item, writeId)));
+      }
+    }
+  }
+
+  /** Returns the key of an item's index entry, or null if the item is not in the index. */
+  public static EntryKey key(
+      IndexDefinition index, EntryKey baseKey, Map<String, AttributeValue> item) {
+    return key(index, KeyCodec.digest(baseKey), item);
+  }
+
+  private static EntryKey key(
+      IndexDefinition index, Bytes baseDigest, Map<String, AttributeValue> item) {
+    return IndexKeys.isIndexed(index, item) ? IndexEntry.key(index, baseDigest, item) : null;
+  }
+
+  /**
+   * Encodes the value of an item's index entry.
+   *
+   * @param key the result of {@link #key}
+   * @param writeId the write ID of the item
+   */
+  public static Bytes value(
+      TableDefinition table,
+      IndexDefinition index,
+      EntryKey baseKey,
+      EntryKey key,
+      StoredItem item,
+      WriteId writeId) {
+    StoredItem projected =
+        index.projection().type() == Projection.Type.ALL
+            ? item
+            : StoredItem.of(projected(table, index, item.attributes()));
+    return new IndexEntry(baseKey, writeId, projected.json())
+        .value(key, Math.toIntExact(projected.size()));
+  }
+
+  /**
+   * Returns the attributes that an index stores: table keys, index keys and projected attributes.
+   */
+  public static Map<String, AttributeValue> projected(
+      TableDefinition table, IndexDefinition index, Map<String, AttributeValue> item) {
+    if (index.projection().type() == Projection.Type.ALL) {
+      return item;
+    }
+    Map<String, AttributeValue> projected = new LinkedHashMap<>();
+    for (KeyAttribute attribute : table.key().attributes()) {
+      copy(item, attribute.name(), projected);
+    }
+    for (KeyAttribute attribute : index.key().attributes()) {
+      copy(item, attribute.name(), projected);
+    }
+    for (String name : index.projection().nonKeyAttributes()) {
+      copy(item, name, projected);
+    }
+    return projected;
+  }
+
+  /**
+   * Returns whether an item and its local index entries together exceed the 400 KB item limit,
+   * which is how DynamoDB applies that limit.
+   */
+  public static boolean exceedsItemSizeLimit(TableDefinition table, StoredItem item) {
+    if (item.size() * (1L + table.indexes().size()) <= ItemSize.MAX_ITEM_SIZE) {
+      return false;
+    }
+    long total = item.size();
+    for (IndexDefinition index : table.indexes()) {
+      if (index.kind() == IndexDefinition.Kind.LOCAL
+          && IndexKeys.isIndexed(index, item.attributes())) {
+        total += ItemSize.of(projected(table, index, item.attributes()));
+      }
+    }
+    return total > ItemSize.MAX_ITEM_SIZE;
+  }
+
+  private static void copy(
+      Map<String, AttributeValue> from, String name, Map<String, AttributeValue> to) {
+    AttributeValue value = from.get(name);
+    if (value != null) {
+      to.put(name, value);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.stillpoint.engine.dynamodb.auth;
+
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.request.Envelope;
+import io.stillpoint.engine.request.Request;
+
+/** Determines who sent a request. Implementations are thread-safe. */
+public interface Authenticator {
+  /** Trusts the request's own caller. For an engine that is embedded without a listener. */
+  Authenticator NONE = Request::caller;
+
+  /**
+   * Returns the sender.
+   *
+   * @throws io.stillpoint.protocol.error.ServiceException if the request must be rejected
+   */
+  Caller authenticate(Request request);
+
+  /**
+   * Runs the checks of {@link #authenticate} that need no body. Does not block.
+   *
+   * @throws io.stillpoint.protocol.error.ServiceException if the request must be rejected
+   */
+  default void checkHeaders(Envelope envelope) {}
+
+  /** Returns whether {@link #authenticate} may block. Once false, it stays false. */
+  default boolean mayBlock() {
+    return false;
+  }
+
+  /**
+   * Returns false if valid signatures cannot be verified, so that clients should use another
+   * server. Does not block.
+   */
+  default boolean isReady() {
+    return true;
+  }
+}

@@ -1,0 +1,66 @@
+package io.stillpoint.engine.dynamodb.auth;
+
+import io.stillpoint.api.bytes.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/** An access key with its decrypted secret. Thread-safe. */
+final class Credential {
+  private static final String HMAC = "HmacSHA256";
+
+  /** An initialized MAC that is only ever cloned. */
+  private record SigningKey(String scope, Mac prototype) {}
+
+  private final StoredKey key;
+  private final String secret;
+
+  /** The signing key of the last valid request. A client's scope changes once a day. */
+  private volatile SigningKey cached;
+
+  Credential(StoredKey key, String secret) {
+    this.key = key;
+    this.secret = secret;
+  }
+
+  StoredKey key() {
+    return key;
+  }
+
+  /** Returns whether this key produced the signature. The comparison takes constant time. */
+  boolean verify(RequestSignature signature, String stringToSign) {
+    try {
+      SigningKey signing = cached;
+      boolean miss = signing == null || !signing.scope().equals(signature.scope());
+      if (miss) {
+        signing = derive(signature.scope());
+      }
+      byte[] expected = ((Mac) signing.prototype().clone()).doFinal(utf8(stringToSign));
+      boolean valid =
+          MessageDigest.isEqual(utf8(Bytes.wrap(expected).hex()), utf8(signature.value()));
+      if (valid && miss) {
+        cached = signing;
+      }
+      return valid;
+    } catch (GeneralSecurityException | CloneNotSupportedException e) {
+      throw new IllegalStateException("This Java runtime lacks a cloneable " + HMAC, e);
+    }
+  }
+
+  private SigningKey derive(String scope) throws GeneralSecurityException {
+    Mac mac = Mac.getInstance(HMAC);
+    mac.init(new SecretKeySpec(utf8("AWS4" + secret), HMAC));
+    for (String element : scope.split("/", -1)) {
+      mac.init(new SecretKeySpec(mac.doFinal(utf8(element)), HMAC));
+    }
+    // An empty update hashes the inner key block once for all clones.
+    mac.update(new byte[0]);
+    return new SigningKey(scope, mac);
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,73 @@
+package io.stillpoint.engine.dynamodb.auth;
+
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.support.config.SecretReference;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Manages {@code keys/} in the data folder, which holds what must not be in a database or be
+ * restored with one: the generated master key, and the IDs of revoked keys. The second file exists,
+ * even if empty, once this server has seen an access key.
+ */
+record KeyFolder(Path folder, SettingsSource settings) {
+  private static final String MASTER_KEY = "master.key";
+  private static final String REVOKED = "revoked";
+
+  /** Reads the configured master key, or else the generated one. */
+  MasterKey masterKey() throws IOException {
+    String configured = settings.current().masterKey();
+    return new MasterKey(
+        SecretReference.parse(
+            "masterKey", configured.isEmpty() ? "file:" + folder.resolve(MASTER_KEY) : configured));
+  }
+
+  void generateMasterKeyIfMissing() throws IOException {
+    if (settings.current().masterKey().isEmpty() && Files.notExists(folder.resolve(MASTER_KEY))) {
+      write(MASTER_KEY, List.of(MasterKey.generate()));
+    }
+  }
+
+  /** Returns the revoked IDs, or empty if this server has never seen an access key. */
+  Optional<Set<String>> readRevoked() throws IOException {
+    Path file = folder.resolve(REVOKED);
+    return Files.notExists(file)
+        ? Optional.empty()
+        : Optional.of(Set.copyOf(Files.readAllLines(file)));
+  }
+
+  void writeRevoked(Set<String> ids) throws IOException {
+    write(REVOKED, ids);
+  }
+
+  /** Replaces a file atomically and durably. Only its owner can read it. */
+  private void write(String name, Collection<String> lines) throws IOException {
+    Files.createDirectories(
+        folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    Path temporary = Files.createTempFile(folder, name, null);
+    try {
+      Files.write(temporary, lines);
+      sync(temporary);
+      Files.move(temporary, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+    sync(folder);
+    sync(folder.toAbsolutePath().getParent());
+  }
+
+  private static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+}

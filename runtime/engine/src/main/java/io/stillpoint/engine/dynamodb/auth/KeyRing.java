@@ -1,0 +1,320 @@
+package io.stillpoint.engine.dynamodb.auth;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.request.Grant;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates and revokes access keys, and keeps a decrypted copy of them for requests.
+ *
+ * <p>The copy stays in use while the metadata store is unavailable. Methods that read the store
+ * block for a few seconds at most, and fail as {@link NameRegistry} does. Thread-safe.
+ */
+@Component(service = KeyRing.class)
+public final class KeyRing {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyRing.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+  /** These give the 20 and 40 characters of an AWS key ID and secret. */
+  private static final int ID_BYTES = 9;
+
+  private static final int SECRET_BYTES = 20;
+
+  /** The result of one refresh. Keys are identified by their IDs. */
+  record State(
+      boolean signaturesRequired,
+      Map<String, Credential> usable,
+      Set<String> undecryptable,
+      List<String> problems) {}
+
+  private final KeyRows rows;
+  private final KeyFolder folder;
+
+  /** Orders refreshes and changes, and guards {@link #revoked}. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private final Set<String> revoked = new TreeSet<>();
+
+  /** Null until the first refresh. */
+  private volatile State state;
+
+  @Activate
+  public KeyRing(
+      BundleContext context, @Reference NameRegistry registry, @Reference SettingsSource settings) {
+    this(
+        registry,
+        new KeyFolder(
+            Path.of(
+                Objects.requireNonNullElse(context.getProperty("stillpoint.data"), "."), "keys"),
+            settings));
+  }
+
+  KeyRing(NameRegistry registry, KeyFolder folder) {
+    rows = new KeyRows(registry);
+    this.folder = folder;
+  }
+
+  /** Returns whether the keys have been read at least once. Does not block. */
+  public boolean isLoaded() {
+    return state != null;
+  }
+
+  /** Returns the operator's messages from the last refresh. Does not block. */
+  public List<String> problems() {
+    return isLoaded() ? state.problems() : List.of();
+  }
+
+  /** Returns whether there are active keys but none could be decrypted. Does not block. */
+  public boolean lacksMasterKey() {
+    State current = state;
+    return current != null && current.usable().isEmpty() && !current.undecryptable().isEmpty();
+  }
+
+  /**
+   * Reads the master key again, and returns a message for the operator if it no longer decrypts the
+   * keys in use. Those keep working, but only until the server restarts.
+   */
+  public Optional<String> masterKeyProblem() {
+    return isLoaded() ? masterKeyProblem(state.usable()) : Optional.empty();
+  }
+
+  private Optional<String> masterKeyProblem(Map<String, Credential> usable) {
+    Optional<StoredKey> sample = usable.values().stream().map(Credential::key).findFirst();
+    try {
+      if (sample.isPresent()) {
+        folder.masterKey().decrypt(sample.get());
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          "The master key has changed, so signed requests will fail after a restart. Restore it. Cannot decrypt the key '%s': %s."
+              .formatted(sample.get().name(), e.getMessage()));
+    }
+  }
+
+  /** Returns whether requests must be signed. Blocks only until the keys are loaded. */
+  public boolean signaturesRequired() {
+    return state().signaturesRequired();
+  }
+
+  State state() {
+    if (!isLoaded()) {
+      refresh();
+    }
+    return state;
+  }
+
+  /** Reads the keys again, and returns them by name, including the revoked ones. */
+  public List<StoredKey> refresh() {
+    return locked(this::load);
+  }
+
+  /**
+   * Creates a key. It replaces a revoked key of the same name.
+   *
+   * @param result receives the stored key and its secret, which cannot be retrieved later
+   * @throws ServiceException if the name is in use or the master key is unusable
+   */
+  public <T> T create(String account, Grant grant, BiFunction<StoredKey, String, T> result) {
+    return locked(
+        deadline -> {
+          List<StoredKey> keys = load(deadline);
+          Optional<StoredKey> previous =
+              keys.stream().filter(key -> key.name().equals(grant.keyName())).findAny();
+          if (previous.isPresent() && !previous.get().isRevoked()) {
+            throw ServiceException.validation(
+                "The key '"
+                    + grant.keyName()
+                    + "' exists. Choose another name, or run key:revoke first.");
+          }
+          String id = "SP" + MasterKey.random(ID_BYTES).hex().toUpperCase(Locale.ROOT);
+          String secret = MasterKey.random(SECRET_BYTES).hex();
+          StoredKey key =
+              new StoredKey(
+                  id,
+                  account,
+                  grant,
+                  Instant.now(),
+                  Bytes.EMPTY,
+                  previous.map(StoredKey::revision).orElse(0L));
+          store(sharedMasterKey(keys).encrypt(key, secret), deadline);
+          return result.apply(key, secret);
+        });
+  }
+
+  /**
+   * Revokes the key with a name or ID and returns it, or returns empty if there is none.
+   * Idempotent.
+   */
+  public Optional<StoredKey> revoke(String nameOrId) {
+    return locked(
+        deadline -> {
+          Optional<StoredKey> found =
+              load(deadline).stream()
+                  .filter(key -> key.name().equals(nameOrId) || key.id().equals(nameOrId))
+                  .findFirst()
+                  .map(key -> key.withSecret(Bytes.EMPTY));
+          found.ifPresent(key -> store(key, deadline));
+          return found;
+        });
+  }
+
+  private void store(StoredKey key, Deadline deadline) {
+    try {
+      rows.put(key, deadline);
+    } catch (StaleRevisionException e) {
+      throw ServiceException.validation(
+          "Another server changed the key '" + key.name() + "'. Check key:list and try again.");
+    }
+    try {
+      load(deadline);
+    } catch (ServiceException | StorageException e) {
+      LOG.warn(
+          "The change to the key '{}' is stored, and takes effect when the metadata store is readable: {}",
+          key.name(),
+          e.getMessage());
+    }
+  }
+
+  /** Returns the master key, provided that it is the one that protects the active keys. */
+  private MasterKey sharedMasterKey(List<StoredKey> keys) {
+    Optional<StoredKey> active = keys.stream().filter(key -> !key.isRevoked()).findFirst();
+    try {
+      if (active.isEmpty()) {
+        folder.generateMasterKeyIfMissing();
+      }
+      MasterKey master = folder.masterKey();
+      if (active.isPresent()) {
+        master.decrypt(active.get());
+      }
+      return master;
+    } catch (IOException e) {
+      throw ServiceException.validation(
+          active
+              .map(key -> cannotDecrypt(key, e))
+              .orElse("Cannot prepare the master key: " + e.getMessage() + "."));
+    }
+  }
+
+  private static String cannotDecrypt(StoredKey key, IOException cause) {
+    return "Cannot decrypt the key '%s': %s. Give every server the same keys/master.key or masterKey setting. If the master key is lost, run key:revoke."
+        .formatted(key.name(), cause.getMessage());
+  }
+
+  private List<StoredKey> load(Deadline deadline) {
+    List<VersionedRow> stored = rows.list(deadline);
+    List<String> problems = new ArrayList<>();
+    List<StoredKey> keys = new ArrayList<>();
+    for (VersionedRow row : stored) {
+      try {
+        keys.add(StoredKey.decode(row));
+      } catch (IllegalArgumentException e) {
+        problems.add("Ignoring the key '" + row.key() + "': " + e.getMessage() + ".");
+      }
+    }
+    keys.stream().filter(StoredKey::isRevoked).forEach(key -> revoked.add(key.id()));
+    boolean required =
+        syncFolder(!stored.isEmpty() || (isLoaded() && state.signaturesRequired()), problems);
+    publish(required, keys, problems);
+    List<StoredKey> restored =
+        keys.stream().filter(key -> !key.isRevoked() && revoked.contains(key.id())).toList();
+    for (StoredKey key : restored) {
+      rows.put(key.withSecret(Bytes.EMPTY), deadline);
+      LOG.warn(
+          "Revoked the key '{}' again, because a restore of the metadata store brought it back.",
+          key.name());
+    }
+    return restored.isEmpty() ? keys : load(deadline);
+  }
+
+  /** Merges the revoked IDs with those on disk, and returns whether signatures are required. */
+  private boolean syncFolder(boolean keysSeen, List<String> problems) {
+    if (isLoaded() && !keysSeen) {
+      return false;
+    }
+    try {
+      Optional<Set<String>> saved = folder.readRevoked();
+      saved.ifPresent(revoked::addAll);
+      if (keysSeen && !saved.equals(Optional.of(revoked))) {
+        folder.writeRevoked(revoked);
+      }
+      return keysSeen || saved.isPresent();
+    } catch (IOException e) {
+      problems.add(
+          "Cannot read or write "
+              + folder.folder()
+              + ". Check its permissions and the free space.");
+      return true;
+    }
+  }
+
+  private void publish(boolean required, List<StoredKey> keys, List<String> problems) {
+    Map<String, Credential> usable = new HashMap<>();
+    Set<String> undecryptable = new HashSet<>();
+    for (StoredKey key : keys) {
+      if (revoked.contains(key.id())) {
+        continue;
+      }
+      Credential known = isLoaded() ? state.usable().get(key.id()) : null;
+      try {
+        usable.put(
+            key.id(),
+            known != null && known.key().equals(key) ? known : folder.masterKey().decrypt(key));
+      } catch (IOException e) {
+        undecryptable.add(key.id());
+        problems.add(cannotDecrypt(key, e));
+      }
+    }
+    masterKeyProblem(usable).ifPresent(problems::add);
+    problems.stream().filter(problem -> !problems().contains(problem)).forEach(LOG::error);
+    state = new State(required, usable, undecryptable, List.copyOf(problems));
+  }
+
+  private <T> T locked(Function<Deadline, T> action) {
+    try {
+      if (lock.tryLock(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        try {
+          return action.apply(Deadline.after(TIMEOUT));
+        } finally {
+          lock.unlock();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    throw new ServiceException(
+        ErrorType.SERVICE_UNAVAILABLE,
+        "The metadata store did not return the access keys in time.");
+  }
+}

@@ -1,0 +1,85 @@
+package io.stillpoint.engine.dynamodb.auth;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.support.config.SecretReference;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Encrypts the secrets of access keys with AES-256-GCM. They cannot be hashed instead, because
+ * verifying a signature needs the secret itself. Immutable.
+ */
+final class MasterKey {
+  private static final int MIN_LENGTH = 32;
+  private static final int NONCE_BYTES = 12;
+  private static final int TAG_BITS = 128;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final SecretReference reference;
+  private final SecretKeySpec aes;
+
+  /** Reads the master key, which is random text rather than a password. */
+  MasterKey(SecretReference reference) throws IOException {
+    String text = reference.resolve().strip();
+    if (text.length() < MIN_LENGTH) {
+      throw new IOException(
+          "the master key " + reference + " is shorter than " + MIN_LENGTH + " characters");
+    }
+    this.reference = reference;
+    aes = new SecretKeySpec(Bytes.utf8(text).sha256().array(), "AES");
+  }
+
+  /** Returns the text of a new master key. */
+  static String generate() {
+    return random(MIN_LENGTH).hex();
+  }
+
+  static Bytes random(int length) {
+    byte[] bytes = new byte[length];
+    RANDOM.nextBytes(bytes);
+    return Bytes.wrap(bytes);
+  }
+
+  /** Returns the key with the secret added, as a nonce followed by the ciphertext. */
+  StoredKey encrypt(StoredKey key, String secret) {
+    Bytes nonce = random(NONCE_BYTES);
+    try {
+      return key.withSecret(
+          nonce.concat(apply(Cipher.ENCRYPT_MODE, key, nonce, Bytes.utf8(secret))));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("This Java runtime lacks AES-256-GCM", e);
+    }
+  }
+
+  Credential decrypt(StoredKey key) throws IOException {
+    Bytes stored = key.encryptedSecret();
+    if (stored.length() <= NONCE_BYTES + TAG_BITS / Byte.SIZE) {
+      throw new IOException("its secret is truncated");
+    }
+    try {
+      return new Credential(
+          key,
+          apply(
+                  Cipher.DECRYPT_MODE,
+                  key,
+                  stored.slice(0, NONCE_BYTES),
+                  stored.slice(NONCE_BYTES, stored.length()))
+              .utf8());
+    } catch (GeneralSecurityException e) {
+      throw new IOException(
+          "it was altered, or encrypted under a master key other than " + reference, e);
+    }
+  }
+
+  private Bytes apply(int mode, StoredKey key, Bytes nonce, Bytes input)
+      throws GeneralSecurityException {
+    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    cipher.init(mode, aes, new GCMParameterSpec(TAG_BITS, nonce.array()));
+    cipher.updateAAD(key.associatedData().array());
+    return Bytes.wrap(cipher.doFinal(input.array()));
+  }
+}

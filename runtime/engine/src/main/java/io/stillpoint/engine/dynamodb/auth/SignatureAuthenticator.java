@@ -1,0 +1,78 @@
+package io.stillpoint.engine.dynamodb.auth;
+
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.request.Envelope;
+import io.stillpoint.engine.request.Request;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import java.time.Instant;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Verifies signatures against the {@link KeyRing}. The errors are those of DynamoDB. */
+@Component(service = Authenticator.class)
+public final class SignatureAuthenticator implements Authenticator {
+  private final KeyRing ring;
+
+  @Activate
+  public SignatureAuthenticator(@Reference KeyRing ring) {
+    this.ring = ring;
+  }
+
+  @Override
+  public boolean isReady() {
+    return !ring.lacksMasterKey();
+  }
+
+  @Override
+  public boolean mayBlock() {
+    return !ring.isLoaded();
+  }
+
+  @Override
+  public Caller authenticate(Request request) {
+    KeyRing.State keys = ring.state();
+    Envelope envelope = request.envelope();
+    if (acceptsUnsigned(keys, envelope)) {
+      return request.caller();
+    }
+    RequestSignature signature = SignatureParser.parse(envelope);
+    Credential credential = credentialFor(signature, keys);
+    if (!credential.verify(signature, signature.stringToSign(envelope, request.body()))) {
+      throw new ServiceException(
+          ErrorType.INVALID_SIGNATURE,
+          "The request signature we calculated does not match the signature you provided. Check your AWS Secret Access Key and signing method. Consult the service documentation for details.");
+    }
+    return new Caller(
+        credential.key().account(), request.caller().host(), credential.key().grant());
+  }
+
+  @Override
+  public void checkHeaders(Envelope envelope) {
+    if (ring.isLoaded() && !acceptsUnsigned(ring.state(), envelope)) {
+      credentialFor(SignatureParser.parse(envelope), ring.state());
+    }
+  }
+
+  private static boolean acceptsUnsigned(KeyRing.State keys, Envelope envelope) {
+    return !keys.signaturesRequired() && (envelope == null || envelope.isLoopback());
+  }
+
+  /** Returns the key that a signature names, after checking the signature's scope and time. */
+  private static Credential credentialFor(RequestSignature signature, KeyRing.State keys) {
+    Credential credential = keys.usable().get(signature.keyId());
+    if (credential == null) {
+      throw keys.undecryptable().contains(signature.keyId())
+          ? new ServiceException(
+              ErrorType.SERVICE_UNAVAILABLE,
+              "This server cannot decrypt the access key. See the server log.")
+          : new ServiceException(
+              ErrorType.UNRECOGNIZED_CLIENT,
+              "The security token included in the request is invalid.");
+    }
+    signature.checkScope();
+    signature.checkTime(Instant.now());
+    return credential;
+  }
+}

@@ -1,0 +1,242 @@
+package io.stillpoint.engine.dynamodb.dispatch;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Bulkhead;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.auth.Authenticator;
+import io.stillpoint.engine.request.ApiOperation;
+import io.stillpoint.engine.request.Request;
+import io.stillpoint.engine.request.RequestHandler;
+import io.stillpoint.engine.request.Response;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonReader;
+import io.stillpoint.protocol.memory.MemoryBudget;
+import io.stillpoint.support.concurrent.Stages;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Authenticates, parses, authorizes, admits and runs requests. Thread-safe.
+ *
+ * <p>Each call needs a permit from the bulkhead of every instance it accesses. An item call starts
+ * on the current thread, continues on the threads that complete its backend calls, and holds no
+ * thread in between. Table, backup and stream calls block on a worker thread. While a backend
+ * bundle is being updated, calls to its instances are parked and then admitted again.
+ */
+public final class Dispatcher implements RequestHandler, AutoCloseable {
+
+  /**
+   * Larger bodies go to the parser pool, so that they do not delay the transport's other
+   * connections.
+   */
+  private static final int MAX_INLINE_PARSE_BYTES = 64 * 1024;
+
+  /** A finished response of up to this size no longer counts against the budget. */
+  private static final int SMALL_RESPONSE_BYTES = 64 * 1024;
+
+  /** How long shutdown waits for in-flight calls. */
+  private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
+
+  private final Authenticator authenticator;
+  private final RequestListener listener;
+  private final OperationRegistry operations;
+  private final AdmissionController admission;
+  private final Duration timeout;
+  private final MemoryBudget requestBudget;
+  private final MemoryBudget responseBudget;
+  private final Executor workers;
+  private final WorkerPool admissionPool =
+      WorkerPool.withQueue("stillpoint-admit", Runtime.getRuntime().availableProcessors());
+  private final WorkerPool parsers =
+      WorkerPool.withQueue("stillpoint-parse", Runtime.getRuntime().availableProcessors());
+
+  /**
+   * Creates a dispatcher.
+   *
+   * @param home supplies the name of the home instance
+   * @param timeout the time allowed for a call, from its admission
+   */
+  public Dispatcher(
+      Authenticator authenticator,
+      RequestListener listener,
+      OperationRegistry operations,
+      BackendDirectory backends,
+      TableAccess access,
+      Supplier<String> home,
+      Duration timeout,
+      MemoryBudget requestBudget,
+      MemoryBudget responseBudget) {
+    this.authenticator = authenticator;
+    this.listener = listener;
+    this.operations = operations;
+    admission = new AdmissionController(backends, access, home, admissionPool);
+    workers = access.workers();
+    this.timeout = timeout;
+    this.requestBudget = requestBudget;
+    this.responseBudget = responseBudget;
+  }
+
+  @Override
+  public Response checkHeaders(Request request) {
+    try {
+      authenticator.checkHeaders(request.envelope());
+      return null;
+    } catch (RuntimeException e) {
+      ServiceException error = ErrorResponses.translate(request, e);
+      listener.record(request, null, "", error.type(), 0);
+      return ErrorResponses.of(error);
+    }
+  }
+
+  @Override
+  public void handle(Request request, Consumer<Response> reply) {
+    InFlightRequest inFlight = new InFlightRequest(request, reply);
+    boolean blocking = authenticator.mayBlock();
+    if (!blocking && request.body().length() <= MAX_INLINE_PARSE_BYTES) {
+      inFlight.parse();
+      return;
+    }
+    try {
+      (blocking ? workers : parsers).execute(inFlight::parseUnlessStopping);
+    } catch (ServiceException e) {
+      inFlight.reject(e);
+    }
+  }
+
+  /** Tracks one request from parsing to its response. */
+  private final class InFlightRequest {
+    private final Consumer<Response> reply;
+    private final MemoryBudget.Reservation memory = requestBudget.newReservation();
+    private final MemoryBudget.Reservation responseMemory = responseBudget.newReservation();
+    private final long startNanos = System.nanoTime();
+    private Request request;
+    private Call call;
+    private List<Bulkhead> bulkheads;
+    private ErrorType error;
+
+    InFlightRequest(Request request, Consumer<Response> reply) {
+      this.request = request;
+      this.reply = reply;
+    }
+
+    void parseUnlessStopping() {
+      if (parsers.isClosed()) {
+        reject(WorkerPool.shutdownError());
+      } else {
+        parse();
+      }
+    }
+
+    void parse() {
+      try {
+        request = request.authenticatedAs(authenticator.authenticate(request));
+        Operation operation = operations.get(request.operation());
+        Json.Obj body = JsonReader.parse(request.body(), memory);
+        long extra = operation.extraMemory(body);
+        if (extra > 0) {
+          memory.grow(extra);
+        }
+        call = operation.parse(request.caller(), body);
+        Authorizer.check(request.caller(), ApiOperation.find(request.operation()), call);
+      } catch (Throwable e) {
+        reject(e);
+        return;
+      }
+      if (memory.bytes() > 0) {
+        // Drop the large raw body now that it is parsed.
+        request = request.withoutBody();
+      }
+      long size = Math.max(request.body().length(), memory.bytes());
+      Stages.call(() -> admission.admit(request.caller().account(), call, size))
+          .whenComplete(this::start);
+    }
+
+    /** Runs the call, unless its admission failed. */
+    private void start(List<Bulkhead> entered, Throwable failure) {
+      if (failure != null) {
+        reject(failure);
+        return;
+      }
+      bulkheads = entered;
+      Deadline deadline = Deadline.after(timeout);
+      Supplier<CompletionStage<Bytes>> run = () -> call.run(deadline, responseMemory);
+      CompletionStage<Bytes> body =
+          call.isBlocking()
+              ? Stages.offload(workers, run).thenCompose(stage -> stage)
+              : Stages.call(run);
+      body.whenComplete(this::finish);
+    }
+
+    private void finish(Bytes body, Throwable failure) {
+      if (failure == null) {
+        complete(reservedResponse(body, responseMemory));
+      } else {
+        // Respond even to an Error. Otherwise the client hangs and the permits leak.
+        responseMemory.close();
+        complete(errorResponse(failure));
+      }
+    }
+
+    /** Builds a response that, if large, keeps its reservation until the transport releases it. */
+    private static Response reservedResponse(Bytes body, MemoryBudget.Reservation reservation) {
+      if (reservation.bytes() == 0 || body.length() <= SMALL_RESPONSE_BYTES) {
+        reservation.close();
+        return new Response(200, body);
+      }
+      reservation.resize(body.length());
+      return new Response(200, body, reservation::close);
+    }
+
+    /** Sends an error response for a request that holds no permits. */
+    void reject(Throwable failure) {
+      memory.close();
+      respond(errorResponse(failure));
+    }
+
+    private void complete(Response response) {
+      memory.close();
+      admission.release(bulkheads, () -> respond(response));
+    }
+
+    private Response errorResponse(Throwable failure) {
+      ServiceException translated = ErrorResponses.translate(request, Stages.unwrap(failure));
+      error = translated.type();
+      return ErrorResponses.of(translated);
+    }
+
+    private void respond(Response response) {
+      try {
+        String instance =
+            call == null ? "" : admission.firstInstance(request.caller().account(), call);
+        listener.record(request, call, instance, error, System.nanoTime() - startNanos);
+      } finally {
+        reply.accept(response);
+      }
+    }
+  }
+
+  /** Rejects new calls and waits briefly for in-flight calls. */
+  @Override
+  public void close() {
+    admission.close();
+    try {
+      admission.awaitEmpty(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      admissionPool.close();
+      parsers.close();
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package io.stillpoint.engine.dynamodb.dispatch;
+
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.request.Request;
+import io.stillpoint.protocol.error.ErrorType;
+
+/** Learns of each completed request. Called on any thread, and must not block. */
+@FunctionalInterface
+public interface RequestListener {
+  /**
+   * Records a request.
+   *
+   * @param call null if the request could not be parsed
+   * @param instance the instance that the request was admitted to; empty if there was none
+   * @param error null if the request succeeded
+   * @param nanos the time from its arrival to its response
+   */
+  void record(Request request, Call call, String instance, ErrorType error, long nanos);
+}

@@ -1,2 +1,0 @@
-/** The errors that the engine returns to DynamoDB clients. */
-package io.stillpoint.engine.error;

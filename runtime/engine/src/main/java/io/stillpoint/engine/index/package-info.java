@@ -1,2 +1,0 @@
-/** The rules that map an item to its secondary index entries (DDB-5). */
-package io.stillpoint.engine.index;

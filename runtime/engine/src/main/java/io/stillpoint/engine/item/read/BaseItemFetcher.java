@@ -1,0 +1,74 @@
+package io.stillpoint.engine.item.read;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.catalog.index.IndexEntries;
+import io.stillpoint.format.entry.IndexEntry;
+import io.stillpoint.protocol.model.StoredItem;
+import io.stillpoint.support.concurrent.Stages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Fetches full items from the table for entries of a local index that does not project all
+ * requested attributes.
+ */
+record BaseItemFetcher(
+    ReadSource source,
+    boolean consistent,
+    StorageEngine storage,
+    ReadOffloader offloader,
+    Deadline deadline) {
+
+  /**
+   * Returns the item for each index entry, or null where the entry has since been removed. Each
+   * item is a version that had this entry.
+   */
+  CompletionStage<List<StoredItem>> fetch(List<Entry> entries) {
+    if (entries.isEmpty()) {
+      return Stages.completed(List.of());
+    }
+    List<IndexEntry> parsed =
+        entries.stream().map(entry -> IndexEntry.read(entry.value())).toList();
+    return storage
+        .readEach(
+            List.of(source.table().at()),
+            parsed.stream().map(this::itemKey).toList(),
+            consistent,
+            deadline)
+        .thenCompose(items -> offloader.process(items, () -> match(entries, parsed, items)));
+  }
+
+  private List<StoredItem> match(List<Entry> entries, List<IndexEntry> parsed, List<Entry> items) {
+    List<StoredItem> result = new ArrayList<>();
+    for (int i = 0; i < entries.size(); i++) {
+      Entry item = items.get(i);
+      boolean unchanged = item != null && item.writeId().equals(parsed.get(i).baseWriteId());
+      StoredItem image = StoredItem.of(item);
+      result.add(
+          unchanged || (item != null && hasEntry(item.key(), image, entries.get(i)))
+              ? image
+              : null);
+    }
+    return result;
+  }
+
+  /** Returns whether another version of an item has an index entry with the same key. */
+  private boolean hasEntry(EntryKey key, StoredItem item, Entry entry) {
+    return entry.key().equals(IndexEntries.key(source.index(), key, item.attributes()));
+  }
+
+  private ReadKey itemKey(IndexEntry entry) {
+    return new ReadKey(table(), Spaces.ITEMS, entry.baseKey());
+  }
+
+  private TableId table() {
+    return source.table().id();
+  }
+}

@@ -1,0 +1,27 @@
+package io.stillpoint.engine.item.read;
+
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.IndexDefinition;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One page of a query or scan.
+ *
+ * @param items the items that passed the filter; null if only a count was requested
+ * @param count the number of items that passed the filter
+ * @param scannedCount the number of items evaluated
+ * @param lastKey the start key of the next page, or null at the end. As in DynamoDB, a full page
+ *     has one even if no item follows
+ * @param index the index that was read, or null for the table
+ * @param scannedBytes the DynamoDB size of the evaluated entries of that table or index
+ * @param fetchedSizes the DynamoDB size of each item fetched from the table for a local index
+ */
+public record ItemPage(
+    List<ReadItem> items,
+    int count,
+    int scannedCount,
+    Map<String, AttributeValue> lastKey,
+    IndexDefinition index,
+    long scannedBytes,
+    List<Long> fetchedSizes) {}

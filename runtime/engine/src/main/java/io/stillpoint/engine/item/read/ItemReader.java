@@ -1,0 +1,252 @@
+package io.stillpoint.engine.item.read;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.TransactionCanceledException;
+import io.stillpoint.protocol.error.TransactionCanceledException.Reason;
+import io.stillpoint.protocol.memory.MemoryBudget;
+import io.stillpoint.protocol.model.StoredItem;
+import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.protocol.validation.KeyValidation;
+import io.stillpoint.support.concurrent.Stages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/**
+ * Reads items by primary key: directly, as a batch, or as a transaction. Thread-safe.
+ *
+ * <p>No method blocks. The stages fail with {@link ServiceException} for an invalid lookup or a
+ * missing or unavailable table, and {@link StorageException} if the backend fails.
+ */
+public final class ItemReader {
+  /** Maximum total item size of a batch (API Reference, BatchGetItem). */
+  private static final long MAX_BATCH_BYTES = 16L * 1024 * 1024;
+
+  /** Maximum total item size of a transaction (Developer Guide, "Quotas"). */
+  private static final long MAX_TRANSACTION_BYTES = 4L * 1024 * 1024;
+
+  /** Keys per backend read while the items may be large. */
+  private static final int LARGE_ITEMS_PER_READ = 5;
+
+  private static final int SMALL_ITEMS_PER_READ = 25;
+  private static final int SMALL_ITEM_BYTES = 16 * 1024;
+
+  private final TableAccess access;
+  private final ReadOffloader offloader;
+
+  public ItemReader(TableAccess access) {
+    this.access = access;
+    offloader = new ReadOffloader(access.workers());
+  }
+
+  /** Returns one result per key, in order. Reserves no memory, so it suits only a few keys. */
+  public CompletionStage<List<ReadItem>> get(String account, KeyLookup lookup, Deadline deadline) {
+    TableAccess.Callback<List<Entry>> read =
+        (table, storage) ->
+            storage.readEach(
+                List.of(table.at()), lookup.encode(table), lookup.consistent(), deadline);
+    return access
+        .withTable(account, lookup.table(), deadline, read)
+        .thenCompose(entries -> offloader.process(entries, () -> lookup.project(entries)));
+  }
+
+  /**
+   * Reads as many keys as fit in 16 MB and in the memory budget, without isolation between them. A
+   * retryable failure skips the rest of its table, and is thrown only if no key was read.
+   *
+   * @param memory grows to cover the results; the caller closes it
+   * @return for each lookup, the results for a prefix of its keys; the remaining keys are
+   *     unprocessed
+   */
+  public CompletionStage<List<List<ReadItem>>> getBatch(
+      String account, List<KeyLookup> lookups, MemoryBudget.Reservation memory, Deadline deadline) {
+    BatchRead batch = new BatchRead(account, memory, deadline);
+    return Stages.inOrder(
+            lookups, lookup -> access.validate(account, lookup.table(), deadline, lookup::encode))
+        .thenCompose(valid -> Stages.inOrder(lookups, batch::readTable))
+        .thenApply(batch::requireProgress);
+  }
+
+  /** Reads a batch within the response size limit and the memory budget. */
+  private final class BatchRead {
+    private final String account;
+    private final MemoryBudget.Reservation memory;
+    private final Deadline deadline;
+    private RuntimeException failure;
+    private int keysRead;
+    private long itemBytes;
+    private long jsonBytes;
+    private boolean outOfMemory;
+
+    BatchRead(String account, MemoryBudget.Reservation memory, Deadline deadline) {
+      this.account = account;
+      this.memory = memory;
+      this.deadline = deadline;
+    }
+
+    CompletionStage<List<ReadItem>> readTable(KeyLookup lookup) {
+      List<ReadItem> items = new ArrayList<>();
+      return Stages.recover(Stages.loop(() -> readNext(lookup, items)), this::skipIfRetryable)
+          .thenApply(done -> items);
+    }
+
+    /** Reads as many of the next keys as there is memory for, and yields whether to continue. */
+    private CompletionStage<Boolean> readNext(KeyLookup lookup, List<ReadItem> items) {
+      int remaining = lookup.keys().size() - items.size();
+      if (remaining == 0 || outOfMemory || itemBytes >= MAX_BATCH_BYTES) {
+        return Stages.completed(false);
+      }
+      boolean small = keysRead > 0 && itemBytes / keysRead <= SMALL_ITEM_BYTES;
+      int wanted = Math.min(remaining, small ? SMALL_ITEMS_PER_READ : LARGE_ITEMS_PER_READ);
+      return offloader
+          .growForItems(memory, wanted, deadline)
+          .thenCompose(
+              count -> {
+                outOfMemory = count == 0;
+                return outOfMemory
+                    ? Stages.completed(List.<ReadItem>of())
+                    : get(account, lookup.slice(items.size(), count), deadline);
+              })
+          .thenApply(
+              read -> {
+                collect(read, items);
+                memory.resize(jsonBytes);
+                return true;
+              });
+    }
+
+    private CompletionStage<Void> skipIfRetryable(RuntimeException e) {
+      if (e instanceof TransientException
+          || (e instanceof ServiceException error && error.isRetryable())) {
+        failure = e;
+        return Stages.completed(null);
+      }
+      throw e;
+    }
+
+    List<List<ReadItem>> requireProgress(List<List<ReadItem>> results) {
+      if (keysRead == 0) {
+        throw failure != null ? failure : memory.exhaustedError();
+      }
+      return results;
+    }
+
+    /** Adds items to {@code results} up to the first one that exceeds the size limit. */
+    private void collect(List<ReadItem> items, List<ReadItem> results) {
+      for (ReadItem item : items) {
+        itemBytes += item.size();
+        if (itemBytes > MAX_BATCH_BYTES) {
+          return;
+        }
+        keysRead++;
+        jsonBytes += item.jsonLength();
+        results.add(item);
+      }
+    }
+  }
+
+  /**
+   * Reads items from tables on one instance in a single atomic, strongly consistent read.
+   *
+   * @param lookups each with exactly one key
+   * @param memory grows to cover the results; the caller closes it
+   * @return one result per lookup, in order. Fails with {@link TransactionCanceledException} if a
+   *     lookup does not match its table's schema
+   */
+  public CompletionStage<List<ReadItem>> getTransaction(
+      String account, List<KeyLookup> lookups, MemoryBudget.Reservation memory, Deadline deadline) {
+    List<TableRef> refs = lookups.stream().map(KeyLookup::table).toList();
+    TableAccess.MultiTableCallback<List<Entry>> read =
+        (tables, storage) -> {
+          List<ReadKey> keys = encode(lookups, tables);
+          List<TableRevision> revisions = tables.values().stream().map(TableHandle::at).toList();
+          CompletionStage<?> reserved =
+              memory.tryReserveWorstCase(keys.size() * MemoryBudget.MAX_ITEM_BYTES)
+                  ? Stages.completed(memory)
+                  : Stages.offload(
+                      offloader.workers(),
+                      () ->
+                          memory.reserve(
+                              measure(revisions, keys, storage, memory, deadline), deadline));
+          return reserved.thenCompose(held -> storage.read(revisions, keys, true, deadline));
+        };
+    return access
+        .withTables(account, refs, deadline, read)
+        .thenCompose(
+            entries -> {
+              memory.resize(ReadOffloader.storedBytes(entries));
+              addItemSizes(0, entries);
+              return offloader.process(entries, () -> project(lookups, entries));
+            });
+  }
+
+  private static List<ReadItem> project(List<KeyLookup> lookups, List<Entry> entries) {
+    return IntStream.range(0, entries.size())
+        .mapToObj(i -> ReadItem.of(StoredItem.of(entries.get(i)), lookups.get(i).projection()))
+        .toList();
+  }
+
+  private static List<ReadKey> encode(List<KeyLookup> lookups, Map<String, TableHandle> tables) {
+    List<ReadKey> keys = new ArrayList<>();
+    for (KeyLookup lookup : lookups) {
+      try {
+        keys.addAll(lookup.encode(tables.get(lookup.table().name())));
+      } catch (ServiceException e) {
+        // DynamoDB reports only the first invalid action.
+        throw TransactionCanceledException.of(
+            lookups.size(), i -> i == keys.size() ? Reason.of(e) : Reason.NONE);
+      }
+    }
+    KeyValidation.checkDistinct(keys, KeyValidation.SEVERAL_OPERATIONS);
+    return keys;
+  }
+
+  /**
+   * Measures the stored bytes of a transaction's items, a few at a time, when the budget cannot
+   * cover the worst case. Blocks.
+   */
+  private static long measure(
+      List<TableRevision> tables,
+      List<ReadKey> keys,
+      StorageEngine storage,
+      MemoryBudget.Reservation memory,
+      Deadline deadline) {
+    long storedBytes = 0;
+    long itemBytes = 0;
+    for (int from = 0; from < keys.size(); ) {
+      int count = memory.growForItems(Math.min(LARGE_ITEMS_PER_READ, keys.size() - from), deadline);
+      if (count == 0) {
+        throw memory.exhaustedError();
+      }
+      List<Entry> entries =
+          Stages.await(storage.readEach(tables, keys.subList(from, from + count), false, deadline));
+      storedBytes += ReadOffloader.storedBytes(entries);
+      itemBytes = addItemSizes(itemBytes, entries);
+      memory.close();
+      from += count;
+    }
+    return storedBytes;
+  }
+
+  /** Adds item sizes to a running total and enforces the transaction size limit. */
+  private static long addItemSizes(long total, List<Entry> entries) {
+    long added =
+        entries.stream().filter(Objects::nonNull).mapToLong(e -> StoredItem.of(e).size()).sum();
+    if (total + added > MAX_TRANSACTION_BYTES) {
+      throw ServiceException.validation("Payload in response is too large.");
+    }
+    return total + added;
+  }
+}

@@ -1,0 +1,215 @@
+package io.stillpoint.engine.item.read;
+
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.protocol.memory.MemoryBudget;
+import io.stillpoint.protocol.model.StoredItem;
+import io.stillpoint.support.concurrent.Stages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Reads, filters and projects one page of a query or scan. Items are parsed only for a filter or
+ * projection. Single-use and not thread-safe.
+ */
+final class PageReader {
+  /**
+   * Limits over-reading when items are fetched for a local index: three large items fill a page.
+   */
+  private static final int MAX_FETCHES_PER_READ = 25;
+
+  private static final int UNFILTERED_ENTRIES_PER_READ = 1_000;
+
+  private final ReadSource source;
+  private final ResultSelection selection;
+  private final Set<String> filterAttributes;
+  private final PageSpec spec;
+  private final StorageEngine storage;
+  private final ReadOffloader offloader;
+  private final List<ReadItem> items = new ArrayList<>();
+  private final List<Long> fetchedSizes = new ArrayList<>();
+  private PageBounds bounds;
+  private int count;
+  private long scannedBytes;
+  private Entry last;
+
+  /** The part of the range that has not been read; null at its end. */
+  private KeyRange remaining;
+
+  /** Creates a reader, validating the projection and filter against the source. */
+  PageReader(ReadSource source, PageSpec spec, StorageEngine storage, ReadOffloader offloader) {
+    this.source = source;
+    this.selection = ResultSelection.of(source, spec.select(), spec.filter(), spec.projection());
+    this.filterAttributes = spec.filter() == null ? Set.of() : spec.filter().attributes().all();
+    this.spec = spec;
+    this.storage = storage;
+    this.offloader = offloader;
+  }
+
+  /** Reads from the start of a range until the page is full. A null range yields an empty page. */
+  CompletionStage<ItemPage> read(
+      KeyRange range, MemoryBudget.Reservation memory, Deadline deadline) {
+    boolean readsValues = selection.needsValues(source);
+    bounds = new PageBounds(spec.limit(), readsValues ? memory : null);
+    remaining = range;
+    KeyRange.Segment segment = range == null ? null : range.segment();
+    CompletionStage<Void> reserved =
+        readsValues ? offloader.reservePage(memory, deadline) : Stages.completed(null);
+    return reserved
+        .thenCompose(held -> segment == null ? fill(deadline) : fillSegment(range, deadline))
+        .thenApply(filled -> toPage(segment));
+  }
+
+  private ItemPage toPage(KeyRange.Segment segment) {
+    boolean more = bounds.isFull() || remaining != null;
+    return new ItemPage(
+        selection.countOnly() ? null : items,
+        count,
+        bounds.scanned(),
+        more && last != null
+            ? SegmentMarker.mark(PaginationKeys.fromEntry(source, last), last.key(), segment)
+            : null,
+        source.index(),
+        scannedBytes,
+        fetchedSizes);
+  }
+
+  /** Adds the remaining entries until the page is full. */
+  private CompletionStage<Void> fill(Deadline deadline) {
+    Deadline halfway = new Deadline(deadline.nanoTime() - deadline.remainingNanos() / 2);
+    return Stages.loop(
+        () -> {
+          // A short page lets the client progress through a range of mostly deleted entries.
+          if (remaining == null || bounds.isFull() || (last != null && halfway.hasPassed())) {
+            return Stages.completed(false);
+          }
+          return readNext(bounds.remainingEntries(), null, deadline);
+        });
+  }
+
+  /**
+   * Adds the entries of a segment. The backend skips other segments faster than the engine can, but
+   * reports no position if it runs out of time. The engine then takes over, so that every request
+   * makes progress.
+   */
+  private CompletionStage<Void> fillSegment(KeyRange range, Deadline deadline) {
+    long quarter = deadline.remainingNanos() / 4;
+    Deadline backendLimit = new Deadline(deadline.nanoTime() - 2 * quarter);
+    Deadline stop = new Deadline(deadline.nanoTime() - quarter);
+    // A start in another segment means that the backend has already timed out on this gap.
+    if (!range.first().equals(EntryKey.LEAST) && !range.segment().contains(range.first())) {
+      return filterSegment(range.segment(), stop, deadline);
+    }
+    return Stages.recover(
+        fill(backendLimit),
+        failure -> {
+          // A failure long before the limit is not a timeout.
+          if (!(failure instanceof TransientException) || backendLimit.remainingNanos() > quarter) {
+            throw failure;
+          }
+          return filterSegment(range.segment(), stop, deadline);
+        });
+  }
+
+  /** Reads all segments and keeps one, until the page is full or {@code stop} has passed. */
+  private CompletionStage<Void> filterSegment(
+      KeyRange.Segment segment, Deadline stop, Deadline deadline) {
+    remaining = new KeyRange.OfSpace(((KeyRange.OfSpace) remaining).from(), null);
+    return Stages.loop(
+        () ->
+            readNext(UNFILTERED_ENTRIES_PER_READ, segment, deadline)
+                .thenApply(more -> more && !stop.hasPassed()));
+  }
+
+  /**
+   * Adds one backend page, and yields whether to read another.
+   *
+   * @param only the segment whose entries to keep, or null to keep all
+   */
+  private CompletionStage<Boolean> readNext(int limit, KeyRange.Segment only, Deadline deadline) {
+    return storage
+        .range(request(remaining, limit), deadline)
+        .thenCompose(
+            page -> {
+              List<Entry> kept =
+                  only == null
+                      ? page.entries()
+                      : page.entries().stream()
+                          .filter(entry -> only.contains(entry.key()))
+                          .toList();
+              return selection.fetchesItems()
+                  ? new BaseItemFetcher(source, spec.consistent(), storage, offloader, deadline)
+                      .fetch(kept)
+                      .thenApply(fetched -> advance(page, kept, fetched))
+                  : offloader.process(kept, () -> advance(page, kept, null));
+            });
+  }
+
+  private boolean advance(Page page, List<Entry> kept, List<StoredItem> fetched) {
+    addAll(kept, fetched);
+    if (bounds.isFull() || !page.more()) {
+      remaining = null;
+      return false;
+    }
+    last = page.entries().get(page.entries().size() - 1);
+    remaining = after(remaining, last);
+    return true;
+  }
+
+  private RangeRequest request(KeyRange range, int entries) {
+    return new RangeRequest(
+        source.table().at(),
+        source.space(),
+        range,
+        selection.fetchesItems() ? Math.min(entries, MAX_FETCHES_PER_READ) : entries,
+        bounds.remainingBytes(),
+        selection.needsValues(source) ? Fetch.VALUES : Fetch.HEADERS,
+        spec.consistent());
+  }
+
+  private static KeyRange after(KeyRange range, Entry last) {
+    if (range instanceof KeyRange.OfPartition p) {
+      return new KeyRange.OfPartition(
+          p.partition(),
+          p.backwards() ? p.sorts().before(last.key().sort()) : p.sorts().after(last.key().sort()),
+          p.backwards());
+    }
+    return new KeyRange.OfSpace(last.key().next(), ((KeyRange.OfSpace) range).segment());
+  }
+
+  /** Adds entries or, if {@code fetched} is not null, the items that were fetched for them. */
+  private void addAll(List<Entry> entries, List<StoredItem> fetched) {
+    for (int i = 0; i < entries.size() && !bounds.isFull(); i++) {
+      last = entries.get(i);
+      if (fetched == null) {
+        StoredItem item = source.item(last);
+        add(item, item.size());
+      } else if (fetched.get(i) != null) {
+        fetchedSizes.add(fetched.get(i).size());
+        add(fetched.get(i), EntryHeader.read(last.value()).size());
+      }
+    }
+  }
+
+  private void add(StoredItem item, long entrySize) {
+    // Bound the page by item size: a page of tiny index entries could otherwise fetch gigabytes.
+    bounds.add(item.size());
+    scannedBytes += entrySize;
+    if (selection.filter() == null || selection.filter().test(item.attributes(filterAttributes))) {
+      count++;
+      if (!selection.countOnly()) {
+        items.add(ReadItem.of(item, selection.projection()));
+      }
+    }
+  }
+}

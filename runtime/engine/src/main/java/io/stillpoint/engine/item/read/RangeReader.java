@@ -1,0 +1,178 @@
+package io.stillpoint.engine.item.read;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.SortRange;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.key.KeyCodec;
+import io.stillpoint.format.key.SortKeyLayout;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.expression.Condition;
+import io.stillpoint.protocol.expression.ExpressionKind;
+import io.stillpoint.protocol.expression.KeyCondition;
+import io.stillpoint.protocol.expression.KeyConditions;
+import io.stillpoint.protocol.expression.RangeCondition;
+import io.stillpoint.protocol.memory.MemoryBudget;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Executes queries and scans on tables and indexes, one page per call. Thread-safe.
+ *
+ * <p>Both methods grow the given memory reservation to cover the page; the caller closes it. They
+ * do not block. The stages fail with {@link ServiceException} for invalid parameters or a missing
+ * or unavailable table, and {@link StorageException} if the backend fails.
+ */
+public final class RangeReader {
+  private final TableAccess access;
+  private final ReadOffloader offloader;
+
+  public RangeReader(TableAccess access) {
+    this.access = access;
+    offloader = new ReadOffloader(access.workers());
+  }
+
+  /** Reads a page of one partition, in ascending or descending sort key order. */
+  public CompletionStage<ItemPage> query(
+      String account,
+      PageSpec spec,
+      KeyConditions keys,
+      boolean descending,
+      MemoryBudget.Reservation memory,
+      Deadline deadline) {
+    return access.withTable(
+        account,
+        spec.table(),
+        deadline,
+        (table, storage) -> {
+          ReadSource source = ReadSource.of(table, spec.indexName(), spec.consistent());
+          KeyCondition condition = keys.forKey(source.key());
+          EntryKey start = PaginationKeys.toEntryKey(source, spec.startKey(), true);
+          KeyRange range = queryRange(source, condition, start, descending);
+          requireNonKeyFilter(source, spec.filter());
+          PageReader reader = new PageReader(source, spec, storage, offloader);
+          requireProjectedFilter(source, spec.filter());
+          return reader.read(range, memory, deadline);
+        });
+  }
+
+  /**
+   * Reads a page in the instance's scan order.
+   *
+   * @param segment the segment of a parallel scan, or null to scan everything
+   */
+  public CompletionStage<ItemPage> scan(
+      String account,
+      PageSpec spec,
+      KeyRange.Segment segment,
+      MemoryBudget.Reservation memory,
+      Deadline deadline) {
+    return access.withTable(
+        account,
+        spec.table(),
+        deadline,
+        (table, storage) -> {
+          ReadSource source = ReadSource.of(table, spec.indexName(), spec.consistent());
+          ScanOrderMarker marker =
+              new ScanOrderMarker(
+                  table.definition().lineage().scanOrderSince(), System.currentTimeMillis());
+          KeyRange range = scanRange(source, marker.strip(spec.startKey()), segment);
+          return new PageReader(source, spec, storage, offloader)
+              .read(range, memory, deadline)
+              .thenApply(marker::mark);
+        });
+  }
+
+  private static KeyRange scanRange(
+      ReadSource source, Map<String, AttributeValue> startKey, KeyRange.Segment segment) {
+    boolean marked = SegmentMarker.isMarked(startKey, segment);
+    EntryKey start =
+        PaginationKeys.toEntryKey(source, marked ? SegmentMarker.strip(startKey) : startKey, false);
+    if (!marked
+        && start != null
+        && segment != null
+        && !segment.contains(EntryHeader.segmentHash(start.partition()))) {
+      throw ServiceException.validation(
+          "The provided starting key is invalid: Invalid ExclusiveStartKey. Please use"
+              + " ExclusiveStartKey with correct Segment. TotalSegments: "
+              + segment.total()
+              + " Segment: "
+              + segment.number());
+    }
+    return new KeyRange.OfSpace(start == null ? null : start.next(), segment);
+  }
+
+  /**
+   * Converts a key condition to the range of entries after the start key.
+   *
+   * @param start null for the first page
+   * @return null if the range is empty
+   */
+  private static KeyRange queryRange(
+      ReadSource source, KeyCondition condition, EntryKey start, boolean descending) {
+    Bytes partition = KeyCodec.partition(source.key(), condition.partition());
+    SortRange sorts =
+        SortKeyLayout.within(
+            KeyCodec.terminated(condition.sortPrefix()), sortRange(source, condition.range()));
+    if (start != null) {
+      if (condition.range() != null && !sorts.contains(start.sort())) {
+        throw ServiceException.validation(
+            "The provided starting key does not match the range key predicate");
+      }
+      if (!start.partition().equals(partition)) {
+        throw ServiceException.validation(
+            "The provided starting key is outside query boundaries based on provided conditions");
+      }
+      sorts = descending ? sorts.before(start.sort()) : sorts.after(start.sort());
+    }
+    return sorts.isEmpty() ? null : new KeyRange.OfPartition(partition, sorts, descending);
+  }
+
+  private static SortRange sortRange(ReadSource source, RangeCondition condition) {
+    if (condition == null) {
+      return SortRange.ALL;
+    }
+    return condition.toSortRange(source.isIndex() ? SortKeyLayout.INDEX : SortKeyLayout.TABLE);
+  }
+
+  /**
+   * Rejects a filter on attributes that the index does not project. DynamoDB does this for queries
+   * but not for scans.
+   */
+  private static void requireProjectedFilter(ReadSource source, Condition filter) {
+    List<String> missing =
+        filter == null ? List.of() : source.unprojected(filter.attributes().mentioned());
+    if (!missing.isEmpty()) {
+      throw ServiceException.invalidParameter(
+          "Secondary index "
+              + source.index().name()
+              + " does not project one or more filter attributes: "
+              + missing);
+    }
+  }
+
+  /**
+   * Rejects a query filter on key attributes, which DynamoDB allows only in the key condition or in
+   * PartiQL.
+   */
+  private static void requireNonKeyFilter(ReadSource source, Condition filter) {
+    if (filter == null || filter.kind() == ExpressionKind.STATEMENT) {
+      return;
+    }
+    for (KeyAttribute attribute : source.keyAttributes()) {
+      if (filter.attributes().mentioned().contains(attribute.name())) {
+        throw ServiceException.validation(
+            (filter.kind() == ExpressionKind.QUERY_FILTER ? "QueryFilter" : "Filter Expression")
+                + " can only contain non-primary key attributes: Primary key attribute: "
+                + attribute.name());
+      }
+    }
+  }
+}

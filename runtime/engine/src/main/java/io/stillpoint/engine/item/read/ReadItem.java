@@ -1,0 +1,41 @@
+package io.stillpoint.engine.item.read;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.protocol.expression.Projection;
+import io.stillpoint.protocol.model.StoredItem;
+
+/**
+ * An item returned by a read. Without a projection, its stored JSON is passed through unparsed.
+ *
+ * @param json the projected attributes as canonical JSON; null if the item does not exist
+ * @param size the DynamoDB size in bytes before projection, on which capacity is charged; 0 if the
+ *     item does not exist
+ */
+public record ReadItem(Bytes json, long size) {
+  /** Projects an item. A null item is absent, and a null projection selects all attributes. */
+  public static ReadItem of(StoredItem item, Projection projection) {
+    if (item == null) {
+      return new ReadItem(null, 0);
+    }
+    Bytes json =
+        projection == null
+            ? item.json()
+            : CanonicalJson.encode(projection.apply(item.attributes()));
+    return new ReadItem(json, item.size());
+  }
+
+  public boolean exists() {
+    return json != null;
+  }
+
+  /** Returns whether the item exists and the projection selected at least one attribute. */
+  public boolean hasAttributes() {
+    return jsonLength() > "{}".length();
+  }
+
+  /** Returns the length of the JSON in bytes, or 0 if the item does not exist. */
+  public int jsonLength() {
+    return json == null ? 0 : json.length();
+  }
+}

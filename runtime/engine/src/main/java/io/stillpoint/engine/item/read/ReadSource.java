@@ -1,0 +1,119 @@
+package io.stillpoint.engine.item.read;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.format.entry.IndexEntry;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.Projection;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.model.StoredItem;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The table or index that a query or scan reads.
+ *
+ * @param index null for the table itself
+ */
+record ReadSource(TableHandle table, IndexDefinition index) {
+
+  /**
+   * Resolves an index name.
+   *
+   * @param indexName null for the table itself
+   * @throws ServiceException VALIDATION if the index does not exist, is backfilling, or does not
+   *     support consistent reads
+   */
+  static ReadSource of(TableHandle table, String indexName, boolean consistent) {
+    if (indexName == null) {
+      return new ReadSource(table, null);
+    }
+    IndexDefinition index = find(table, indexName);
+    if (index == null) {
+      throw ServiceException.validation(
+          "The table does not have the specified index: " + indexName);
+    }
+    if (consistent && index.kind() == IndexDefinition.Kind.GLOBAL) {
+      throw ServiceException.validation(
+          "Consistent reads are not supported on global secondary indexes");
+    }
+    if (isBackfilling(index)) {
+      throw ServiceException.validation(
+          "Cannot read from backfilling global secondary index: " + indexName);
+    }
+    return new ReadSource(table, index);
+  }
+
+  private static boolean isBackfilling(IndexDefinition index) {
+    return index.backfilling() || index.status() == IndexStatus.CREATING;
+  }
+
+  private static IndexDefinition find(TableHandle table, String name) {
+    return table.definition().index(name).filter(IndexDefinition::isMaintained).orElse(null);
+  }
+
+  boolean isIndex() {
+    return index != null;
+  }
+
+  boolean isGlobal() {
+    return index != null && index.kind() == IndexDefinition.Kind.GLOBAL;
+  }
+
+  int space() {
+    return index == null ? Spaces.ITEMS : index.space();
+  }
+
+  /** Returns the key schema that key conditions refer to. */
+  KeySchema key() {
+    return index == null ? table.definition().key() : index.key();
+  }
+
+  /** Returns the names of the table's and the index's key attributes. */
+  Set<String> keyNames() {
+    Set<String> names = new LinkedHashSet<>();
+    table.definition().key().attributes().forEach(attribute -> names.add(attribute.name()));
+    key().attributes().forEach(attribute -> names.add(attribute.name()));
+    return names;
+  }
+
+  /** Returns those of the given attributes that this source does not store, in order. */
+  List<String> unprojected(Iterable<String> attributes) {
+    List<String> missing = new ArrayList<>();
+    if (index != null && index.projection().type() != Projection.Type.ALL) {
+      Set<String> projected = keyNames();
+      projected.addAll(index.projection().nonKeyAttributes());
+      for (String attribute : attributes) {
+        if (!projected.contains(attribute)) {
+          missing.add(attribute);
+        }
+      }
+    }
+    return missing;
+  }
+
+  /** Returns the attributes stored in an entry of this table or index, without parsing them. */
+  StoredItem item(Entry entry) {
+    Bytes value = entry.value();
+    return index == null
+        ? StoredItem.of(entry)
+        : StoredItem.of(EntryHeader.read(value).size(), IndexEntry.read(value).json());
+  }
+
+  boolean projectsAll() {
+    return index == null || index.projection().type() == Projection.Type.ALL;
+  }
+
+  /** Returns the attributes of {@link #key}, partition key first. */
+  List<KeyAttribute> keyAttributes() {
+    return key().attributes();
+  }
+}

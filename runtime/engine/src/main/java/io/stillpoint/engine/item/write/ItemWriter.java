@@ -1,0 +1,164 @@
+package io.stillpoint.engine.item.write;
+
+import io.stillpoint.api.error.LimitExceededException;
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.item.write.ItemAction.Context;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.protocol.validation.KeyValidation;
+import io.stillpoint.support.concurrent.Stages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Executes single-item writes and non-transactional batches. Thread-safe and never blocks. Stages
+ * may complete on a backend thread.
+ */
+public final class ItemWriter {
+  /** The actions of a batch that target one table. */
+  public record TableBatch(TableRef table, List<ItemAction> actions) {}
+
+  /**
+   * The result of a {@link TableBatch}.
+   *
+   * @param unprocessed the actions that were not applied and can be retried
+   */
+  public record BatchResult(
+      TableRef table, List<WriteResult> applied, List<ItemAction> unprocessed) {}
+
+  private final TableAccess access;
+  private final WriteCommitter committer;
+
+  public ItemWriter(TableAccess access, WriteCommitter committer) {
+    this.access = access;
+    this.committer = committer;
+  }
+
+  /**
+   * Applies one action.
+   *
+   * @param wantsOld whether to return the old image even if the action is blind
+   * @return the result, after the commit. Fails with {@link ServiceException}, having written
+   *     nothing, if the action is invalid, its condition fails, or the table is missing or
+   *     unavailable. Fails with {@link StorageException} if the backend fails; after {@link
+   *     OutcomeUnknownException} the write may have been applied
+   */
+  public CompletionStage<WriteResult> write(
+      String account, TableRef ref, ItemAction action, boolean wantsOld, Deadline deadline) {
+    return access.withTable(
+        account,
+        ref,
+        deadline,
+        (table, storage) -> {
+          ItemWrite write = ItemWrite.validated(table, action, Context.SINGLE, wantsOld);
+          return commit(storage, List.of(write), deadline).thenApply(results -> results.get(0));
+        });
+  }
+
+  /**
+   * Validates all actions, then applies them table by table. A retryable failure leaves actions
+   * unprocessed, and fails the stage only if no action was applied. Other failures fail it at once
+   * and do not undo earlier writes.
+   *
+   * @return one result per batch, in order
+   */
+  public CompletionStage<List<BatchResult>> writeBatch(
+      String account, List<TableBatch> batches, boolean wantsOld, Deadline deadline) {
+    BatchWrite write = new BatchWrite(account, wantsOld, deadline);
+    // Applying a table's actions validates them, which is early enough if there is only one table.
+    List<TableBatch> validatedFirst = batches.size() == 1 ? List.of() : batches;
+    return Stages.inOrder(
+            validatedFirst,
+            batch ->
+                access.validate(
+                    account,
+                    batch.table(),
+                    deadline,
+                    table -> validate(table, batch.actions(), wantsOld)))
+        .thenCompose(valid -> Stages.inOrder(batches, write::apply))
+        .thenApply(write::requireProgress);
+  }
+
+  /** One call of {@link #writeBatch}. */
+  private final class BatchWrite {
+    private final String account;
+    private final boolean wantsOld;
+    private final Deadline deadline;
+    private RuntimeException lastRetryable;
+
+    BatchWrite(String account, boolean wantsOld, Deadline deadline) {
+      this.account = account;
+      this.wantsOld = wantsOld;
+      this.deadline = deadline;
+    }
+
+    CompletionStage<BatchResult> apply(TableBatch batch) {
+      BatchResult result = new BatchResult(batch.table(), new ArrayList<>(), new ArrayList<>());
+      return apply(batch.actions(), result).thenApply(done -> result);
+    }
+
+    /**
+     * Writes actions in one commit, or one by one if the backend rejects them as a batch, and adds
+     * them to {@code result}.
+     */
+    private CompletionStage<Void> apply(List<ItemAction> actions, BatchResult result) {
+      CompletionStage<List<WriteResult>> committed =
+          access.withTable(
+              account,
+              result.table(),
+              deadline,
+              (table, storage) -> commit(storage, validate(table, actions, wantsOld), deadline));
+      return Stages.recover(
+          committed.thenAccept(result.applied()::addAll),
+          failure -> {
+            if (actions.size() > 1
+                && (failure instanceof LimitExceededException
+                    || failure instanceof UnsupportedException)) {
+              return Stages.inOrder(actions, action -> apply(List.of(action), result))
+                  .thenApply(done -> null);
+            } else if (failure instanceof TransientException
+                || (failure instanceof ServiceException error && error.isRetryable())) {
+              result.unprocessed().addAll(actions);
+              lastRetryable = failure;
+              return Stages.completed(null);
+            }
+            throw failure;
+          });
+    }
+
+    List<BatchResult> requireProgress(List<BatchResult> results) {
+      if (lastRetryable != null
+          && results.stream().allMatch(result -> result.applied().isEmpty())) {
+        throw lastRetryable;
+      }
+      return results;
+    }
+  }
+
+  private static List<ItemWrite> validate(
+      TableHandle table, List<ItemAction> actions, boolean wantsOld) {
+    List<ItemWrite> writes = new ArrayList<>();
+    actions.forEach(
+        action -> writes.add(ItemWrite.validated(table, action, Context.BATCH, wantsOld)));
+    KeyValidation.checkDistinct(
+        writes.stream().map(ItemWrite::key).toList(), KeyValidation.DUPLICATE_KEYS);
+    return writes;
+  }
+
+  private CompletionStage<List<WriteResult>> commit(
+      StorageEngine storage, List<ItemWrite> writes, Deadline deadline) {
+    return Stages.recover(
+        committer.write(storage, writes, null, deadline),
+        failure -> {
+          throw failure instanceof ActionsFailedException failed ? failed.first() : failure;
+        });
+  }
+}

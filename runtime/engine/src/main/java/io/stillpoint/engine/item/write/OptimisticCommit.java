@@ -1,0 +1,246 @@
+package io.stillpoint.engine.item.write;
+
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.KeyLock;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.support.concurrent.Stages;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * Commits a {@link CombinedWrite} with optimistic concurrency control: reads the items, plans a
+ * conditional batch, commits it, and plans again after a conflict. After repeated conflicts it
+ * locks the keys in the backend first, if the backend supports locks.
+ *
+ * <p>Each attempt has a fresh write ID. An attempt with an unknown outcome is never retried: it is
+ * either proved applied or reported as unknown (DDB-12).
+ *
+ * <p>Single-use. Its steps run one after another, on any thread.
+ */
+final class OptimisticCommit {
+  private static final int CONFLICTS_BEFORE_LOCKING = 3;
+
+  /** The longest time for which backend locks may delay other writers. */
+  private static final long MAX_LOCK_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /**
+   * Larger items are evaluated on a worker, so that they do not delay a network or backend thread.
+   */
+  private static final long MAX_INLINE_BYTES = 64 * 1024;
+
+  private final CombinedWrite combined;
+  private final KeyQueues queues;
+  private final Executor workers;
+  private final StorageEngine storage;
+
+  /** The first write to each item. If that write is blind, the item is not read. */
+  private final List<ItemWrite> firstWrites;
+
+  /** The entry of each item; null where it is absent or was not read. */
+  private final List<Entry> stored = new ArrayList<>();
+
+  private final Map<ReadKey, Entry> deletionNotes = new HashMap<>();
+
+  /**
+   * Whether {@link #stored} may predate some of the requests, so that only a commit can confirm
+   * their results.
+   */
+  private boolean storedIsUnverified;
+
+  private int conflicts;
+
+  OptimisticCommit(CombinedWrite combined, KeyQueues queues, Executor workers) {
+    this.combined = combined;
+    this.queues = queues;
+    this.workers = workers;
+    storage = combined.first().storage;
+    firstWrites = combined.first().writes;
+  }
+
+  /**
+   * Starts the first attempt. Writes that arrive during its read join the combined write, unless
+   * the combined write is closed.
+   *
+   * @return the plan that was committed or needed no commit. Fails with {@link
+   *     WriteConflictException} if conflicts continue until the deadline, {@link
+   *     OutcomeUnknownException} if the batch may have been applied, or another {@link
+   *     StorageException}
+   */
+  CompletionStage<WritePlan> run() {
+    List<ItemWrite> reading = new ArrayList<>(firstWrites);
+    reading.removeIf(ItemWrite::isBlind);
+    return read(storage, reading, combined.deadline())
+        .thenCompose(
+            found -> {
+              Iterator<Entry> entries = found.iterator();
+              stored.clear();
+              firstWrites.forEach(item -> stored.add(item.isBlind() ? null : entries.next()));
+              storedIsUnverified = queues.close(combined);
+              return attemptOnSuitableThread();
+            });
+  }
+
+  /**
+   * Reads the items of the given writes. An absent item is null. The commit validates what was
+   * read, so the read must be atomic only if a failed condition can end the write without a commit.
+   */
+  static CompletionStage<List<Entry>> read(
+      StorageEngine storage, List<ItemWrite> writes, Deadline deadline) {
+    if (writes.isEmpty()) {
+      return Stages.completed(List.of());
+    }
+    List<TableRevision> tables = new ArrayList<>(1);
+    List<ReadKey> keys = new ArrayList<>(writes.size());
+    boolean atomic = false;
+    for (ItemWrite write : writes) {
+      TableRevision table = write.table().at();
+      if (!tables.contains(table)) {
+        tables.add(table);
+      }
+      keys.add(write.address());
+      atomic |= !write.action().isBlind();
+    }
+    return atomic
+        ? storage.read(tables, keys, true, deadline)
+        : storage.readEach(tables, keys, true, deadline);
+  }
+
+  private CompletionStage<WritePlan> attemptOnSuitableThread() {
+    return needsLock() || bytesToEvaluate() > MAX_INLINE_BYTES
+        ? Stages.offload(workers, this::attempt).thenCompose(stage -> stage)
+        : attempt();
+  }
+
+  private boolean needsLock() {
+    return conflicts >= CONFLICTS_BEFORE_LOCKING;
+  }
+
+  private long bytesToEvaluate() {
+    long bytes = 0;
+    for (Entry entry : stored) {
+      bytes += entry == null ? 0 : (long) entry.value().length() * combined.members().size();
+    }
+    for (ItemWrite write : combined.writes()) {
+      bytes += write.action() instanceof PutAction put ? put.item().size() : 0;
+    }
+    return bytes;
+  }
+
+  private WritePlan plan() {
+    List<ItemWrite> writes = combined.writes();
+    // A single write cannot be split, so its size is left to the backend to check.
+    long maxBytes = writes.size() == 1 ? Long.MAX_VALUE : storage.limits().maxBatchBytes();
+    return WritePlan.of(writes, stored, deletionNotes, combined.first().token, maxBytes);
+  }
+
+  private CompletionStage<WritePlan> attempt() {
+    WritePlan plan = plan();
+    if (!plan.needsCommit()) {
+      return storedIsUnverified ? run() : Stages.completed(plan);
+    }
+    KeyLock lock = needsLock() ? tryLock(plan.batch()) : null;
+    return lock != null
+        ? attemptLocked(lock)
+        : storage
+            .commit(plan.batch(), combined.deadline())
+            .thenCompose(outcome -> conclude(plan, outcome));
+  }
+
+  /**
+   * Locks all keys of a batch in the backend, including index entries, which competing writers also
+   * need. Blocks.
+   *
+   * @return null if the backend has no locks or did not grant them in time
+   */
+  private KeyLock tryLock(Batch batch) {
+    List<ReadKey> keys = batch.changes().stream().map(WritePlan::address).toList();
+    long nanos = Math.min(MAX_LOCK_NANOS, combined.deadline().remainingNanos());
+    try {
+      return storage
+          .lock(batch.tables(), keys, new Deadline(System.nanoTime() + nanos))
+          .orElse(null);
+    } catch (TransientException e) {
+      return null;
+    }
+  }
+
+  private CompletionStage<WritePlan> attemptLocked(KeyLock lock) {
+    WritePlan plan;
+    CommitOutcome outcome;
+    try (lock) {
+      for (int i = 0; i < firstWrites.size(); i++) {
+        stored.set(i, firstWrites.get(i).isBlind() ? null : lock.entries().get(i));
+      }
+      plan = plan();
+      if (!plan.needsCommit()) {
+        return Stages.completed(plan);
+      }
+      outcome = lock.commit(plan.batch());
+    }
+    // Only a transient failure under locks is retried: the commit may have yielded to a writer
+    // that holds other keys of the batch.
+    return outcome instanceof CommitOutcome.Transient && !combined.deadline().hasPassed()
+        ? attemptOnSuitableThread()
+        : conclude(plan, outcome);
+  }
+
+  private CompletionStage<WritePlan> conclude(WritePlan plan, CommitOutcome outcome) {
+    if (outcome instanceof CommitOutcome.Applied applied) {
+      plan.addOldImages(applied);
+      return Stages.completed(plan);
+    } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
+      Set<Integer> changed = refresh(plan, mismatch);
+      if (combined.deadline().hasPassed()) {
+        throw new WriteConflictException(changed);
+      }
+      conflicts++;
+      storedIsUnverified = false;
+      return attemptOnSuitableThread();
+    } else if (outcome instanceof CommitOutcome.Unknown unknown) {
+      return CommitProof.require(storage, plan.batch(), unknown).thenApply(proved -> plan);
+    }
+    throw Commits.notApplied(outcome);
+  }
+
+  /**
+   * Updates the items, the deletion notes and the token from a mismatch, and returns the positions
+   * of the items that changed.
+   */
+  private Set<Integer> refresh(WritePlan plan, CommitOutcome.Mismatch mismatch) {
+    Set<Integer> changed = new HashSet<>();
+    mismatch
+        .failed()
+        .forEach(
+            (position, current) -> {
+              Change change = plan.change(position);
+              if (position < stored.size()) {
+                stored.set(position, current.entry());
+                changed.add(position);
+              } else if (change.space() == Spaces.STREAM) {
+                deletionNotes.put(WritePlan.address(change), current.entry());
+              } else {
+                // Tokens are the only other derived changes that carry an expectation.
+                plan.token().observe(change.table(), current.entry());
+              }
+            });
+    return changed;
+  }
+}

@@ -1,0 +1,212 @@
+package io.stillpoint.engine.item.write;
+
+import io.stillpoint.api.error.LimitExceededException;
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.catalog.TransactionAffinity;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.TransactionCanceledException;
+import io.stillpoint.protocol.error.TransactionCanceledException.Reason;
+import io.stillpoint.protocol.model.StoredItem;
+import io.stillpoint.protocol.validation.EmptyKeyException;
+import io.stillpoint.protocol.validation.KeyValidation;
+import io.stillpoint.support.concurrent.Stages;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Executes write transactions, each as one batch on one instance. Thread-safe. */
+public final class TransactionWriter {
+  private final TableAccess access;
+  private final WriteCommitter committer;
+  private final TokenSweeper sweeper;
+  private final TransactionAffinity affinity;
+  private final InstantSource clock;
+
+  /**
+   * Creates a writer.
+   *
+   * @param affinity records which tables share transactions, so that a swap keeps them together
+   * @param clock timestamps idempotency tokens
+   */
+  public TransactionWriter(
+      TableAccess access,
+      WriteCommitter committer,
+      TokenSweeper sweeper,
+      TransactionAffinity affinity,
+      InstantSource clock) {
+    this.access = access;
+    this.committer = committer;
+    this.sweeper = sweeper;
+    this.affinity = affinity;
+    this.clock = clock;
+  }
+
+  /**
+   * Applies all steps or none. Does not block.
+   *
+   * @return the result, after the commit. Fails with {@link TransactionCanceledException} if a step
+   *     is invalid, fails its condition or keeps conflicting; with {@link ServiceException} if the
+   *     tables are missing, unavailable or on different instances, or the token was used for
+   *     another request; or with {@link StorageException}. After {@link OutcomeUnknownException}
+   *     the transaction may have been applied
+   */
+  public CompletionStage<Transaction.Result> write(
+      String account, Transaction transaction, Deadline deadline) {
+    return access.withTables(
+        account,
+        transaction.tables(),
+        deadline,
+        (tables, storage) -> {
+          List<ItemWrite> writes = validate(transaction, tables);
+          IdempotencyGuard token = guard(account, transaction, tables);
+          CompletionStage<Transaction.Result> committed =
+              recordAffinity(tables)
+                  .thenCompose(recorded -> commit(writes, token, storage, deadline));
+          return Stages.recover(
+              committed,
+              failure -> {
+                if (failure instanceof IdempotencyGuard.AlreadyAppliedException) {
+                  return replay(
+                      transaction.wantsOld() ? writes : List.of(), token, storage, deadline);
+                }
+                throw translate(failure, writes.size());
+              });
+        });
+  }
+
+  private CompletionStage<Void> recordAffinity(Map<String, TableHandle> tables) {
+    if (tables.size() > 1) {
+      Set<TableId> ids = new HashSet<>();
+      tables.values().forEach(table -> ids.add(table.id()));
+      if (affinity.needsRecording(ids)) {
+        return CompletableFuture.runAsync(() -> affinity.recordWrite(ids), access.workers());
+      }
+    }
+    return Stages.completed(null);
+  }
+
+  /**
+   * Returns the guard for the transaction's token, or null if it has no token or modifies nothing.
+   */
+  private IdempotencyGuard guard(
+      String account, Transaction transaction, Map<String, TableHandle> tables) {
+    if (transaction.token() == null) {
+      return null;
+    }
+    Map<TableId, TableHandle> modified = new LinkedHashMap<>();
+    for (Transaction.Step step : transaction.steps()) {
+      TableHandle table = tables.get(step.table().name());
+      if (step.isWrite() && modified.put(table.id(), table) == null) {
+        sweeper.track(account, table.definition().name());
+      }
+    }
+    Instant now = Instant.ofEpochMilli(clock.millis());
+    return modified.isEmpty()
+        ? null
+        : new IdempotencyGuard(
+            account,
+            transaction.token(),
+            transaction.digest(),
+            List.copyOf(modified.values()),
+            now);
+  }
+
+  private static List<ItemWrite> validate(
+      Transaction transaction, Map<String, TableHandle> tables) {
+    List<ItemWrite> writes = new ArrayList<>();
+    for (Transaction.Step step : transaction.steps()) {
+      TableHandle table = tables.get(step.table().name());
+      try {
+        writes.add(
+            ItemWrite.validated(
+                table, step.action(), ItemAction.Context.TRANSACTION, transaction.wantsOld()));
+      } catch (ServiceException e) {
+        throw canceled(Map.of(writes.size(), e), transaction.steps().size());
+      }
+    }
+    KeyValidation.checkDistinct(
+        writes.stream().map(ItemWrite::address).toList(), KeyValidation.SEVERAL_OPERATIONS);
+    return writes;
+  }
+
+  /**
+   * Commits without reading the token first: the batch expects it to be absent, and a mismatch
+   * returns it.
+   */
+  private CompletionStage<Transaction.Result> commit(
+      List<ItemWrite> writes, IdempotencyGuard token, StorageEngine storage, Deadline deadline) {
+    return Stages.recover(
+        committer
+            .write(storage, writes, token, deadline)
+            .thenApply(items -> new Transaction.Result(false, items)),
+        failure -> {
+          if (token != null
+              && (failure instanceof ActionsFailedException
+                  || failure instanceof LimitExceededException)) {
+            // The request may have failed only because it has already been applied.
+            return token
+                .requireUnused(storage, deadline)
+                .thenCompose(unused -> CompletableFuture.failedStage(failure));
+          }
+          throw failure;
+        });
+  }
+
+  private static RuntimeException translate(RuntimeException failure, int steps) {
+    if (failure instanceof ActionsFailedException failed) {
+      return canceled(failed.errors(), steps);
+    } else if (failure instanceof WriteConflictException conflict) {
+      return TransactionCanceledException.of(
+          steps, i -> conflict.involves(i) ? Reason.CONFLICT : Reason.NONE);
+    }
+    return failure;
+  }
+
+  /**
+   * Builds the error for failed steps. DynamoDB reports an empty key as a plain validation error.
+   */
+  private static ServiceException canceled(Map<Integer, ServiceException> errors, int steps) {
+    return errors.values().stream()
+        .filter(EmptyKeyException.class::isInstance)
+        .findFirst()
+        .orElseGet(() -> TransactionCanceledException.of(steps, i -> Reason.of(errors.get(i))));
+  }
+
+  /**
+   * Returns the result of a transaction that was applied earlier, with the current items of {@code
+   * writes}.
+   */
+  private static CompletionStage<Transaction.Result> replay(
+      List<ItemWrite> writes, IdempotencyGuard token, StorageEngine storage, Deadline deadline) {
+    return token
+        .requireDurable(storage, deadline)
+        .thenCompose(durable -> OptimisticCommit.read(storage, writes, deadline))
+        .thenApply(entries -> new Transaction.Result(true, unchanged(writes, entries.iterator())));
+  }
+
+  private static List<WriteResult> unchanged(List<ItemWrite> writes, Iterator<Entry> entries) {
+    List<WriteResult> results = new ArrayList<>();
+    for (ItemWrite write : writes) {
+      StoredItem item = StoredItem.of(entries.next());
+      Effect unchanged = new Effect(Change.Kind.CHECK, item, null);
+      results.add(new WriteResult(write.table(), write.key(), item, unchanged));
+    }
+    return results;
+  }
+}

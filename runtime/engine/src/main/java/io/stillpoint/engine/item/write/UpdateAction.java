@@ -1,0 +1,98 @@
+package io.stillpoint.engine.item.write;
+
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.engine.catalog.index.IndexEntries;
+import io.stillpoint.engine.catalog.index.IndexKeys;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.expression.UpdateProgram;
+import io.stillpoint.protocol.expression.UpdateResult;
+import io.stillpoint.protocol.json.JsonReader;
+import io.stillpoint.protocol.model.StoredItem;
+import io.stillpoint.protocol.validation.KeyValidation;
+import java.util.Collection;
+import java.util.Map;
+
+/**
+ * Applies an update expression to an item, creating the item if necessary.
+ *
+ * @param program the bound update expression; null only creates a missing item from its key
+ */
+public record UpdateAction(
+    Map<String, AttributeValue> key, UpdateProgram program, Precondition precondition)
+    implements ItemAction {
+  /** DynamoDB's message for an update that makes an item too large. */
+  public static final String TOO_LARGE =
+      "Item size to update has exceeded the maximum allowed size";
+
+  /** Maximum nesting depth, including the innermost scalar (Developer Guide, "Quotas"). */
+  private static final int MAX_DEPTH = 32;
+
+  @Override
+  public void validate(TableDefinition table, Context context) {
+    KeyValidation.checkKey(table.key(), key);
+    if (program == null) {
+      precondition.validate(table);
+    } else if (context == Context.TRANSACTION) {
+      precondition.validate(table);
+      IndexKeys.requireScalarKeys(table, program.attributes());
+      requireKeyUnchanged(table);
+    } else {
+      requireKeyUnchanged(table);
+      IndexKeys.requireScalarKeys(table, program.attributes());
+      precondition.validate(table);
+    }
+  }
+
+  private void requireKeyUnchanged(TableDefinition table) {
+    for (KeyAttribute attribute : table.key().attributes()) {
+      if (program.touchedTopLevel().contains(attribute.name())) {
+        throw ServiceException.invalidParameter(
+            "Cannot update attribute " + attribute.name() + ". This attribute is part of the key");
+      }
+    }
+  }
+
+  @Override
+  public Effect evaluate(TableDefinition table, StoredItem current) {
+    if (program == null) {
+      StoredItem item = current == null ? StoredItem.of(key) : current;
+      return new Effect(
+          Change.Kind.PUT, item, new UpdateResult(item.attributes(), Map.of(), Map.of()));
+    }
+    UpdateResult result = program.apply(key, current == null ? null : current.attributes());
+    if (result.item() == null) {
+      return new Effect(Change.Kind.CHECK, current, result);
+    }
+    checkIndexKeys(table, result.item());
+    checkDepth(result.item().values(), 1);
+    StoredItem item = StoredItem.of(result.item());
+    if (IndexEntries.exceedsItemSizeLimit(table, item)) {
+      throw ServiceException.validation(TOO_LARGE);
+    }
+    return new Effect(Change.Kind.PUT, item, result);
+  }
+
+  /**
+   * Validates only the updated attributes. An item that predates an index may keep an invalid index
+   * key, and then stays out of that index.
+   */
+  private void checkIndexKeys(TableDefinition table, Map<String, AttributeValue> item) {
+    IndexKeys.checkUpdated(table, item, program.touchedTopLevel());
+  }
+
+  private static void checkDepth(Collection<AttributeValue> values, int depth) {
+    for (AttributeValue value : values) {
+      if (depth > MAX_DEPTH) {
+        throw ServiceException.validation(JsonReader.TOO_DEEP);
+      }
+      if (value instanceof AttributeValue.M map) {
+        checkDepth(map.values().values(), depth + 1);
+      } else if (value instanceof AttributeValue.L list) {
+        checkDepth(list.values(), depth + 1);
+      }
+    }
+  }
+}

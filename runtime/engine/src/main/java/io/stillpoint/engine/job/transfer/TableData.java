@@ -1,0 +1,208 @@
+package io.stillpoint.engine.job.transfer;
+
+import io.stillpoint.api.backend.ScanOrder;
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.LoadedItem;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BatchSizers;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.item.write.Commits;
+import io.stillpoint.support.concurrent.BatchSizer;
+import io.stillpoint.support.concurrent.Stages;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * Reads and writes the entries of one copy of a table, bypassing the write path. Reads are
+ * consistent. Methods block, and throw {@link StaleRevisionException} once the copy's revision has
+ * changed. Thread-safe.
+ */
+public record TableData(BackendDirectory backends, LocatedTable copy) {
+  /** The number of bytes that a transfer reads or writes at once. */
+  public static final long PAGE_BYTES = 2L << 20;
+
+  /** The most entries that a transfer reads or loads at once. */
+  public static final int MAX_PAGE_ENTRIES = 10_000;
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Small enough for a backend that locks each key individually. */
+  private static final int CHANGES_PER_BATCH = 100;
+
+  /** Bounds memory use: an item can be 400 KB. */
+  private static final int KEYS_PER_READ = 16;
+
+  /** A larger read size that saves round trips while the entries are small. */
+  private static final int SMALL_KEYS_PER_READ = 64;
+
+  private static final long SMALL_ENTRY_BYTES = 4 << 10;
+
+  /** Returns the deadline for one backend or metadata store call. */
+  public static Deadline defaultDeadline() {
+    return Deadline.after(TIMEOUT);
+  }
+
+  /** Returns this copy's sizer for one kind of work. See {@link BatchSizers#get}. */
+  public BatchSizer batchSizer(String work, int max) {
+    return backends.batchSizers().get(copy.instance(), copy.stored().id(), work, max);
+  }
+
+  /** Returns the sizer for batches of {@link #deleteUnchanged}. */
+  public BatchSizer deleteSizer() {
+    return batchSizer("delete", CHANGES_PER_BATCH);
+  }
+
+  /** Returns whether both copies are known to scan in the same order. Token orders may differ. */
+  public boolean scansLike(TableData other) {
+    return isKeyOrdered() && other.isKeyOrdered();
+  }
+
+  private boolean isKeyOrdered() {
+    try (Lease<StorageEngine> lease = backends.lease(copy.instance())) {
+      return lease.properties().scanOrder() == ScanOrder.KEY;
+    }
+  }
+
+  /**
+   * Reads a page in scan order, starting at an inclusive key or, if that is null, at the beginning.
+   */
+  public Page page(int space, EntryKey from, int limit) {
+    KeyRange range = new KeyRange.OfSpace(from, null);
+    RangeRequest request =
+        new RangeRequest(copy.stored().at(), space, range, limit, PAGE_BYTES, Fetch.VALUES, true);
+    return call(storage -> Stages.await(storage.range(request, defaultDeadline())));
+  }
+
+  /** Like {@link #page}, but reads fewer entries than the limit if the backend needs that. */
+  public Page sizedPage(int space, EntryKey from, int limit) {
+    BatchSizer pages = batchSizer("read " + space, MAX_PAGE_ENTRIES);
+    int entries = Math.min(limit, pages.size());
+    return pages.call(entries, () -> page(space, from, entries));
+  }
+
+  /**
+   * Reads keys a few at a time, and passes each entry (null if absent) and its index to {@code
+   * out}.
+   */
+  public void lookUp(int space, List<EntryKey> keys, ObjIntConsumer<Entry> out) {
+    int limit = KEYS_PER_READ;
+    int next = 0;
+    while (next < keys.size()) {
+      List<ReadKey> batch =
+          keys.subList(next, Math.min(keys.size(), next + limit)).stream()
+              .map(key -> new ReadKey(copy.stored().id(), space, key))
+              .toList();
+      List<Entry> entries =
+          call(
+              storage ->
+                  Stages.await(
+                      storage.readEach(
+                          List.of(copy.stored().at()), batch, true, defaultDeadline())));
+      long bytes = 0;
+      for (Entry entry : entries) {
+        bytes += entry == null ? 0 : entry.value().length();
+        out.accept(entry, next++);
+      }
+      limit = bytes <= SMALL_ENTRY_BYTES * batch.size() ? SMALL_KEYS_PER_READ : KEYS_PER_READ;
+    }
+  }
+
+  /** Returns the approximate size of a space, or empty if measuring it timed out. */
+  public Optional<SpaceSize> measure(int space, Deadline deadline) {
+    try {
+      return Optional.of(
+          backends.unleased(copy.instance()).measure(copy.stored().at(), space, deadline));
+    } catch (TransientException e) {
+      return Optional.empty();
+    }
+  }
+
+  public Watermark watermark(String job, String run) {
+    return call(
+        storage -> Watermark.read(storage, copy.stored().at(), job, run, defaultDeadline()));
+  }
+
+  void load(int space, List<Entry> entries) {
+    try (Lease<StorageEngine> lease = backends.lease(copy.instance())) {
+      lease.service().load(copy.stored().at(), space, entries, defaultDeadline());
+    }
+  }
+
+  void loadItems(List<LoadedItem> items) {
+    try (Lease<StorageEngine> lease = backends.lease(copy.instance())) {
+      lease.service().loadItems(copy.stored().at(), items, defaultDeadline());
+    }
+  }
+
+  /** Deletes entries, except those that have been written again since they were read. */
+  public void deleteUnchanged(int space, Collection<Entry> entries) {
+    TableId id = copy.stored().id();
+    commit(
+        entries.stream()
+            .map(entry -> Change.delete(id, space, entry.key(), Expectation.unchanged(entry)))
+            .toList());
+  }
+
+  /**
+   * Commits changes in order and in small batches, skipping any whose expectation fails.
+   *
+   * @return whether all changes were applied
+   */
+  public boolean commit(List<Change> changes) {
+    int size = Math.min(CHANGES_PER_BATCH, call(StorageEngine::limits).maxBatchEntries());
+    boolean all = true;
+    for (int from = 0; from < changes.size(); from += size) {
+      all &= commitBatch(changes.subList(from, Math.min(changes.size(), from + size)));
+    }
+    return all;
+  }
+
+  private boolean commitBatch(List<Change> changes) {
+    Batch batch = new Batch(WriteId.fresh(), List.of(copy.stored().at()), changes);
+    CommitOutcome outcome = call(storage -> Commits.commit(storage, batch, defaultDeadline()));
+    if (outcome instanceof CommitOutcome.Mismatch mismatch) {
+      commit(
+          IntStream.range(0, changes.size())
+              .filter(i -> !mismatch.failed().containsKey(i))
+              .mapToObj(changes::get)
+              .toList());
+    } else if (outcome instanceof CommitOutcome.Stale stale) {
+      throw Commits.failure(stale);
+    } else if (outcome instanceof CommitOutcome.Transient failure) {
+      throw new TransientException(failure.reason());
+    } else if (outcome instanceof CommitOutcome.Unknown unknown) {
+      throw new OutcomeUnknownException(unknown.reason());
+    }
+    return outcome instanceof CommitOutcome.Applied;
+  }
+
+  private <T> T call(Function<StorageEngine, T> call) {
+    try (Lease<StorageEngine> lease = backends.lease(copy.instance())) {
+      return call.apply(lease.service());
+    }
+  }
+}

@@ -1,2 +1,0 @@
-/** Parses request bodies within memory and depth limits, and writes JSON responses. */
-package io.stillpoint.engine.json;

@@ -1,2 +1,0 @@
-/** Heap budgets for in-flight requests and responses. */
-package io.stillpoint.engine.memory;

@@ -1,8 +1,0 @@
-package io.stillpoint.engine.model;
-
-/** The level of detail at which a response reports consumed capacity. */
-public enum ReturnConsumedCapacity {
-  NONE,
-  TOTAL,
-  INDEXES
-}

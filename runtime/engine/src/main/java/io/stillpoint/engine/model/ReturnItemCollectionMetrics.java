@@ -1,7 +1,0 @@
-package io.stillpoint.engine.model;
-
-/** Selects whether a response reports the sizes of the item collections that were written. */
-public enum ReturnItemCollectionMetrics {
-  NONE,
-  SIZE
-}

@@ -1,7 +1,0 @@
-package io.stillpoint.engine.model;
-
-/** Selects whether the error for a failed condition includes the current item. */
-public enum ReturnValuesOnConditionCheckFailure {
-  NONE,
-  ALL_OLD
-}

@@ -1,9 +1,0 @@
-package io.stillpoint.engine.model;
-
-/** Selects the attributes that a Query or Scan returns (API Reference, Select). */
-public enum Select {
-  ALL_ATTRIBUTES,
-  ALL_PROJECTED_ATTRIBUTES,
-  SPECIFIC_ATTRIBUTES,
-  COUNT
-}

@@ -1,0 +1,2 @@
+/** The component that serves requests, and the assembly of the request path behind it. */
+package io.stillpoint.engine;

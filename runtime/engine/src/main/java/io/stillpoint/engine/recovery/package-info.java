@@ -1,5 +1,0 @@
-/**
- * Detects disagreements between the name registry and the instances after a restore or data loss,
- * and resolves them on request. See docs/operating/restore.md.
- */
-package io.stillpoint.engine.recovery;

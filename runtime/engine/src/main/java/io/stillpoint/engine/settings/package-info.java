@@ -1,5 +1,0 @@
-/**
- * Server-wide settings from {@code etc/stillpoint.cfg}: home instance, table placement and region
- * (OPS-5).
- */
-package io.stillpoint.engine.settings;

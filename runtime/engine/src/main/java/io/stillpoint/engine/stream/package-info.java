@@ -1,2 +1,0 @@
-/** Presents a table's change log as the shards of DynamoDB streams. */
-package io.stillpoint.engine.stream;

@@ -1,0 +1,303 @@
+package io.stillpoint.engine.table.backfill;
+
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableState;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.index.ExpiryIndex;
+import io.stillpoint.engine.catalog.index.IndexEntries;
+import io.stillpoint.engine.item.write.Commits;
+import io.stillpoint.engine.job.transfer.Watermark;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.protocol.model.StoredItem;
+import io.stillpoint.support.concurrent.BatchSizer;
+import io.stillpoint.support.concurrent.Stages;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+
+/**
+ * Writes the entries of a new secondary or expiry index for the items that existed before the index
+ * did.
+ *
+ * <p>Writers maintain an index from the revision that added it, so only items not written since
+ * then lack an entry. The backfill scans the table and puts each entry in a batch that is
+ * conditional on the item's write ID. If a client has changed the item, the batch has no effect and
+ * is retried with the current item. A batch covers at most {@value #ITEMS_PER_BATCH} items.
+ *
+ * <p>Each step processes one page and is idempotent. The scan position only saves work: restarting,
+ * or running two backfills at once, gives the same result. Every batch raises a {@link Watermark},
+ * and the scan restarts if the database has lost one of them.
+ *
+ * <p>Not thread-safe, except where noted.
+ */
+final class IndexBackfill {
+  static final int ITEMS_PER_BATCH = 25;
+
+  private static final int PAGE_ENTRIES = 200;
+  private static final long PAGE_BYTES = 1 << 20;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final BackendDirectory backends;
+  private final String instance;
+  private final TableId table;
+  private final int space;
+  private final int pageEntries;
+  private EntryKey nextKey;
+  private long watermark;
+  private volatile Names names;
+  private final AtomicLong scanned = new AtomicLong();
+
+  /** The table name and index name, for display. */
+  record Names(String table, String index) {}
+
+  /** The result of one step. */
+  enum Step {
+    /** More items remain to be scanned. */
+    MORE,
+    /** Every item is in the index. */
+    COMPLETE,
+    /** The table or index was deleted, or the index no longer needs a backfill. */
+    OBSOLETE
+  }
+
+  /** Creates a backfill of the index stored in {@code space}. */
+  IndexBackfill(BackendDirectory backends, String instance, TableId table, int space) {
+    this(backends, instance, table, space, PAGE_ENTRIES);
+  }
+
+  IndexBackfill(
+      BackendDirectory backends, String instance, TableId table, int space, int pageEntries) {
+    this.backends = backends;
+    this.instance = instance;
+    this.table = table;
+    this.space = space;
+
+    this.pageEntries = pageEntries;
+  }
+
+  /** Continues from saved values of {@link #nextKey()} and {@link #watermark()}. */
+  void resumeAt(EntryKey key, long reached) {
+    nextKey = key;
+    watermark = reached;
+  }
+
+  long watermark() {
+    return watermark;
+  }
+
+  /**
+   * Returns the stored watermark. If that shows lost commits, restarts the scan and returns empty.
+   */
+  Optional<Watermark> checkWatermark(StorageEngine storage, StoredTable stored) {
+    Watermark found = Watermark.read(storage, stored.at(), "backfill/" + space, "", deadline());
+    if (found.value() >= watermark) {
+      return Optional.of(found);
+    }
+    resumeAt(null, 0);
+    scanned.set(0);
+    return Optional.empty();
+  }
+
+  /** Returns the item key at which the scan resumes, or null at the start. */
+  EntryKey nextKey() {
+    return nextKey;
+  }
+
+  /** Returns the table and index names, or null before the first step. Thread-safe. */
+  Names names() {
+    return names;
+  }
+
+  /** Returns the number of items scanned so far. Thread-safe. */
+  long itemsScanned() {
+    return scanned.get();
+  }
+
+  /**
+   * Backfills one page of items. A failed step can be retried.
+   *
+   * @throws io.stillpoint.protocol.error.ServiceException if the instance is unavailable
+   * @throws io.stillpoint.api.error.StorageException if a backend call fails
+   */
+  Step step() {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      StorageEngine storage = lease.service();
+      Optional<StoredTable> stored = storage.describe(table, deadline());
+      if (stored.isEmpty() || stored.get().state() != TableState.LIVE) {
+        return Step.OBSOLETE;
+      }
+      TableDefinition definition = TableDocument.decode(stored.get().document());
+      Optional<IndexDefinition> index =
+          definition.indexes().stream()
+              .filter(i -> i.space() == space && i.status() == IndexStatus.CREATING)
+              .findFirst();
+      Optional<TimeToLive> ttl =
+          definition.setting(TimeToLive.SETTING).filter(t -> t.space() == space && t.backfilling());
+      if (index.isEmpty() && ttl.isEmpty()) {
+        return Step.OBSOLETE;
+      }
+      names = new Names(definition.name(), index.map(IndexDefinition::name).orElse("(TTL)"));
+      UnaryOperator<Entry> derive =
+          index.isPresent()
+              ? item -> indexEntry(definition, index.get(), item)
+              : item -> ExpiryIndex.entry(ttl.get(), item);
+      Target target = new Target(storage, stored.get(), space, derive);
+      BatchSizer pages = backends.batchSizers().get(instance, table, "backfill", PAGE_ENTRIES);
+      int limit = Math.min(pageEntries, pages.size());
+      return pages.call(limit, () -> backfillPage(target, limit));
+    } catch (StaleRevisionException e) {
+      // The table definition changed during this step. The next step re-reads it.
+      return Step.MORE;
+    }
+  }
+
+  private Step backfillPage(Target target, int limit) {
+    Page page =
+        Stages.await(
+            target
+                .storage()
+                .range(
+                    new RangeRequest(
+                        target.stored().at(),
+                        Spaces.ITEMS,
+                        new KeyRange.OfSpace(nextKey, null),
+                        limit,
+                        PAGE_BYTES,
+                        Fetch.VALUES,
+                        true),
+                    deadline()));
+    List<Entry> items = page.entries();
+    for (int i = 0; i < items.size(); i += ITEMS_PER_BATCH) {
+      if (!putEntries(target, items.subList(i, Math.min(items.size(), i + ITEMS_PER_BATCH)))) {
+        return Step.MORE;
+      }
+    }
+    scanned.addAndGet(items.size());
+    if (!page.more()) {
+      return Step.COMPLETE;
+    }
+    if (!items.isEmpty()) {
+      nextKey = items.get(items.size() - 1).key().next();
+    }
+    return Step.MORE;
+  }
+
+  /**
+   * Writes the index entries of the given items in one conditional batch.
+   *
+   * @return false if the table definition changed or the scan was restarted
+   */
+  private boolean putEntries(Target target, List<Entry> items) {
+    List<Entry> remaining = items;
+    while (true) {
+      List<Entry> planned = new ArrayList<>();
+      List<Change> changes = new ArrayList<>();
+      for (Entry item : remaining) {
+        Change entry = target.entryOf(item);
+        if (entry != null) {
+          planned.add(item);
+          changes.add(
+              Change.check(
+                  target.stored().id(),
+                  Spaces.ITEMS,
+                  item.key(),
+                  Expectation.writtenBy(item.writeId())));
+          changes.add(entry.ownedBy(item.key()));
+        }
+      }
+      // Commit even without entries: a restore could bring back versions that need one.
+      Optional<Watermark> stored = checkWatermark(target.storage(), target.stored());
+      if (stored.isEmpty()) {
+        return false;
+      }
+      long raised = stored.get().value() + 1;
+      changes.add(stored.get().raiseTo(raised));
+      CommitOutcome outcome =
+          Commits.commit(
+              target.storage(),
+              new Batch(WriteId.fresh(), List.of(target.stored().at()), changes),
+              deadline());
+      if (outcome instanceof CommitOutcome.Applied) {
+        watermark = raised;
+        return true;
+      } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
+        remaining = currentItems(planned, mismatch);
+      } else if (outcome instanceof CommitOutcome.Stale) {
+        return false;
+      } else if (outcome instanceof CommitOutcome.Transient failure) {
+        throw new TransientException(failure.reason());
+      } else if (outcome instanceof CommitOutcome.Unknown unknown) {
+        // A late commit is harmless: it is conditional on the write IDs and the revision.
+        throw new OutcomeUnknownException(unknown.reason());
+      }
+    }
+  }
+
+  /**
+   * Replaces changed items with the versions that the mismatch reports, and omits deleted items.
+   * Each item contributed two changes to the batch: a check, then a put.
+   */
+  private static List<Entry> currentItems(List<Entry> planned, CommitOutcome.Mismatch mismatch) {
+    List<Entry> items = new ArrayList<>();
+    for (int i = 0; i < planned.size(); i++) {
+      CommitOutcome.Current current = mismatch.failed().get(2 * i);
+      Entry item = current == null ? planned.get(i) : current.entry();
+      if (item != null) {
+        items.add(item);
+      }
+    }
+    return items;
+  }
+
+  private static Deadline deadline() {
+    return Deadline.after(TIMEOUT);
+  }
+
+  private static Entry indexEntry(TableDefinition table, IndexDefinition index, Entry item) {
+    StoredItem image = StoredItem.of(item);
+    EntryKey key = IndexEntries.key(index, item.key(), image.attributes());
+    return key == null
+        ? null
+        : new Entry(
+            key,
+            item.writeId(),
+            IndexEntries.value(table, index, item.key(), key, image, item.writeId()));
+  }
+
+  private record Target(
+      StorageEngine storage, StoredTable stored, int space, UnaryOperator<Entry> derive) {
+    /** Returns the change that writes an item's index entry, or null if the item is not indexed. */
+    Change entryOf(Entry item) {
+      Entry entry = derive.apply(item);
+      return entry == null
+          ? null
+          : Change.put(stored.id(), space, entry.key(), Expectation.any(), entry.value());
+    }
+  }
+}

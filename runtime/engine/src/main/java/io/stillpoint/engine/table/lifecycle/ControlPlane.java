@@ -1,0 +1,352 @@
+package io.stillpoint.engine.table.lifecycle;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.InstanceIdentities;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.table.backfill.BackfillJobs;
+import io.stillpoint.engine.table.recovery.RestoreMonitor;
+import io.stillpoint.engine.table.ttl.ExpiryJobs;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.support.concurrent.Threads;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reconciles tables and instances in the background. Operators know it as the engine's poller.
+ *
+ * <p>Each pass admits new instances that belong to the cluster, resumes unfinished table
+ * operations, and schedules pending status transitions and index backfills. A pass runs when an
+ * instance changes, when work is due, and every {@link #FULL_PASS_INTERVAL}.
+ *
+ * <p>Thread-safe. Activation does not wait for a database.
+ */
+@Component(service = ControlPlane.class, immediate = true)
+public final class ControlPlane implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  /** Interval between full reconciliation passes. */
+  private static final Duration FULL_PASS_INTERVAL = Duration.ofSeconds(10);
+
+  private static final int WORKER_THREADS = 3;
+  private static final int SIZE_THREADS = 3;
+
+  private final BackendDirectory backends;
+  private final InstanceIdentities identities;
+  private final Clock clock;
+  private final ScheduledThreadPoolExecutor passExecutor =
+      Threads.scheduler("stillpoint-control", 1);
+  private final ScheduledThreadPoolExecutor workers =
+      Threads.scheduler("stillpoint-control-work", WORKER_THREADS);
+
+  /**
+   * A separate pool, because measuring a table can take 30 seconds and must not delay other work.
+   */
+  private final ScheduledThreadPoolExecutor sizeExecutor =
+      Threads.scheduler("stillpoint-measure", SIZE_THREADS);
+
+  private final TableLifecycle lifecycle;
+  private final BackfillJobs backfills;
+  private final ExpiryJobs expiry;
+  private final TransitionScheduler transitions;
+  private final TableSizes sizes;
+  private final ChangeLogs changeLogs;
+  private final RestoreMonitor restores;
+  private final Consumer<String> listener = this::onInstanceChanged;
+  private final ReconcilerStats stats = new ReconcilerStats();
+  private final AtomicBoolean passRequested = new AtomicBoolean();
+  private final Set<String> admitting = ConcurrentHashMap.newKeySet();
+  private final Set<String> recovered = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The next delayed pass, or null. This field and the next are guarded by {@link #passExecutor}.
+   */
+  private Future<?> scheduledPass;
+
+  private Instant scheduledAt = Instant.EPOCH;
+
+  @Activate
+  public ControlPlane(
+      @Reference BackendDirectory backends,
+      @Reference NameRegistry registry,
+      @Reference TableDirectory tables) {
+    this(
+        backends,
+        registry,
+        tables,
+        Clock.systemUTC(),
+        new TableLifecycle(backends, registry, tables, Clock.systemUTC()),
+        BackfillJobs.LEASE);
+  }
+
+  ControlPlane(
+      BackendDirectory backends,
+      NameRegistry registry,
+      TableDirectory tables,
+      Clock clock,
+      TableLifecycle lifecycle,
+      Duration lease) {
+    this.backends = backends;
+    this.identities = registry.identities();
+    this.clock = clock;
+    this.lifecycle = lifecycle;
+    this.backfills =
+        new BackfillJobs(
+            backends, tables, registry, Threads.scheduler("stillpoint-index-build", 2), lease);
+    this.expiry = new ExpiryJobs(backends, tables, registry, clock, lease);
+    this.transitions = new TransitionScheduler(backends, tables, backfills, expiry, clock, workers);
+    this.changeLogs = new ChangeLogs(backends, tables, clock);
+    this.sizes = new TableSizes(backends, sizeExecutor);
+    this.restores = new RestoreMonitor(backends, registry, tables);
+    lifecycle.onDeferred(() -> wake("table"));
+    lifecycle.onStored(transitions::watch);
+    backends.services().addListener(listener);
+    // The future is not needed: the task logs its own failures.
+    Future<?> unused =
+        passExecutor.scheduleWithFixedDelay(
+            loggingFailures(this::requestFullPass),
+            FULL_PASS_INTERVAL.toMillis(),
+            FULL_PASS_INTERVAL.toMillis(),
+            TimeUnit.MILLISECONDS);
+    wake("start");
+  }
+
+  public TableLifecycle lifecycle() {
+    return lifecycle;
+  }
+
+  public TransitionScheduler transitions() {
+    return transitions;
+  }
+
+  public ChangeLogs changeLogs() {
+    return changeLogs;
+  }
+
+  public TableSizes sizes() {
+    return sizes;
+  }
+
+  /**
+   * Stops background work. Another server, or this one after a restart, resumes it from the stored
+   * state.
+   */
+  @Deactivate
+  @Override
+  public void close() {
+    backends.services().removeListener(listener);
+    passExecutor.shutdownNow();
+    workers.shutdownNow();
+    lifecycle.close();
+    transitions.close();
+    sizeExecutor.shutdownNow();
+    changeLogs.close();
+    restores.close();
+    backfills.close();
+    expiry.close();
+  }
+
+  private void onInstanceChanged(String instance) {
+    LOG.debug("Instance '{}' was added, changed or removed", instance);
+    wake("instance");
+    backfills.wake();
+    expiry.wake();
+    restores.wake();
+  }
+
+  public BackfillJobs backfills() {
+    return backfills;
+  }
+
+  public ReconcilerStats.Summary stats() {
+    return stats.summary();
+  }
+
+  /** Returns when the next delayed pass is due, not counting periodic full passes. */
+  public Optional<Instant> nextPass() {
+    synchronized (passExecutor) {
+      return scheduledPass == null ? Optional.empty() : Optional.of(scheduledAt);
+    }
+  }
+
+  /**
+   * Requests a reconciliation pass without waiting for it.
+   *
+   * @param reason a one-word cause, counted in the statistics
+   */
+  public void wake(String reason) {
+    stats.recordWake(reason);
+    if (passRequested.compareAndSet(false, true)) {
+      execute(passExecutor, this::runPass);
+    }
+  }
+
+  /**
+   * Requests a pass that also rescans every instance's tables. This finds work that another server
+   * abandoned, and changes that committed although their outcome was reported as unknown.
+   */
+  void requestFullPass() {
+    recovered.clear();
+    wake("timer");
+    execute(workers, this::refreshIdentities);
+  }
+
+  private void refreshIdentities() {
+    try {
+      identities.refresh(Deadline.after(TIMEOUT));
+    } catch (StorageException | ServiceException e) {
+      LOG.debug("Cannot read which instances hold tables: {}", e.getMessage());
+    }
+  }
+
+  private void runPass() {
+    stats.recordStart(clock.instant());
+    try {
+      reconcile();
+    } finally {
+      stats.recordEnd(clock.instant());
+    }
+  }
+
+  private void reconcile() {
+    // Clear the flag first, so that a change during this pass triggers another.
+    passRequested.set(false);
+    for (InstanceState instance : backends.instances()) {
+      if (instance.rejected()) {
+        continue;
+      }
+      String name = instance.name();
+      if (!instance.isServing()) {
+        recovered.remove(name);
+        if (!instance.admitted() && admitting.add(name)) {
+          execute(workers, () -> admit(name));
+        }
+      } else if (recovered.add(name)) {
+        execute(workers, () -> recover(name));
+      }
+    }
+    resumeIntents();
+  }
+
+  /** Admits an instance if its database is the expected one, and rejects it otherwise. */
+  private void admit(String instance) {
+    admitting.remove(instance);
+    try (Lease<StorageEngine> lease = backends.admission().lease(instance)) {
+      if (lease == null) {
+        return;
+      }
+      identities.admit(lease, Deadline.after(TIMEOUT));
+      execute(workers, this::refreshIdentities);
+    } catch (ServiceException e) {
+      // The home instance is unavailable. Its return triggers another pass.
+      LOG.debug("Cannot admit instance '{}' yet: {}", instance, e.getMessage());
+    } catch (StorageException e) {
+      LOG.warn("Cannot admit instance '{}' yet: {}", instance, e.getMessage());
+      schedulePass(RETRY_DELAY);
+    } catch (RuntimeException e) {
+      LOG.error("Unexpected failure while admitting instance '{}'", instance, e);
+      schedulePass(RETRY_DELAY);
+    }
+  }
+
+  private void recover(String instance) {
+    try {
+      transitions.recover(instance);
+    } catch (StorageException | ServiceException e) {
+      LOG.info("Cannot list the tables of instance '{}'; will retry: {}", instance, e.getMessage());
+      recovered.remove(instance);
+      schedulePass(RETRY_DELAY);
+    }
+  }
+
+  private void resumeIntents() {
+    try {
+      Optional<Instant> nextAttempt = lifecycle.resume(Deadline.after(TIMEOUT));
+      nextAttempt.ifPresent(due -> schedulePass(Duration.between(clock.instant(), due)));
+    } catch (ServiceException e) {
+      // The home instance is unavailable. Its return triggers another pass.
+      LOG.debug("Cannot resume unfinished table operations: {}", e.getMessage());
+    } catch (StorageException e) {
+      LOG.info("Cannot resume unfinished table operations; will retry: {}", e.getMessage());
+      schedulePass(RETRY_DELAY);
+    }
+  }
+
+  /** Schedules a delayed pass. Only the earliest request is kept. */
+  private void schedulePass(Duration delay) {
+    Instant at = clock.instant().plus(delay);
+    synchronized (passExecutor) {
+      if (scheduledPass != null && !scheduledAt.isAfter(at)) {
+        return;
+      }
+      if (scheduledPass != null) {
+        scheduledPass.cancel(false);
+      }
+      scheduledAt = at;
+      scheduledPass = schedule(delay, this::runScheduledPass);
+    }
+  }
+
+  private void runScheduledPass() {
+    synchronized (passExecutor) {
+      // Clear first, so that this pass can schedule its successor.
+      scheduledPass = null;
+    }
+    stats.recordWake("due");
+    runPass();
+  }
+
+  private static void execute(ScheduledExecutorService executor, Runnable task) {
+    try {
+      executor.execute(loggingFailures(task));
+    } catch (RejectedExecutionException e) {
+      LOG.debug("The control plane has stopped");
+    }
+  }
+
+  private Future<?> schedule(Duration delay, Runnable task) {
+    try {
+      return passExecutor.schedule(
+          loggingFailures(task), Math.max(0, delay.toMillis()), TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("The control plane has stopped");
+      return null;
+    }
+  }
+
+  private static Runnable loggingFailures(Runnable task) {
+    return () -> {
+      try {
+        task.run();
+      } catch (RuntimeException e) {
+        LOG.error("A control plane task failed", e);
+      }
+    };
+  }
+}

@@ -1,0 +1,241 @@
+package io.stillpoint.engine.table.lifecycle;
+
+import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
+
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TableNotFoundException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableErrors;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.engine.table.lifecycle.TableLifecycle.Step;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.error.ServiceException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Implements the deletion steps of {@link TableLifecycle}. Thread-safe. */
+final class TableDeletion {
+  /** Time limit per instance when removing copies left by a swap. */
+  private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
+
+  private final BackendDirectory backends;
+  private final NameRegistry registry;
+  private final TableDirectory tables;
+  private final IntentTracker intents;
+  private final Clock clock;
+  private final TableLocator locator;
+
+  /** Deletions that this server has validated and started, by account and table name. */
+  private final Map<String, TableIntent> deletions = new ConcurrentHashMap<>();
+
+  TableDeletion(
+      BackendDirectory backends,
+      NameRegistry registry,
+      TableDirectory tables,
+      IntentTracker intents,
+      Clock clock) {
+    this.backends = backends;
+    this.registry = registry;
+    this.tables = tables;
+    this.intents = intents;
+    this.clock = clock;
+    locator = tables.locator();
+  }
+
+  /**
+   * Starts a deletion as specified by {@link TableLifecycle#delete}. The name stays registered
+   * until {@link #resume} removes it.
+   */
+  void delete(TableInfo table, Instant due) {
+    // A new deadline: validation may have spent the request's time on a slow instance.
+    Deadline deadline = defaultDeadline();
+    TableDefinition definition = table.definition();
+    TableIntent intent =
+        TableIntent.create(TableIntent.Kind.DELETE, definition, table.instance(), due);
+    try {
+      Optional<TableIntent> other = intents.begin(intent, deadline);
+      if (other.isPresent()) {
+        throw TableErrors.inUse(definition.name(), other.get().kind().participle());
+      }
+      intents.onStep(Step.INTENT);
+      deleteOnBackend(intent, table.revision(), deadline);
+      intents.onStep(Step.BACKEND);
+      tables.invalidate(definition.account(), definition.name());
+    } finally {
+      intents.release(intent);
+    }
+    intents.deferToPoller();
+  }
+
+  private void deleteOnBackend(TableIntent intent, long revision, Deadline deadline) {
+    Attempt attempt = Attempt.within(deadline);
+    try (Lease<StorageEngine> lease = backends.lease(intent.instance(), attempt.deadline())) {
+      Optional<StoredTable> unused =
+          lease.service().delete(new TableRevision(intent.table(), revision), attempt.deadline());
+      deletions.put(qualifiedName(intent.definition()), intent);
+    } catch (TableNotFoundException e) {
+      deletions.put(qualifiedName(intent.definition()), intent);
+    } catch (StorageException | ServiceException e) {
+      if (!attempt.shouldDefer(e)) {
+        intents.abandon(intent, deadline);
+        throw e;
+      }
+      // The poller validates the deletion again before resuming it.
+      intents.defer(intent, attempt);
+    }
+  }
+
+  /**
+   * Deletes an intent's table from its backend, regardless of the revision.
+   *
+   * @return true if the table is gone, false if the drop is deferred
+   */
+  boolean deleteTable(TableIntent intent, Deadline deadline) {
+    try (Lease<StorageEngine> lease = backends.lease(intent.instance(), deadline)) {
+      return lease.service().delete(intent.table(), deadline).isEmpty();
+    } catch (TableNotFoundException e) {
+      return true;
+    }
+  }
+
+  static boolean isDeletionOf(TableIntent intent, TableId table) {
+    return intent.kind() == TableIntent.Kind.DELETE && intent.table().equals(table);
+  }
+
+  /** Returns all active intents, oldest first, and discards deletions that have been completed. */
+  List<TableIntent> refreshIntents(Deadline deadline) {
+    // Copy first: the listing may miss a deletion that starts concurrently.
+    Map<String, TableIntent> known = Map.copyOf(deletions);
+    List<TableIntent> active = intents.refresh(deadline);
+    known.forEach(
+        (name, intent) -> {
+          if (active.stream().noneMatch(other -> other.key().equals(intent.key()))) {
+            deletions.remove(name, intent);
+          }
+        });
+    return active;
+  }
+
+  /** Returns whether this server has started the deletion and its due time has not yet come. */
+  boolean isWaitingUntilDue(TableIntent intent) {
+    return intent.equals(deletions.get(qualifiedName(intent.definition())))
+        && clock.instant().isBefore(intent.due());
+  }
+
+  /**
+   * Resumes a deletion that was interrupted or has become due.
+   *
+   * @param deadline applies to the table's instance
+   * @return the time of the next attempt, or null if the deletion has ended
+   */
+  Instant resume(TableIntent intent, Deadline deadline) {
+    TableDefinition definition = intent.definition();
+    boolean validated = intent.equals(deletions.get(qualifiedName(definition)));
+    if (!validated && mustKeepTable(intent, deadline)) {
+      intents.complete(intent, "given up", defaultDeadline());
+      return null;
+    }
+    deletions.put(qualifiedName(definition), intent);
+    boolean dropped;
+    try {
+      dropped = deleteTable(intent, deadline);
+    } catch (StorageException | ServiceException e) {
+      if (!validated) {
+        // Revalidate on the next attempt: deletion protection may be enabled by then.
+        deletions.remove(qualifiedName(definition), intent);
+      }
+      throw e;
+    }
+    intents.onStep(Step.BACKEND);
+    tables.invalidate(definition.account(), definition.name());
+    Instant now = clock.instant();
+    if (now.isBefore(intent.due())) {
+      return intent.due();
+    }
+    if (!dropped || !deleteLeftoverCopies(intent)) {
+      return now.plusMillis(250);
+    }
+    registry.remove(definition.account(), definition.name(), definition.id(), defaultDeadline());
+    intents.onStep(Step.REGISTRY);
+    intents.completeOrDefer(intent, defaultDeadline());
+    deletions.remove(qualifiedName(definition), intent);
+    return null;
+  }
+
+  /**
+   * Deletes copies that an ending swap has left on other instances, where they would block the
+   * name.
+   *
+   * @return false if the deletion must wait for a copy to disappear
+   */
+  private boolean deleteLeftoverCopies(TableIntent intent) {
+    return backends.instances().stream()
+        .filter(other -> other.isServing() && !other.name().equals(intent.instance()))
+        .allMatch(other -> deleteLeftoverCopy(other.name(), intent.table()));
+  }
+
+  private boolean deleteLeftoverCopy(String instance, TableId table) {
+    Deadline deadline = Deadline.after(PEER_TIMEOUT);
+    try {
+      Optional<LocatedTable> copy = locator.describe(instance, table, deadline);
+      if (copy.isEmpty()) {
+        return true;
+      }
+      if (!copy.get().isLive()) {
+        return false;
+      }
+      if (copy.get().swap() == null || copy.get().swap().serves()) {
+        // This table is not a leftover from a swap.
+        return true;
+      }
+      try (Lease<StorageEngine> lease = backends.lease(instance, deadline)) {
+        return lease.service().delete(copy.get().stored().at(), deadline).isEmpty();
+      }
+    } catch (StaleRevisionException e) {
+      // The swap job is changing the copy. Retry later.
+      return false;
+    } catch (StorageException | ServiceException e) {
+      // Do not wait for an unavailable instance. The swap job deletes the copy later.
+      return true;
+    }
+  }
+
+  /**
+   * Returns whether an interrupted deletion must be abandoned because the table has since gained
+   * deletion protection, entered a swap or moved to another instance.
+   */
+  private boolean mustKeepTable(TableIntent intent, Deadline deadline) {
+    TableDefinition definition = intent.definition();
+    return registry
+            .find(definition.account(), definition.name(), defaultDeadline())
+            .filter(row -> row.table().equals(intent.table()))
+            .filter(row -> !row.instance().equals(intent.instance()))
+            .isPresent()
+        || locator
+            .describe(intent.instance(), intent.table(), deadline)
+            .filter(LocatedTable::isLive)
+            .filter(current -> current.swap() != null || current.definition().deletionProtection())
+            .isPresent();
+  }
+
+  private static String qualifiedName(TableDefinition definition) {
+    return definition.account() + "/" + definition.name();
+  }
+}

@@ -1,0 +1,240 @@
+package io.stillpoint.engine.table.lifecycle;
+
+import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableErrors;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.model.TableChange;
+import io.stillpoint.support.hook.StepListener;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * Creates, updates and deletes tables in a way that survives a crash at any point (RT-11).
+ *
+ * <p>A creation or deletion takes four steps: record an intent that reserves the name, change the
+ * backend, change the name registry, and complete the intent. Every step is idempotent, so recovery
+ * rolls forward by repeating all steps of an active intent.
+ *
+ * <p>A request waits only briefly for the table's instance. If that is slow, the request succeeds
+ * on the strength of its intent, which {@link TableFinder} shows to clients until the poller has
+ * finished the work.
+ *
+ * <p>Methods block. They throw {@code ServiceException}, or {@code StorageException} if a backend
+ * rejected a call and nothing changed. Thread-safe.
+ */
+public final class TableLifecycle {
+  /** The steps of a creation or deletion, in order. */
+  public enum Step {
+    INTENT,
+    BACKEND,
+    REGISTRY,
+    COMPLETE
+  }
+
+  /** Computes the effect of one API operation on a table's definition. */
+  @FunctionalInterface
+  public interface UpdateRule {
+    /**
+     * Returns the next definition. Has no side effects, and may run again, even on another server.
+     *
+     * @param table the table in any status
+     * @throws ServiceException if the request is invalid for the table
+     */
+    TableDefinition apply(TableInfo table, Json.Obj request);
+  }
+
+  private static final Duration INTENT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  private final NameRegistry registry;
+
+  private final Clock clock;
+  private final IntentTracker intents;
+  private final TableDeletion deletion;
+  private final TableCreation creation;
+  private final TableAlteration alteration;
+
+  public TableLifecycle(
+      BackendDirectory backends, NameRegistry registry, TableDirectory tables, Clock clock) {
+    this(
+        backends, registry, tables, clock, StepListener.none(), IntentTakeoverPolicy.DEFAULT_DELAY);
+  }
+
+  /**
+   * Creates a lifecycle with test hooks.
+   *
+   * @param onStep called after each step, so that tests can simulate a crash
+   * @param takeoverDelay how long to wait before resuming another server's intent
+   */
+  TableLifecycle(
+      BackendDirectory backends,
+      NameRegistry registry,
+      TableDirectory tables,
+      Clock clock,
+      StepListener<Step> onStep,
+      Duration takeoverDelay) {
+    this.registry = registry;
+
+    this.clock = clock;
+    this.intents = new IntentTracker(registry, onStep, takeoverDelay);
+    this.deletion = new TableDeletion(backends, registry, tables, intents, clock);
+    this.creation = new TableCreation(backends, registry, intents, deletion);
+    this.alteration = new TableAlteration(backends, registry, tables, intents);
+  }
+
+  /** Sets the listener to notify when an intent is left for {@link #resume(Deadline)}. */
+  void onDeferred(Runnable listener) {
+    intents.onDeferred(listener);
+  }
+
+  /** Sets the listener that receives the instance and table after each creation or update. */
+  void onStored(BiConsumer<String, StoredTable> listener) {
+    intents.setStoredListener(listener);
+  }
+
+  /** Interrupts the work on slow instances. */
+  void close() {
+    intents.slow().close();
+  }
+
+  /** Sets the rule for the {@link TableChange}s of an API operation. */
+  public void defineUpdate(String operation, UpdateRule rule) {
+    alteration.define(operation, rule);
+  }
+
+  /**
+   * Changes a table's definition atomically.
+   *
+   * @return the changed table, which is {@linkplain TableInfo#isPending pending} if its instance is
+   *     slow
+   * @throws ServiceException RESOURCE_IN_USE during a swap or a pending update
+   * @throws io.stillpoint.api.error.StaleRevisionException if the table has changed since it was
+   *     read; nothing was changed
+   */
+  public TableInfo update(TableInfo table, TableChange change, Deadline deadline) {
+    return alteration.update(table, change, deadline);
+  }
+
+  /**
+   * Creates a table, or leaves that to the poller if its instance is slow.
+   *
+   * @param definition a definition with the status CREATING
+   * @throws ServiceException RESOURCE_IN_USE if the name is taken
+   */
+  public void create(TableDefinition definition, String instance, Deadline deadline) {
+    if (registry.find(definition.account(), definition.name(), deadline).isPresent()) {
+      throw TableErrors.exists(definition.name());
+    }
+    creation.create(definition, instance, deadline);
+  }
+
+  /**
+   * Starts deleting a table. The name stays registered until the deletion is due and the backend
+   * has dropped all data.
+   *
+   * @param table the table as the caller validated it
+   * @param due the earliest time at which the table may disappear
+   * @throws ServiceException RESOURCE_IN_USE if the table is being created, updated or deleted
+   * @throws io.stillpoint.api.error.StaleRevisionException if the table has changed since it was
+   *     validated; nothing was deleted
+   */
+  public void delete(TableInfo table, Instant due) {
+    deletion.delete(table, due);
+  }
+
+  /** Returns why this server's last attempt at an intent failed, or an empty string. */
+  public String problem(TableIntent intent) {
+    return intents.problem(intent);
+  }
+
+  /** Returns the last known {@link #activeIntents}. Does not block. */
+  List<TableIntent> lastActiveIntents() {
+    return intents.lastActive();
+  }
+
+  /** Returns the creations, updates and deletions in progress on all servers. */
+  public List<TableIntent> activeIntents(Deadline deadline) {
+    return intents.active(deadline);
+  }
+
+  /**
+   * Resumes interrupted operations and finishes deletions that are due.
+   *
+   * @param deadline the deadline for listing the intents
+   * @return when to call again, or empty if no work remains
+   */
+  Optional<Instant> resume(Deadline deadline) {
+    Instant next = null;
+    Set<String> slowInstances = new HashSet<>();
+    for (TableIntent intent : deletion.refreshIntents(deadline)) {
+      Duration delay = intents.remainingDelay(intent);
+      Instant retryAt = clock.instant().plus(delay.isZero() ? RETRY_DELAY : delay);
+      if (delay.isZero()
+          && !intents
+              .slow()
+              .submit(intent.instance(), intent.key(), slow -> claimAndResume(intent, slow))
+          && !slowInstances.contains(intent.instance())) {
+        // Each intent gets its own deadline, so that a slow instance does not starve the others.
+        Attempt attempt = Attempt.of(INTENT_TIMEOUT);
+        retryAt = claimAndResume(intent, attempt);
+        if (attempt.deadline().hasPassed()) {
+          slowInstances.add(intent.instance());
+        }
+      }
+      if (retryAt != null && (next == null || retryAt.isBefore(next))) {
+        next = retryAt;
+      }
+    }
+    return Optional.ofNullable(next);
+  }
+
+  /** Returns the time of the next attempt, or null if the intent is complete or already claimed. */
+  private Instant claimAndResume(TableIntent intent, Attempt attempt) {
+    if (deletion.isWaitingUntilDue(intent)) {
+      return intent.due();
+    }
+    if (!intents.claim(intent)) {
+      return null;
+    }
+    try {
+      // Recheck: since the listing, the intent may have completed and its table been deleted.
+      Instant next =
+          intents.isActive(intent, defaultDeadline()) ? resume(intent, attempt.deadline()) : null;
+      intents.recordSuccess(intent);
+      return next;
+    } catch (StorageException | ServiceException e) {
+      intents.recordFailure(intent, attempt, e);
+      return clock.instant().plus(RETRY_DELAY);
+    } finally {
+      intents.release(intent);
+    }
+  }
+
+  private Instant resume(TableIntent intent, Deadline deadline) {
+    switch (intent.kind()) {
+      case CREATE -> creation.resume(intent, deadline);
+      case UPDATE -> alteration.resume(intent, deadline);
+      case DELETE -> {
+        return deletion.resume(intent, deadline);
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,182 @@
+package io.stillpoint.engine.table.lifecycle;
+
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableState;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.table.backfill.BackfillJobs;
+import io.stillpoint.engine.table.ttl.ExpiryJobs;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.protocol.error.ServiceException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies {@link TableStateTransitions} when they are due (DROP-10), and starts and cancels index
+ * backfills. All state is in the table definitions, from which {@link #recover} rebuilds the
+ * schedule after a restart. Thread-safe.
+ */
+public final class TransitionScheduler {
+  private static final Logger LOG = LoggerFactory.getLogger(TransitionScheduler.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  private final BackendDirectory backends;
+  private final TableDirectory tables;
+  private final BackfillJobs backfills;
+  private final ExpiryJobs expiry;
+  private final Clock clock;
+  private final ScheduledExecutorService executor;
+
+  /** Tables with a scheduled transition. Prevents repeated passes from queuing duplicates. */
+  private final Set<TableKey> scheduled = ConcurrentHashMap.newKeySet();
+
+  private final SlowWork<TableKey> slow = new SlowWork<>();
+
+  private record TableKey(String instance, TableId table) {}
+
+  TransitionScheduler(
+      BackendDirectory backends,
+      TableDirectory tables,
+      BackfillJobs backfills,
+      ExpiryJobs expiry,
+      Clock clock,
+      ScheduledExecutorService executor) {
+    this.backends = backends;
+    this.tables = tables;
+    this.backfills = backfills;
+    this.expiry = expiry;
+    this.clock = clock;
+    this.executor = executor;
+  }
+
+  /** Schedules the transition and the jobs that a table's definition calls for. Does not block. */
+  public void watch(String instance, StoredTable table) {
+    if (table.state() != TableState.LIVE) {
+      return;
+    }
+    TableDefinition definition = TableDocument.decode(table.document());
+    for (IndexDefinition index : definition.indexes()) {
+      if (index.status() == IndexStatus.DELETING) {
+        backfills.cancel(definition.id(), index.space());
+      }
+    }
+    TimeToLive ttl = definition.setting(TimeToLive.SETTING).orElse(null);
+    if (ttl != null) {
+      if (ttl.backfilling()) {
+        backfills.start(instance, definition.id(), ttl.space());
+      }
+      expiry.start(definition, ttl);
+    }
+    if (definition.dueAt() != null) {
+      schedule(instance, definition.id(), Duration.between(clock.instant(), definition.dueAt()));
+    } else {
+      for (IndexDefinition index : TableStateTransitions.indexesToBackfill(definition)) {
+        backfills.start(instance, definition.id(), index.space());
+      }
+    }
+  }
+
+  /**
+   * Calls {@link #watch} for every table of an instance. Blocks.
+   *
+   * @throws StorageException if the instance cannot list its tables
+   */
+  void recover(String instance) {
+    List<StoredTable> stored;
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      stored = lease.service().tables(Deadline.after(TIMEOUT));
+    }
+    stored.forEach(table -> watch(instance, table));
+  }
+
+  private void schedule(String instance, TableId table, Duration delay) {
+    TableKey key = new TableKey(instance, table);
+    if (!scheduled.add(key)) {
+      return;
+    }
+    try {
+      // The future is not needed: the task handles its own failures.
+      Future<?> unused =
+          executor.schedule(
+              () -> {
+                scheduled.remove(key);
+                if (!slow.submit(instance, key, attempt -> runTransition(key, attempt))) {
+                  runTransition(key, Attempt.of(TIMEOUT));
+                }
+              },
+              Math.max(0, delay.toMillis()),
+              TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug(
+          "The control plane has stopped; the transition of table {} resumes after a restart",
+          table);
+    }
+  }
+
+  private void runTransition(TableKey key, Attempt attempt) {
+    String instance = key.instance();
+    TableId table = key.table();
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      Optional<StoredTable> stored = lease.service().describe(table, attempt.deadline());
+      if (stored.isPresent() && stored.get().state() == TableState.LIVE) {
+        advance(lease.service(), instance, stored.get(), attempt.deadline());
+      }
+      slow.remove(key);
+    } catch (StaleRevisionException e) {
+      slow.remove(key);
+      schedule(instance, table, Duration.ZERO);
+    } catch (StorageException | ServiceException e) {
+      slow.recordFailure(key, attempt);
+      LOG.info(
+          "Cannot advance the status of table {} on '{}'; will retry: {}",
+          table,
+          instance,
+          e.getMessage());
+      schedule(instance, table, RETRY_DELAY);
+    } catch (RuntimeException e) {
+      LOG.error(
+          "Unexpected failure while advancing the status of table {} on '{}'", table, instance, e);
+      schedule(instance, table, RETRY_DELAY);
+    }
+  }
+
+  private void advance(
+      StorageEngine storage, String instance, StoredTable stored, Deadline deadline) {
+    TableDefinition definition = TableDocument.decode(stored.document());
+    StoredTable current = stored;
+    if (definition.dueAt() != null && !definition.dueAt().isAfter(clock.instant())) {
+      TableDefinition next = TableStateTransitions.next(definition);
+      current =
+          storage.alter(
+              stored.id(), stored.revision(), TableDocument.encode(next), next.spaces(), deadline);
+      tables.update(current, instance);
+    }
+    watch(instance, current);
+  }
+
+  /** Interrupts the transitions on slow instances. */
+  void close() {
+    slow.close();
+  }
+}

@@ -1,0 +1,111 @@
+package io.stillpoint.engine.table.recovery;
+
+import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.SwapRecord.Member;
+import io.stillpoint.engine.catalog.SwapRecords;
+import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.engine.catalog.TableIntents;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.protocol.error.ServiceException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares every instance's tables with the name registry. Changes nothing. Methods block, and fail
+ * like those of {@link NameRegistry} if the metadata store is unavailable. Thread-safe.
+ */
+public final class Inventory {
+  private static final Logger LOG = LoggerFactory.getLogger(Inventory.class);
+
+  /** Limits how long an unresponsive instance delays the comparison of the others. */
+  private static final Duration INSTANCE_TIMEOUT = Duration.ofSeconds(2);
+
+  private final BackendDirectory backends;
+  private final NameRegistry registry;
+
+  public Inventory(BackendDirectory backends, NameRegistry registry) {
+    this.backends = backends;
+    this.registry = registry;
+  }
+
+  /**
+   * Returns the tables that match a filter, registered ones first. Omits tables that are being
+   * created, updated or deleted, or whose definition changes during the call.
+   */
+  public List<TableCopies> find(Predicate<TableCopies> filter) {
+    List<TableCopies> found = collect().stream().filter(filter).toList();
+    // The reads span several databases. Two equal results show a state that really existed.
+    return found.isEmpty()
+        ? found
+        : found.stream().filter(Set.copyOf(collect())::contains).toList();
+  }
+
+  private List<TableCopies> collect() {
+    Map<TableId, List<LocatedTable>> copies = new LinkedHashMap<>();
+    Set<String> reachable = new HashSet<>();
+    Set<String> unreachable = new TreeSet<>();
+    for (InstanceState instance : backends.instances()) {
+      if (!instance.rejected()) {
+        (addCopies(instance.name(), copies) ? reachable : unreachable).add(instance.name());
+      }
+    }
+    List<TableIntent> intents = new TableIntents(registry).active(defaultDeadline());
+    Map<TableId, TableCopies.OpenSwap> swaps = new HashMap<>();
+    for (SwapRecord record : new SwapRecords(registry).listOpen()) {
+      for (Member member : record.members()) {
+        Set<String> instances = Set.of(member.source(), member.target());
+        swaps.put(member.table(), new TableCopies.OpenSwap(instances, !record.state().isSettled()));
+      }
+    }
+    Map<TableId, TableRegistration> rows = new LinkedHashMap<>();
+    registry.listAll(defaultDeadline()).forEach(row -> rows.put(row.table(), row));
+    Set<TableId> ids = new LinkedHashSet<>(rows.keySet());
+    ids.addAll(copies.keySet());
+    intents.forEach(intent -> ids.remove(intent.table()));
+    return ids.stream()
+        .map(
+            id ->
+                new TableCopies(
+                    rows.get(id),
+                    copies.getOrDefault(id, List.of()),
+                    reachable,
+                    unreachable,
+                    swaps.get(id)))
+        .toList();
+  }
+
+  private boolean addCopies(String instance, Map<TableId, List<LocatedTable>> copies) {
+    try {
+      backends.unleased(instance).tables(Deadline.after(INSTANCE_TIMEOUT)).stream()
+          .map(stored -> LocatedTable.of(instance, stored))
+          .filter(LocatedTable::isLive)
+          .forEach(
+              copy ->
+                  copies.computeIfAbsent(copy.stored().id(), id -> new ArrayList<>()).add(copy));
+      return true;
+    } catch (StorageException | ServiceException | IllegalArgumentException e) {
+      LOG.debug("Cannot list the tables of instance '{}': {}", instance, e.getMessage());
+      return false;
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package io.stillpoint.engine.table.recovery;
+
+import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.support.concurrent.Threads;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Revalidates cached routes and compares the instances with the name registry in the background.
+ *
+ * <p>A request detects most restores itself. It cannot detect that the registry and the registered
+ * copy were both restored to before a cutover. The monitor then finds the newer copy and raises the
+ * registered cutover number, which makes the table fail closed on every server. Thread-safe.
+ */
+public final class RestoreMonitor implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreMonitor.class);
+
+  /** Several refreshes per lifetime keep routes from expiring even if one refresh times out. */
+  private static final int REFRESHES_PER_ROUTE_AGE = 3;
+
+  private final BackendDirectory backends;
+  private final NameRegistry registry;
+  private final TableDirectory tables;
+  private final AtomicBoolean woken = new AtomicBoolean();
+
+  /** Separate threads, so that an unresponsive instance does not delay the routes. */
+  private final ScheduledExecutorService routes = Threads.scheduler("stillpoint-routes", 1);
+
+  private final ScheduledExecutorService audits = Threads.scheduler("stillpoint-audit", 1);
+
+  /** Starts the monitor without accessing a database. */
+  public RestoreMonitor(BackendDirectory backends, NameRegistry registry, TableDirectory tables) {
+    this.backends = backends;
+    this.registry = registry;
+    this.tables = tables;
+    long age = tables.maxRouteAge().toNanos();
+    repeat(routes, tables::revalidateAll, age / REFRESHES_PER_ROUTE_AGE);
+    repeat(audits, this::audit, age);
+  }
+
+  /** Runs a task periodically, measuring from its start. Missed runs are not made up. */
+  private static void repeat(ScheduledExecutorService executor, Runnable task, long nanos) {
+    schedule(
+        executor,
+        () -> {
+          repeat(executor, task, nanos);
+          task.run();
+        },
+        nanos);
+  }
+
+  /** Requests a comparison because an instance has changed. Does not block. */
+  public void wake() {
+    if (woken.compareAndSet(false, true)) {
+      schedule(routes, tables::revalidateAll, 0);
+      schedule(audits, this::audit, 0);
+    }
+  }
+
+  private void audit() {
+    woken.set(false);
+    for (TableCopies table :
+        new Inventory(backends, registry)
+            .find(found -> found.disagrees() || hasOutdatedRoute(found))) {
+      TableRegistration row = table.registration();
+      boolean newerCopy = table.diagnose() == TableCopies.Diagnosis.NEWER_COPY;
+      if (newerCopy) {
+        registry.move(row, row.instance(), table.highestCutoverNumber(), defaultDeadline());
+        LOG.warn(
+            "Table '{}' has a newer copy than the one on '{}'. Run backend:recover.",
+            row.name(),
+            row.instance());
+      } else if (wasOnlyInMemory(table)) {
+        registry.remove(row, defaultDeadline());
+        LOG.info(
+            "Table '{}' was lost when in-memory instance '{}' restarted",
+            row.name(),
+            row.instance());
+      }
+      if (newerCopy || hasOutdatedRoute(table)) {
+        tables.invalidate(row.account(), row.name());
+      }
+    }
+  }
+
+  /** Detects a revision that a restored database has issued again for another definition. */
+  private boolean hasOutdatedRoute(TableCopies table) {
+    TableHandle route = tables.cached(table.account(), table.name());
+    return route != null
+        && table.registration() != null
+        && table
+            .on(route.instance())
+            .filter(copy -> copy.stored().at().equals(route.at()))
+            .filter(copy -> !copy.definition().equals(route.definition()))
+            .isPresent();
+  }
+
+  /** Returns whether no restore, other server or unreachable instance could bring a table back. */
+  private boolean wasOnlyInMemory(TableCopies table) {
+    return table.copies().isEmpty()
+        && table.swap() == null
+        && table.unreachable().isEmpty()
+        && !registry.isShared()
+        && backends.instances().stream()
+            .filter(instance -> instance.name().equals(table.registration().instance()))
+            .anyMatch(instance -> instance.isServing() && !instance.properties().durable());
+  }
+
+  private static void schedule(ScheduledExecutorService executor, Runnable task, long nanos) {
+    try {
+      Future<?> unused =
+          executor.schedule(() -> runLoggingFailures(task), nanos, TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("The restore monitor has stopped");
+    }
+  }
+
+  private static void runLoggingFailures(Runnable task) {
+    try {
+      task.run();
+    } catch (StorageException | ServiceException e) {
+      LOG.debug("Cannot compare the tables with the name registry: {}", e.getMessage());
+    } catch (RuntimeException e) {
+      LOG.error("Unexpected failure while comparing the tables with the name registry", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    routes.shutdownNow();
+    audits.shutdownNow();
+  }
+}

@@ -1,0 +1,5 @@
+/**
+ * Detects disagreements between the name registry and the instances after a restore or data loss,
+ * and resolves them on request. See docs/operating/restore.md.
+ */
+package io.stillpoint.engine.table.recovery;

@@ -1,0 +1,55 @@
+package io.stillpoint.engine.table.swap;
+
+import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
+
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.SwapRecord.Member;
+import io.stillpoint.engine.catalog.SwapRecords;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.support.hook.StepListener;
+import java.util.Optional;
+
+/**
+ * The engine services that the parts of a swap share.
+ *
+ * @param onStep a test hook, called after each step and before the next
+ */
+public record SwapContext(
+    BackendDirectory backends,
+    NameRegistry registry,
+    TableDirectory tables,
+    StepListener<SwapStep.Event> onStep) {
+  public SwapRecords records() {
+    return new SwapRecords(registry);
+  }
+
+  public TableLocator locator() {
+    return tables.locator();
+  }
+
+  public TableData data(LocatedTable copy) {
+    return new TableData(backends, copy);
+  }
+
+  /** Returns a member's registration, or empty if the table is on neither instance of the swap. */
+  public Optional<TableRegistration> registration(SwapRecord record, Member member) {
+    return registry
+        .find(record.account(), member.name(), defaultDeadline())
+        .filter(row -> row.table().equals(member.table()) && member.uses(row.instance()));
+  }
+
+  /** Replaces or, given null, removes a copy's swap state. See {@link TableLocator#alter}. */
+  LocatedTable alter(LocatedTable copy, TableSwap swap) {
+    LocatedTable altered =
+        locator().alter(copy, copy.definition().withSwap(swap), defaultDeadline());
+    tables.update(altered.stored(), altered.instance());
+    return altered;
+  }
+}

@@ -1,0 +1,138 @@
+package io.stillpoint.engine.table.swap;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.catalog.SwapPhase;
+import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.SwapRecord.Member;
+import io.stillpoint.engine.catalog.SwapRecord.State;
+import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.support.concurrent.Backoff;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one swap. Each step reads the swap record and advances the table in the earliest phase. The
+ * record holds all progress, so any server can repeat a step or resume the swap.
+ */
+final class SwapJobHandler implements JobHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(SwapJobHandler.class);
+  private static final Backoff BLOCKED_BACKOFF =
+      new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
+
+  /** Conflicts are normal, but this many in a row are reported as a failure. */
+  private static final int MAX_CONFLICTS = 20;
+
+  private static final Step DONE = new Step.Done(Bytes.EMPTY);
+
+  private final SwapContext context;
+  private final String key;
+  private final Runnable onClose;
+  private final Map<TableId, TableMover> movers = new HashMap<>();
+  private int blockedSteps;
+  private int conflicts;
+  private String waitReason = "";
+
+  /** Only shows the runner that the swap advances. The swap resumes from its record. */
+  private Bytes position;
+
+  /** When other servers' routes from before the last cutover have expired; null until needed. */
+  private Deadline routesExpired;
+
+  /** Creates the handler for the swap record with the given key. */
+  SwapJobHandler(SwapContext context, String key, Bytes position, Runnable onClose) {
+    this.position = position;
+    this.context = context;
+    this.key = key;
+    this.onClose = onClose;
+  }
+
+  @Override
+  public Step step() {
+    try {
+      Step step = findUnsettled().map(this::advance).orElse(DONE);
+      conflicts = 0;
+      return step;
+    } catch (StaleRevisionException e) {
+      if (++conflicts == MAX_CONFLICTS) {
+        throw e;
+      }
+      // A table or the swap record changed. The runner checks the fencing token before retrying.
+      LOG.debug("Repeating a step of the swap of {}: {}", key, e.getMessage());
+      movers.clear();
+      // Pace the retries: a backend may keep rejecting the revision that it reports.
+      LockSupport.parkNanos(RETRY_DELAY.toNanos());
+      return new Step.More(position);
+    }
+  }
+
+  @Override
+  public String problem() {
+    return waitReason;
+  }
+
+  private Optional<SwapRecord> findUnsettled() {
+    return context.records().find(key).filter(record -> !record.state().isSettled());
+  }
+
+  private Step advance(SwapRecord record) {
+    Member member = record.currentMember();
+    if (member.phase() == SwapPhase.DONE) {
+      return settle(record);
+    }
+    routesExpired = null;
+    TableMover mover = movers.computeIfAbsent(member.table(), table -> new TableMover());
+    SwappedTable table = new SwappedTable(context, record, member);
+    boolean proceeds = mover.advance(table);
+    waitReason = table.waitReason;
+    if (waitReason.isEmpty()) {
+      position =
+          Bytes.utf8(
+              List.of(
+                      record.state(),
+                      member.name(),
+                      table.phase,
+                      table.progress.done,
+                      table.progress.replicated)
+                  .toString());
+    }
+    if (!proceeds) {
+      return new Step.Blocked(position, BLOCKED_BACKOFF.delay(blockedSteps++));
+    }
+    blockedSteps = 0;
+    return new Step.More(position);
+  }
+
+  private Step settle(SwapRecord record) {
+    if (record.state() == State.FINISHING && context.registry().isShared()) {
+      // Once the swap has ended, no server may have a route that a restored old copy would accept.
+      if (routesExpired == null) {
+        routesExpired = Deadline.after(context.tables().maxRouteAge());
+      }
+      if (!routesExpired.hasPassed()) {
+        return new Step.Queued(Duration.ofNanos(routesExpired.remainingNanos()));
+      }
+    }
+    SwapRecord settled = context.records().update(record.settled());
+    LOG.info("The swap of {} is {}. {}", key, settled.state(), settled.problem());
+    SwapStep step = settled.state() == State.ENDED ? SwapStep.ENDED : SwapStep.RECORDED;
+    record
+        .members()
+        .forEach(member -> context.onStep().accept(new SwapStep.Event(member.name(), step)));
+    return DONE;
+  }
+
+  @Override
+  public void close() {
+    onClose.run();
+  }
+}

@@ -1,0 +1,106 @@
+package io.stillpoint.engine.table.swap;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.Job;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.SwapRecord.State;
+import io.stillpoint.engine.job.JobKind;
+import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.support.concurrent.Threads;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs swaps as jobs in the {@code swap} queue.
+ *
+ * <p>It also polls for swap records that need a job but have none. That happens if a server crashes
+ * between storing a record and submitting its job, or if the previous job was just completing.
+ * Thread-safe.
+ */
+public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
+  public static final String QUEUE = "swap";
+
+  /** The job lease, sized to outlast one step on a slow database. */
+  public static final Duration LEASE = Duration.ofSeconds(20);
+
+  private static final Logger LOG = LoggerFactory.getLogger(SwapJobs.class);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+  private static final int THREADS = 2;
+
+  /** How long the record of an ended swap is kept. */
+  private static final Duration RETENTION = Duration.ofDays(1);
+
+  private final SwapContext context;
+  private final ScheduledExecutorService executor = Threads.scheduler("stillpoint-swap", THREADS);
+  private final JobRunner<SwapJobHandler> runner;
+  private final Future<?> polling;
+
+  public SwapJobs(SwapContext context, Duration lease) {
+    this.context = context;
+
+    runner = new JobRunner<>(context.registry(), this, executor, lease);
+    polling =
+        executor.scheduleWithFixedDelay(
+            this::poll, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Submits a job for the swap unless one is already queued or running. Does not block. */
+  public void submit(SwapRecord record) {
+    runner.submit("swap/" + record.key(), Bytes.utf8(record.key()));
+  }
+
+  private void pollSoon() {
+    try {
+      executor.execute(this::poll);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("The swap jobs have stopped");
+    }
+  }
+
+  private void poll() {
+    try {
+      for (SwapRecord record : context.records().listAll()) {
+        if (!record.state().isSettled()) {
+          submit(record);
+        } else if (record.state() == State.ENDED
+            && record.changedAt().plus(RETENTION).isBefore(Instant.now())) {
+          context.records().delete(record);
+        }
+      }
+    } catch (StorageException | ServiceException e) {
+      LOG.debug("Cannot poll the swap records; will retry: {}", e.getMessage());
+    } catch (RuntimeException e) {
+      // An uncaught exception would silently cancel the periodic task.
+      LOG.error("Unexpected failure while polling the swap records", e);
+    }
+  }
+
+  @Override
+  public String queue() {
+    return QUEUE;
+  }
+
+  @Override
+  public SwapJobHandler resume(Job job) {
+    return new SwapJobHandler(context, keyOf(job), job.progress(), this::pollSoon);
+  }
+
+  /** Returns the {@linkplain SwapRecord#key key} of the swap that a job of this queue runs. */
+  public static String keyOf(Job job) {
+    return job.payload().utf8();
+  }
+
+  @Override
+  public void close() {
+    polling.cancel(false);
+    runner.close();
+  }
+}

@@ -1,0 +1,73 @@
+package io.stillpoint.engine.table.swap;
+
+import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.TableInUseException;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.format.table.TableSwap.Role;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Creates the target table of a swap. */
+final class TargetProvisioner {
+  private static final long CENTURY_MILLIS = Duration.ofDays(36_500).toMillis();
+
+  /** Limits the search for an unused initial revision after the clock was set back. */
+  private static final int MAX_CENTURIES_AHEAD = 5;
+
+  private TargetProvisioner() {}
+
+  /**
+   * Creates the target with the current time as its initial revision.
+   *
+   * <p>An instance that held this table before accepts it again only at a higher revision. The old
+   * revision is unknown, but was also derived from the time. If the clock has since been set back,
+   * creation fails and is retried with a revision one century later.
+   *
+   * @return empty if another table has the name on the target instance
+   * @throws StaleRevisionException if another job owner created the target, or the swap has changed
+   */
+  static Optional<LocatedTable> create(SwappedTable table) {
+    for (int ahead = 0; ahead <= MAX_CENTURIES_AHEAD; ahead++) {
+      try {
+        return Optional.of(create(table, System.currentTimeMillis() + ahead * CENTURY_MILLIS));
+      } catch (TableInUseException e) {
+        // Either the name or the revision is taken.
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static LocatedTable create(SwappedTable table, long revision) {
+    SwapContext context = table.context;
+    TableSwap incomplete = new TableSwap(table.record.id(), Role.COPY, 0, table.source.instance());
+    TableDefinition copy = table.source.definition().withSwap(incomplete);
+    Bytes document = TableDocument.encode(copy);
+    NewTable request =
+        new NewTable(copy.id(), copy.account(), copy.name(), copy.spaces(), document, revision);
+    LocatedTable created;
+    try (Lease<StorageEngine> lease = context.backends().lease(table.targetInstance)) {
+      created =
+          LocatedTable.of(table.targetInstance, lease.service().create(request, defaultDeadline()));
+    }
+    if (created.stored().revision() != revision || created.isComplete()) {
+      throw new StaleRevisionException("The target already exists", created.stored().revision());
+    }
+    try {
+      context.records().requireUnchanged(table.record);
+    } catch (StaleRevisionException e) {
+      // Undo a late creation, since no job would clean up after a swap that has ended.
+      context.locator().delete(created, defaultDeadline());
+      throw e;
+    }
+    return created;
+  }
+}

@@ -1,0 +1,116 @@
+package io.stillpoint.engine.table.ttl;
+
+import io.stillpoint.api.coordination.Job;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceScheduler;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.item.write.ItemWriter;
+import io.stillpoint.engine.item.write.WriteCommitter;
+import io.stillpoint.engine.job.JobKind;
+import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.support.concurrent.Threads;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * Runs one job in the {@code ttl} queue for each table that has TTL enabled. The job follows its
+ * table across swaps, and ends when TTL is disabled or the table is deleted.
+ *
+ * <p>The job only keeps servers from duplicating work. It resumes from no checkpoint, and every
+ * deletion is conditional, so it is harmless if two servers run it at once. Thread-safe.
+ */
+public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseable {
+  public static final String QUEUE = "ttl";
+
+  private static final Duration RESTART_DELAY = Duration.ofMinutes(10);
+
+  private final BackendDirectory backends;
+  private final TableDirectory tables;
+  private final InstantSource clock;
+  private final TableAccess access;
+  private final ItemWriter writer;
+  private final InstanceScheduler scheduler = new InstanceScheduler("ttl");
+  private final JobRunner<ExpiryJobHandler> runner;
+
+  /**
+   * Runs the blocking steps of deletions. A sweep waits for its deletion, which bounds the threads.
+   */
+  private final ExecutorService workers =
+      Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-ttl-write"));
+
+  /** Jobs that ended recently. An orphaned table would otherwise get a new job in every pass. */
+  private final Map<ExpiryTarget, Deadline> ended = new ConcurrentHashMap<>();
+
+  /**
+   * Starts claiming jobs.
+   *
+   * @param lease how long an unresponsive server keeps a job
+   */
+  public ExpiryJobs(
+      BackendDirectory backends,
+      TableDirectory tables,
+      NameRegistry registry,
+      InstantSource clock,
+      Duration lease) {
+    this.backends = backends;
+    this.tables = tables;
+    this.clock = clock;
+    this.access = new TableAccess(backends, tables, workers);
+    this.writer = new ItemWriter(access, new WriteCommitter(access.workers()));
+    this.runner = new JobRunner<>(registry, this, Threads.scheduler("stillpoint-ttl", 2), lease);
+  }
+
+  /** Submits a table's job unless it is already queued or running. Does not block. */
+  public void start(TableDefinition table, TimeToLive ttl) {
+    ExpiryTarget target = new ExpiryTarget(table.account(), table.name(), table.id(), ttl.space());
+    ended.values().removeIf(Deadline::hasPassed);
+    if (!ended.containsKey(target)) {
+      runner.submit("ttl/" + table.id() + "/" + ttl.space(), target.encode());
+    }
+  }
+
+  /** Schedules an immediate attempt to claim queued jobs. */
+  public void wake() {
+    runner.wake();
+  }
+
+  @Override
+  public String queue() {
+    return QUEUE;
+  }
+
+  /** Returns the table that a job of this queue works on. */
+  public static TableId tableOf(Job job) {
+    return ExpiryTarget.decode(job.payload()).table();
+  }
+
+  @Override
+  public ExpiryJobHandler resume(Job job) {
+    ExpiryTarget target = ExpiryTarget.decode(job.payload());
+    return new ExpiryJobHandler(
+        backends,
+        tables,
+        target,
+        new ExpirySweep(access, writer, backends.batchSizers(), target, clock, job.progress()),
+        scheduler,
+        () -> ended.put(target, Deadline.after(RESTART_DELAY)));
+  }
+
+  /** Releases this server's jobs to other servers. Blocks for a few seconds at most. */
+  @Override
+  public void close() {
+    runner.close();
+    scheduler.close();
+    workers.shutdownNow();
+  }
+}

@@ -1,2 +1,0 @@
-/** Copies and compares tables page by page, from checkpoints and without snapshots. */
-package io.stillpoint.engine.transfer;

@@ -1,2 +1,0 @@
-/** Deletes expired items in the background, with one job for each table that has TTL enabled. */
-package io.stillpoint.engine.ttl;

@@ -1,0 +1,82 @@
+package io.stillpoint.engine.dynamodb.dispatch;
+
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.EngineService;
+import io.stillpoint.engine.backend.settings.EngineSettings;
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.dynamodb.auth.Authenticator;
+import io.stillpoint.engine.dynamodb.table.AccountOperations;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
+import io.stillpoint.engine.testing.TestBackend;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.function.BiConsumer;
+
+/**
+ * One of several servers that share a home instance and the instance 'far', which holds the tables
+ * whose names begin with Far.
+ */
+final class ApiServer implements AutoCloseable {
+  final TestEngine engine;
+  final EngineService service;
+  final Client client;
+
+  ApiServer(TestBackend home, CoordinationStore store, StorageEngine far) {
+    engine = TestEngine.sharing(home.storage(), store, step -> {}, TestEngine.TAKEOVER_DELAY);
+    engine.add("far", far, store);
+    TestEngine.await(
+        "both instances serve",
+        () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
+    SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
+    service =
+        new EngineService(
+            Authenticator.NONE,
+            engine.backends,
+            engine.tables,
+            engine.registry,
+            engine.operations,
+            new AccountOperations(settings),
+            settings);
+    client = new Client(service);
+  }
+
+  /** Wraps a service so that the hook receives each call's method name and arguments first. */
+  static <T> T intercept(Class<T> type, T target, BiConsumer<String, Object[]> hook) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) -> {
+              hook.accept(method.getName(), arguments);
+              try {
+                return method.invoke(target, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            }));
+  }
+
+  String create(String table) {
+    return client.ok(
+        "CreateTable",
+        "{'TableName':'%s','AttributeDefinitions':[{'AttributeName':'h','AttributeType':'S'}],"
+                .formatted(table)
+            + "'KeySchema':[{'AttributeName':'h','KeyType':'HASH'}],'BillingMode':'PAY_PER_REQUEST'}");
+  }
+
+  String describe(String table) {
+    return client.ok("DescribeTable", "{'TableName':'" + table + "'}");
+  }
+
+  /** Waits until a table and its indexes are ACTIVE. */
+  void awaitActive(String table) {
+    TestEngine.await(table + " is ACTIVE", () -> !describe(table).matches(".*Status':'\\w+ING'.*"));
+  }
+
+  @Override
+  public void close() {
+    service.close();
+    engine.close();
+  }
+}

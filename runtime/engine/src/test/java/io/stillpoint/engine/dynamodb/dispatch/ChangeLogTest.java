@@ -1,0 +1,484 @@
+package io.stillpoint.engine.dynamodb.dispatch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.changelog.ArchiveCheckpoint;
+import io.stillpoint.engine.changelog.ChangeLog;
+import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.changelog.LogHead;
+import io.stillpoint.engine.changelog.LogRecord;
+import io.stillpoint.engine.changelog.Sequencer;
+import io.stillpoint.engine.changelog.stream.StreamReader;
+import io.stillpoint.engine.item.write.Commits;
+import io.stillpoint.engine.item.write.MaintenanceWrites;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
+import io.stillpoint.format.entry.WriteTimes;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.StreamDefinition;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.model.ShardIterator;
+import io.stillpoint.protocol.model.StoredItem;
+import io.stillpoint.protocol.model.StreamRef;
+import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.support.concurrent.Threads;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests the change log without background tasks, so that each test decides when the sequencer runs.
+ */
+@Tag("DDB-6")
+class ChangeLogTest {
+  private final Sqlite sqlite = Sqlite.inMemory();
+  private final FaultyStorage storage = new FaultyStorage(sqlite.storage());
+  private final Server server = new Server(storage);
+  private final StoredTable created = server.create("Log", false);
+  private Duration clockOffset = Duration.ZERO;
+  private final Sequencer sequencer = new Sequencer(() -> Instant.now().plus(clockOffset));
+  private ChangeLog log =
+      new ChangeLog(
+          new TableHandle(
+              TableDocument.decode(created.document()), created.revision(), Server.INSTANCE),
+          storage,
+          ChangeLogTest::deadline);
+
+  @BeforeEach
+  void enableStream() {
+    configure(
+        log.settings().withNewStream(StreamDefinition.ViewType.NEW_AND_OLD_IMAGES, Instant.now()));
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+    sqlite.close();
+  }
+
+  @Test
+  void keepsOrderAcrossDeletionWhenAnotherClockIsAhead() {
+    EntryKey key = new EntryKey(Bytes.utf8("a"), Bytes.EMPTY);
+    WriteId ahead = WriteTimes.freshId(WriteTimes.of(Instant.now().plusSeconds(3_600)));
+    load(
+        Spaces.ITEMS,
+        List.of(
+            new Entry(
+                key, ahead, StoredItem.of(Map.of("h", AttributeValue.s("a"))).entryValue(key))));
+    put("a", 1);
+    delete("a");
+    put("a", 2);
+    assertEquals(List.of("MODIFY", "REMOVE", "INSERT"), events(), "[DDB-6/order]");
+    assertEquals(
+        2, entries(Spaces.STREAM).size(), "the head and a chunk remain, but no deletion note");
+  }
+
+  @Test
+  void ordersDelayedInsertAfterAnotherServersInsertAndDelete() {
+    try (Server other = new Server(sqlite.storage())) {
+      other.route(storage.describe(created.id(), deadline()).orElseThrow(), Server.INSTANCE);
+      beforeNextCommit(
+          () -> {
+            other.ok("PutItem", item("a", 1));
+            other.ok("DeleteItem", "{'TableName':'Log','Key':{'h':{'S':'a'}}}");
+          });
+      put("a", 2);
+    }
+    assertEquals(List.of("INSERT", "REMOVE", "INSERT"), events(), "[DDB-6/order]");
+  }
+
+  @Test
+  void movesLateCommitAboveWatermark() {
+    beforeNextCommit(() -> sequencer.heartbeat(log));
+    put("a", 1);
+    long watermark = log.head().time();
+    assertEquals(watermark, records().get(0).time(), "[DDB-6/watermark]");
+  }
+
+  @Test
+  void dropsRedeliveredRecords() {
+    putTwoAtOnce();
+    List<Entry> delivered = entries(Spaces.PENDING);
+    for (int i = 0; i < 300; i++) {
+      put("c", i);
+      sequencer.catchUp(log, deadline());
+    }
+    load(Spaces.PENDING, delivered);
+    assertEquals(302, records().size(), "[DDB-6/once]");
+    load(Spaces.PENDING, delivered.subList(1, 2));
+    assertEquals(302, records().size());
+    assertEquals(List.of(), entries(Spaces.PENDING));
+  }
+
+  @Test
+  void replansWriterThatPausedUntilMarkPassedIt() {
+    put("a", 1);
+    sequencer.catchUp(log, deadline());
+    beforeNextCommit(this::trimAllOneDayLater);
+    put("b", 1);
+    assertEquals(List.of("INSERT"), events(), "[DDB-6/floor]");
+  }
+
+  @Test
+  void raisesTimestampOfWriterWhoseClockIsBehind() {
+    put("a", 1);
+    trimAllOneDayLater();
+    assertTrue(log.head().mark() > WriteTimes.of(Instant.now().plus(Duration.ofHours(24))));
+    put("b", 1);
+    put("b", 2);
+    assertEquals(List.of("INSERT", "MODIFY"), events(), "[DDB-6/floor]");
+  }
+
+  @Test
+  void keepsMarkBelowBacklog() {
+    put("a", 1);
+    clockOffset = Duration.ofHours(25);
+    sequencer.heartbeat(log);
+    putHundreds(7);
+    assertTrue(sequencer.trim(log));
+    reload();
+    assertEquals(701, records().size(), "[DDB-6/backlog]");
+  }
+
+  /** Recovery can activate a copy that has the log of its source, but an older definition. */
+  @Test
+  void readsFromFloorThatIsBelowMark() {
+    put("a", 1);
+    trimAllOneDayLater();
+    configure(log.settings().withFloor(0));
+    put("b", 1);
+    assertEquals(List.of("INSERT"), events());
+  }
+
+  @Test
+  void continuesLogWhoseHeadHasNoMark() {
+    put("a", 1);
+    sequencer.catchUp(log, deadline());
+    put("a", 2);
+    Entry head = entries(Spaces.STREAM).get(0);
+    Bytes value = head.value();
+    Bytes formatOne =
+        Bytes.wrap(new byte[] {1})
+            .concat(value.slice(1, 25))
+            .concat(value.slice(41, value.length()));
+    load(Spaces.STREAM, List.of(new Entry(head.key(), WriteId.fresh(), formatOne)));
+    assertEquals(List.of("INSERT", "MODIFY"), events());
+    assertEquals(new LogHead.Span(0, Long.MAX_VALUE), log.head().span(stream()));
+  }
+
+  /** Runs the background task, and counts the deleted entries that an LSM store would step over. */
+  @Test
+  void stopsPollingOverDeletedEntries() {
+    List<Bytes> deleted = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      putHundreds(1);
+      entries(Spaces.PENDING).forEach(entry -> deleted.add(entry.key().sort()));
+      sequencer.catchUp(log, deadline());
+    }
+    AtomicLong crossed = new AtomicLong(deleted.size());
+    storage.onRange =
+        request -> {
+          if (request.space() == Spaces.PENDING
+              && request.range() instanceof KeyRange.OfPartition range) {
+            crossed.set(deleted.stream().filter(range.sorts()::contains).count());
+          }
+        };
+    assertEquals(1_000, crossed.get());
+    try (ChangeLogs logs = new ChangeLogs(server.backends, server.tables, InstantSource.system())) {
+      TestEngine.await(
+          "[DDB-6/poll-cost] a poll crosses no deleted entry",
+          () -> !logs.lags().isEmpty() && crossed.get() == 0);
+    }
+    reload();
+    put("a", 1);
+    assertEquals(1_001, records().size());
+    assertEquals(0, crossed.get(), "nor does a pass");
+  }
+
+  @Test
+  void waitsForRestOfPartlyVisibleBatch() {
+    putTwoAtOnce();
+    Entry hidden = hideOldestRecord();
+    assertFalse(sequencer.catchUp(log, Deadline.after(Duration.ZERO)), "[DDB-6/whole-batch]");
+    load(Spaces.PENDING, List.of(hidden));
+    List<LogRecord> records = records();
+    assertEquals(records.get(0).time(), records.get(1).time());
+  }
+
+  @Test
+  void ignoresRecordThatOnlySecondScanSees() {
+    put("a", 1);
+    put("a", 2);
+    put("b", 1);
+    // The second scan sees the update of a, but neither scan sees its insertion.
+    Iterator<List<Entry>> appearing =
+        List.of(
+                List.<Entry>of(),
+                entries(Spaces.PENDING).subList(1, 2),
+                List.of(hideOldestRecord()))
+            .iterator();
+    hideOldestRecord();
+    storage.beforeRange =
+        (real, deadline) -> {
+          if (appearing.hasNext()) {
+            load(Spaces.PENDING, appearing.next());
+          }
+        };
+    assertEquals(List.of("INSERT", "MODIFY", "INSERT"), events(), "[DDB-6/order]");
+  }
+
+  @Test
+  void sequencesBacklogInPassesThatTheBackendCanCommit() {
+    for (int i = 0; i < 20; i++) {
+      put("key" + i, 1);
+    }
+    putTwoAtOnce();
+    // A pass commits the head, a chunk, and one deletion for each record.
+    storage.onCommit =
+        (real, batch, deadline) ->
+            batch.changes().size() > 4
+                ? new CommitOutcome.Unknown("timed out")
+                : Commits.commit(real, batch, deadline);
+    for (int attempt = 0; attempt < 4; attempt++) {
+      assertThrows(TransientException.class, () -> sequencer.catchUp(log, deadline()));
+    }
+    assertEquals(22, events().size());
+  }
+
+  @Test
+  void fencesSequencerThatPaused() {
+    put("a", 1);
+    beforeNextCommit(
+        () -> {
+          List<Entry> delivered = entries(Spaces.PENDING);
+          put("a", 2);
+          new Sequencer(InstantSource.system()).catchUp(log, deadline());
+          load(Spaces.PENDING, delivered);
+        });
+    assertEquals(List.of("INSERT", "MODIFY"), events(), "[DDB-6/once]");
+  }
+
+  @Test
+  void sharesOnlyPassesThatStartedAfterCall() throws Exception {
+    put("a", 1);
+    List<FutureTask<Boolean>> readers = new ArrayList<>();
+    AtomicInteger scans = new AtomicInteger();
+    beforeNextCommit(
+        () -> {
+          put("b", 1);
+          storage.beforeRange = (real, deadline) -> scans.incrementAndGet();
+          for (int i = 0; i < 3; i++) {
+            readers.add(new FutureTask<>(() -> sequencer.catchUp(log, deadline())));
+            Thread reader = Threads.start("reader", readers.get(i));
+            TestEngine.await(
+                "the reader waits", () -> reader.getState() == Thread.State.TIMED_WAITING);
+          }
+        });
+    sequencer.catchUp(log, deadline());
+    for (FutureTask<Boolean> reader : readers) {
+      assertTrue(reader.get(20, TimeUnit.SECONDS));
+    }
+    assertEquals(2, scans.get(), "one further pass");
+    assertEquals(List.of(), entries(Spaces.PENDING));
+  }
+
+  @Test
+  void trimsAfterOneDayAndExpiresIterators() {
+    put("a", 1);
+    StreamRef ref = new StreamRef(TableRef.of("Log"), stream().label());
+    ShardIterator old = new ShardIterator(ref, 0, 0, Instant.now());
+    clockOffset = Duration.ofHours(23);
+    assertEquals(ErrorType.EXPIRED_ITERATOR, failure(old));
+    assertFalse(sequencer.trim(log));
+    clockOffset = Duration.ofHours(25);
+    trimAll();
+    assertEquals(
+        ErrorType.TRIMMED_DATA_ACCESS,
+        failure(new ShardIterator(ref, 0, 0, sequencer.clock().instant())));
+    assertEquals(1, entries(Spaces.STREAM).size(), "only the head remains");
+    put("a", 2);
+    assertEquals(List.of("MODIFY"), events());
+  }
+
+  @Test
+  void trimsAcrossPartitionsAndKeepsRecentRecords() {
+    for (int i = 0; i < 260; i++) {
+      put("a", i);
+      sequencer.catchUp(log, deadline());
+    }
+    clockOffset = Duration.ofHours(25);
+    sequencer.heartbeat(log);
+    delete("a");
+    sequencer.catchUp(log, deadline());
+    trimAll();
+    assertEquals(List.of("REMOVE"), events());
+    assertEquals(2, entries(Spaces.STREAM).size(), "the head and one chunk remain");
+  }
+
+  @Test
+  void keepsUnarchivedRecords() {
+    configure(log.settings().withRecovery(1, Instant.now()));
+    put("a", 1);
+    sequencer.catchUp(log, deadline());
+    clockOffset = Duration.ofDays(9);
+    assertFalse(sequencer.trim(log), "[DDB-6/unarchived]");
+    ArchiveCheckpoint.read(log).replace(log, log.head().next(), Bytes.EMPTY);
+    trimAll();
+    assertEquals(List.of(), events());
+  }
+
+  /** Leaves an empty log whose mark is a day ahead of the writers' clock. */
+  private void trimAllOneDayLater() {
+    clockOffset = Duration.ofHours(25);
+    sequencer.heartbeat(log);
+    trimAll();
+    assertEquals(List.of(), events());
+  }
+
+  private void trimAll() {
+    while (sequencer.trim(log)) {
+      reload();
+      sequencer.catchUp(log, deadline());
+    }
+  }
+
+  private StreamDefinition stream() {
+    return log.settings().streams().get(0);
+  }
+
+  private ErrorType failure(ShardIterator iterator) {
+    StreamReader reader = new StreamReader(log, sequencer, iterator.stream());
+    return assertThrows(ServiceException.class, () -> reader.read(iterator, 1, 1)).type();
+  }
+
+  private void configure(ChangeLogSettings settings) {
+    TableDefinition table = log.table().definition().with(ChangeLogSettings.SETTING, settings);
+    StoredTable stored =
+        storage.alter(
+            table.id(),
+            log.table().revision(),
+            TableDocument.encode(table),
+            table.spaces(),
+            deadline());
+    server.route(stored, Server.INSTANCE);
+    reload();
+  }
+
+  /** Gives {@link #log} the current definition. The server's route stays as it is. */
+  private void reload() {
+    StoredTable stored = storage.describe(created.id(), deadline()).orElseThrow();
+    log =
+        new ChangeLog(
+            new TableHandle(
+                TableDocument.decode(stored.document()), stored.revision(), Server.INSTANCE),
+            storage,
+            ChangeLogTest::deadline);
+  }
+
+  private void beforeNextCommit(Runnable action) {
+    storage.onCommit =
+        (real, batch, deadline) -> {
+          storage.onCommit = Commits::commit;
+          action.run();
+          return Commits.commit(real, batch, deadline);
+        };
+  }
+
+  private Entry hideOldestRecord() {
+    Entry entry = entries(Spaces.PENDING).get(0);
+    MaintenanceWrites.commit(
+        storage,
+        log.table(),
+        List.of(Change.delete(created.id(), Spaces.PENDING, entry.key(), Expectation.any())),
+        deadline());
+    return entry;
+  }
+
+  private List<LogRecord> records() {
+    assertTrue(sequencer.catchUp(log, deadline()));
+    return LongStream.range(log.head().first(), log.head().next())
+        .boxed()
+        .flatMap(number -> log.chunks(number, number + 1).get(0).records().stream())
+        .toList();
+  }
+
+  private List<String> events() {
+    return records().stream().map(record -> record.change().event().name()).toList();
+  }
+
+  private List<Entry> entries(int space) {
+    return log.range(space, new KeyRange.OfSpace(null, null), 100, Fetch.VALUES).entries();
+  }
+
+  private void load(int space, List<Entry> entries) {
+    storage.load(log.table().at(), space, entries, deadline());
+  }
+
+  private void put(String key, int value) {
+    server.ok("PutItem", item(key, value));
+  }
+
+  private void putTwoAtOnce() {
+    server.ok(
+        "TransactWriteItems",
+        "{'TransactItems':[{'Put':%s},{'Put':%s}]}".formatted(item("a", 1), item("b", 1)));
+  }
+
+  private void putHundreds(int hundreds) {
+    for (int i = 0; i < hundreds; i++) {
+      server.ok(
+          "TransactWriteItems",
+          Stream.generate(() -> "{'Put':" + item(UUID.randomUUID().toString(), 1) + "}")
+              .limit(100)
+              .collect(Collectors.joining(",", "{'TransactItems':[", "]}")));
+    }
+  }
+
+  private void delete(String key) {
+    server.ok("DeleteItem", "{'TableName':'Log','Key':{'h':{'S':'" + key + "'}}}");
+  }
+
+  private static String item(String key, int value) {
+    return "{'TableName':'Log','Item':{'h':{'S':'%s'},'v':{'N':'%d'}}}".formatted(key, value);
+  }
+
+  private static Deadline deadline() {
+    return Deadline.after(Duration.ofSeconds(20));
+  }
+}

@@ -1,0 +1,230 @@
+package io.stillpoint.engine.dynamodb.dispatch;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.EngineAssembly;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.dynamodb.auth.Authenticator;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.Projection;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.Throughput;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.memory.MemoryBudget;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Runs the request path on a given storage engine, without OSGi or a control plane. */
+final class Server implements AutoCloseable {
+  static final String INSTANCE = "local";
+
+  final BackendDirectory backends = new BackendDirectory(true);
+  final TableDirectory tables =
+      new TableDirectory(backends, NameRegistry.on(backends, () -> INSTANCE));
+  final StorageEngine storage;
+  private final EngineAssembly engine;
+  private final Client client;
+
+  Server(StorageEngine storage, Duration timeout, InstantSource clock) {
+    this(storage, timeout, clock, 64);
+  }
+
+  Server(StorageEngine storage, Duration timeout, InstantSource clock, int concurrency) {
+    this(
+        storage,
+        timeout,
+        clock,
+        concurrency,
+        MemoryBudget.forRequests(),
+        MemoryBudget.forResponses());
+  }
+
+  Server(
+      StorageEngine storage,
+      Duration timeout,
+      InstantSource clock,
+      int concurrency,
+      MemoryBudget requests,
+      MemoryBudget responses) {
+    this.storage = storage;
+    addInstance(INSTANCE, storage, concurrency);
+    engine =
+        new EngineAssembly(
+            Authenticator.NONE,
+            (request, call, instance, error, nanos) -> {},
+            backends,
+            tables,
+            () -> INSTANCE,
+            Map.of(),
+            timeout,
+            clock,
+            requests,
+            responses);
+    client = new Client(engine.handler());
+  }
+
+  Server(StorageEngine storage) {
+    this(storage, Duration.ofSeconds(5), InstantSource.system());
+  }
+
+  void addInstance(String name, StorageEngine added, int concurrency) {
+    backends
+        .services()
+        .addStorage(
+            added,
+            Map.of(
+                BackendProperties.INSTANCE,
+                name,
+                BackendProperties.CONTRACT,
+                BackendProperties.CONTRACT_VERSION,
+                BackendProperties.NON_BLOCKING,
+                true,
+                BackendProperties.CONCURRENCY,
+                concurrency));
+  }
+
+  Client.Reply send(String operation, String body) {
+    return client.send(operation, body);
+  }
+
+  String ok(String operation, String body) {
+    return client.ok(operation, body);
+  }
+
+  String fails(String operation, String body) {
+    return client.fails(operation, body);
+  }
+
+  /** Routes requests to a table, since this server has no name registry. */
+  void route(StoredTable table, String instance) {
+    tables.cache(LocatedTable.of(instance, table), Deadline.after(Duration.ofDays(1)));
+  }
+
+  EngineAssembly engine() {
+    return engine;
+  }
+
+  /** Creates a table with partition key {@code h} (S) and, optionally, sort key {@code r} (N). */
+  StoredTable create(String name, boolean range, IndexDefinition... indexes) {
+    return create(INSTANCE, storage, name, range, indexes);
+  }
+
+  StoredTable create(
+      String instance,
+      StorageEngine target,
+      String name,
+      boolean range,
+      IndexDefinition... indexes) {
+    TableDefinition definition =
+        new TableDefinition(
+            TableId.random(),
+            Caller.DEFAULT_ACCOUNT,
+            name,
+            TableStatus.ACTIVE,
+            Instant.EPOCH,
+            new KeySchema(
+                new KeyAttribute("h", AttributeValue.Type.S),
+                range ? new KeyAttribute("r", AttributeValue.Type.N) : null),
+            TableDefinition.PAY_PER_REQUEST,
+            Throughput.NONE,
+            "STANDARD",
+            false,
+            List.of(indexes),
+            16 + indexes.length,
+            null);
+    StoredTable stored =
+        target.create(
+            new NewTable(
+                definition.id(),
+                definition.account(),
+                name,
+                definition.spaces(),
+                TableDocument.encode(definition)),
+            Deadline.after(Duration.ofSeconds(5)));
+    route(stored, instance);
+    return stored;
+  }
+
+  static IndexDefinition index(
+      String name,
+      IndexDefinition.Kind kind,
+      int space,
+      KeyAttribute hash,
+      KeyAttribute range,
+      Projection.Type projection,
+      String... attributes) {
+    return new IndexDefinition(
+        name,
+        kind,
+        space,
+        new KeySchema(hash, range),
+        new Projection(projection, List.of(attributes)),
+        IndexStatus.ACTIVE,
+        false,
+        Throughput.NONE);
+  }
+
+  static KeyAttribute s(String name) {
+    return new KeyAttribute(name, AttributeValue.Type.S);
+  }
+
+  static KeyAttribute n(String name) {
+    return new KeyAttribute(name, AttributeValue.Type.N);
+  }
+
+  /** Returns the items of all pages of a Query or Scan. The body must omit its closing brace. */
+  List<Json> pages(String operation, String unclosedBody) {
+    List<Json> items = new ArrayList<>();
+    String start = "";
+    for (int page = 0; page < 10_000; page++) {
+      Client.Reply response = send(operation, unclosedBody + start + "}");
+      if (response.status() != 200) {
+        throw new AssertionError(response.text());
+      }
+      items.addAll(((Json.Arr) response.body().get("Items")).elements());
+      Json last = response.body().get("LastEvaluatedKey");
+      if (last == null) {
+        return items;
+      }
+      String text = response.text();
+      int at = text.indexOf("\"LastEvaluatedKey\":") + "\"LastEvaluatedKey\":".length();
+      start = ",'ExclusiveStartKey':" + object(text, at);
+    }
+    throw new AssertionError("pagination did not terminate");
+  }
+
+  private static String object(String text, int from) {
+    int open = 0;
+    for (int i = from; i < text.length(); i++) {
+      open += text.charAt(i) == '{' ? 1 : text.charAt(i) == '}' ? -1 : 0;
+      if (open == 0) {
+        return text.substring(from, i + 1);
+      }
+    }
+    throw new AssertionError(text);
+  }
+
+  @Override
+  public void close() {
+    engine.close();
+    backends.close();
+  }
+}

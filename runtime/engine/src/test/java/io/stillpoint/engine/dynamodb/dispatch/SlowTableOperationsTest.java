@@ -1,0 +1,183 @@
+package io.stillpoint.engine.dynamodb.dispatch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
+import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests table operations that take their instance longer than a request may last. */
+@Tag("DDB-1")
+class SlowTableOperationsTest {
+  private static final String ADD_INDEX =
+      "{'TableName':'FarUpdated','AttributeDefinitions':[{'AttributeName':'g','AttributeType':'S'}],"
+          + "'GlobalSecondaryIndexUpdates':[{'Create':{'IndexName':'byG','KeySchema':"
+          + "[{'AttributeName':'g','KeyType':'HASH'}],'Projection':{'ProjectionType':'ALL'}}}]}";
+  private static final String ENABLE_TTL =
+      "{'TableName':'FarExpiring','TimeToLiveSpecification':{'AttributeName':'t','Enabled':true}}";
+
+  private final TestBackend home = TestBackend.inMemory();
+  private final TestBackend far = TestBackend.inMemory();
+
+  /** Runs before each call that creates, alters or deletes a table on 'far'. */
+  private volatile Consumer<Deadline> beforeChange = deadline -> {};
+
+  private volatile boolean stalled = true;
+
+  @AfterEach
+  void closeBackends() {
+    home.close();
+    far.close();
+  }
+
+  private ApiServer server() {
+    return new ApiServer(
+        home,
+        home.coordination(),
+        ApiServer.intercept(
+            StorageEngine.class,
+            far.storage(),
+            (method, arguments) -> {
+              if (Set.of("create", "alter", "delete").contains(method)) {
+                beforeChange.accept((Deadline) arguments[arguments.length - 1]);
+              }
+            }));
+  }
+
+  /** Lets a change succeed only after the stall, and only if it has more time than a request. */
+  private void needSixSeconds(Deadline deadline) {
+    boolean enough = deadline.remainingNanos() > Duration.ofSeconds(6).toNanos();
+    while (stalled || !enough) {
+      if (deadline.hasPassed()) {
+        throw new TransientException("timed out");
+      }
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  private static void assertContains(String text, String... parts) {
+    Stream.of(parts).forEach(part -> assertTrue(text.contains(part), part + " in " + text));
+  }
+
+  @Test
+  void acceptsSlowOperationsAndShowsThemOnEveryServer() {
+    try (ApiServer one = server();
+        ApiServer other = server()) {
+      List<String> existing = List.of("FarUpdated", "FarExpiring", "FarDeleted");
+      existing.forEach(one::create);
+      existing.forEach(one::awaitActive);
+      beforeChange = this::needSixSeconds;
+      List<CompletableFuture<String>> responses =
+          Stream.<Supplier<String>>of(
+                  () -> one.create("FarCreated"),
+                  () -> one.client.ok("UpdateTable", ADD_INDEX),
+                  () -> one.client.ok("UpdateTimeToLive", ENABLE_TTL),
+                  () -> one.client.ok("DeleteTable", "{'TableName':'FarDeleted'}"))
+              .map(call -> CompletableFuture.supplyAsync(call, task -> new Thread(task).start()))
+              .toList();
+      assertContains(responses.get(0).join(), "'TableStatus':'CREATING'");
+      assertContains(responses.get(1).join(), "'TableStatus':'UPDATING'", "byG");
+      assertContains(responses.get(2).join(), "'Enabled':true");
+      assertContains(responses.get(3).join(), "'TableStatus':'DELETING'");
+      for (ApiServer server : List.of(one, other)) {
+        assertContains(server.describe("FarCreated"), "'TableStatus':'CREATING'");
+        assertContains(server.describe("FarUpdated"), "'TableStatus':'UPDATING'", "byG");
+        assertContains(server.describe("FarDeleted"), "'TableStatus':'DELETING'");
+        assertContains(
+            server.client.ok("DescribeTimeToLive", "{'TableName':'FarExpiring'}"), "ENABLING");
+        assertEquals(
+            "{'LastEvaluatedTableName':'FarDeleted','TableNames':['FarCreated','FarDeleted']}",
+            server.client.ok("ListTables", "{'Limit':2}"));
+        assertContains(
+            server.client.fails("DeleteTable", "{'TableName':'FarUpdated'}"), "ResourceInUse");
+      }
+      // Other instances do not wait.
+      one.create("Near");
+      one.awaitActive("Near");
+
+      stalled = false;
+      List.of("FarCreated", "FarUpdated", "FarExpiring")
+          .forEach(table -> other.engine.awaitStatus(table, "ACTIVE"));
+      assertContains(other.describe("FarUpdated"), "byG");
+      assertContains(other.client.ok("DescribeTimeToLive", "{'TableName':'FarExpiring'}"), "'t'");
+      TestEngine.await(
+          "the table is deleted", () -> !other.client.ok("ListTables", "{}").contains("Deleted"));
+    }
+  }
+
+  /** The table changes after the update was accepted, so the stored definition is outdated. */
+  @Test
+  void finishesAcceptedOperationsAfterCrashAndConcurrentChange() {
+    try (ApiServer doomed = server()) {
+      doomed.create("FarUpdated");
+      doomed.awaitActive("FarUpdated");
+      beforeChange =
+          deadline -> {
+            throw new OutcomeUnknownException("the connection was lost");
+          };
+      doomed.create("FarCreated");
+      doomed.client.ok("UpdateTable", ADD_INDEX);
+    }
+    StoredTable stored = far.storage().tables(TestEngine.deadline()).get(0);
+    TableDefinition table = TableDocument.decode(stored.document());
+    TableDefinition changed =
+        table.withSettings(table.billingMode(), table.throughput(), table.tableClass(), true);
+    StoredTable unused =
+        far.storage()
+            .alter(
+                stored.id(),
+                stored.revision(),
+                TableDocument.encode(changed),
+                changed.spaces(),
+                TestEngine.deadline());
+    try (TestEngine restarted = TestEngine.on(home)) {
+      assertEquals("{\"TableNames\":[\"FarCreated\",\"FarUpdated\"]}", restarted.list("{}"));
+      assertEquals("CREATING", TestEngine.text(restarted.describe("FarCreated"), "TableStatus"));
+      TestEngine.await(
+          "the operator is told what the operations wait for",
+          () ->
+              restarted.control.lifecycle().activeIntents(TestEngine.deadline()).stream()
+                  .allMatch(
+                      intent -> restarted.control.lifecycle().problem(intent).contains("'far'")));
+      restarted.addAndAwait("far", far);
+      restarted.awaitStatus("FarCreated", "ACTIVE");
+      restarted.awaitStatus("FarUpdated", "ACTIVE");
+      TableDefinition result = restarted.open("FarUpdated").definition();
+      assertTrue(result.index("byG").isPresent(), "the accepted update is applied");
+      assertTrue(result.deletionProtection(), "the concurrent change is kept");
+    }
+  }
+
+  @Test
+  void reportsPromptRefusalAndLeavesNothingBehind() {
+    try (ApiServer server = server()) {
+      beforeChange =
+          deadline -> {
+            throw new TransientException("permission denied");
+          };
+      assertContains(
+          assertThrows(AssertionError.class, () -> server.create("FarCreated")).getMessage(),
+          "ServiceUnavailable");
+      assertEquals("{'TableNames':[]}", server.client.ok("ListTables", "{}"));
+    }
+  }
+}

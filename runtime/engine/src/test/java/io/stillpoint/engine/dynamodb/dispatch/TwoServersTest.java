@@ -1,0 +1,97 @@
+package io.stillpoint.engine.dynamodb.dispatch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.engine.item.write.Commits;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.Projection;
+import io.stillpoint.postgres.RunningInstance;
+import io.stillpoint.postgres.TestServer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests two engines that write the same item in one PostgreSQL database. */
+@Tag("DDB-4")
+class TwoServersTest {
+  private static final String ADD =
+      "{'TableName':'tab','Key':{'h':{'S':'a'}},'UpdateExpression':'ADD v :one',"
+          + "'ExpressionAttributeValues':{':one':{'N':'1'}}}";
+  private static final String GET = "{'TableName':'tab','Key':{'h':{'S':'a'}}}";
+
+  private final String database = TestServer.createDatabase();
+  private RunningInstance firstInstance;
+  private RunningInstance secondInstance;
+  private FaultyStorage storage;
+  private Server first;
+  private Server second;
+
+  @BeforeEach
+  void start() {
+    firstInstance = RunningInstance.serving(TestServer.address(database));
+    secondInstance = RunningInstance.serving(TestServer.address(database));
+    storage = new FaultyStorage(firstInstance.instance.storage());
+    first = new Server(storage);
+    second = new Server(secondInstance.instance.storage());
+    StoredTable table =
+        first.create(
+            "tab",
+            false,
+            Server.index(
+                "byV", IndexDefinition.Kind.GLOBAL, 16, Server.n("v"), null, Projection.Type.ALL));
+    second.route(table, Server.INSTANCE);
+    storage.commits.set(0);
+  }
+
+  @AfterEach
+  void stop() {
+    first.close();
+    second.close();
+    firstInstance.close();
+    secondInstance.close();
+    TestServer.dropDatabase(database);
+  }
+
+  /**
+   * The other server changes the item before each unlocked commit, so only a lock lets the write
+   * succeed.
+   */
+  @Test
+  void locksItemAfterRepeatedConflicts() {
+    storage.onCommit =
+        (real, batch, deadline) -> {
+          second.ok("UpdateItem", ADD);
+          return Commits.commit(real, batch, deadline);
+        };
+    assertEquals(
+        200,
+        first.send("UpdateItem", ADD).status(),
+        "[DDB-4/lock-first] a write succeeds despite repeated conflicts");
+    assertEquals(3, storage.commits.get(), "[DDB-4/lock-first] commits without a lock");
+    assertEquals("{'Item':{'h':{'S':'a'},'v':{'N':'4'}}}", first.ok("GetItem", GET));
+  }
+
+  @Test
+  void losesNoConcurrentUpdate() throws Exception {
+    List<CompletableFuture<Void>> writers = new ArrayList<>();
+    for (Server server : List.of(first, second, first, second)) {
+      writers.add(
+          CompletableFuture.runAsync(
+              () -> {
+                for (int i = 0; i < 40; i++) {
+                  server.ok("UpdateItem", ADD);
+                }
+              }));
+    }
+    for (CompletableFuture<Void> writer : writers) {
+      writer.get(60, TimeUnit.SECONDS);
+    }
+    assertEquals("{'Item':{'h':{'S':'a'},'v':{'N':'160'}}}", first.ok("GetItem", GET));
+  }
+}

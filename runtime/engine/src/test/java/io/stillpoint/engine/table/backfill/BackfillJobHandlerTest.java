@@ -1,0 +1,193 @@
+package io.stillpoint.engine.table.backfill;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
+import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.Projection;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.Throughput;
+import io.stillpoint.protocol.model.StoredItem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests a backfill whose database is restored while its checkpoint survives in the metadata store.
+ */
+@Tag("DDB-5")
+@Tag("COORD-7")
+class BackfillJobHandlerTest {
+  private static final int ITEMS = 450;
+  private static final int INDEX = Spaces.FIRST_INDEX;
+
+  @TempDir Path folder;
+  private final TableId table = TableId.random();
+  private final BackendDirectory backends = new BackendDirectory(true);
+  private final TableDirectory tables =
+      new TableDirectory(backends, NameRegistry.on(backends, () -> "local"));
+  private TestBackend far;
+
+  @BeforeEach
+  void create() throws IOException {
+    start();
+    KeySchema id = new KeySchema(new KeyAttribute("id", AttributeValue.Type.S), null);
+    IndexDefinition index =
+        new IndexDefinition(
+            "again",
+            IndexDefinition.Kind.GLOBAL,
+            INDEX,
+            id,
+            new Projection(Projection.Type.ALL, List.of()),
+            IndexStatus.CREATING,
+            true,
+            Throughput.NONE);
+    TableDefinition definition =
+        new TableDefinition(
+            table,
+            TestEngine.ACCOUNT,
+            "Things",
+            TableStatus.ACTIVE,
+            Instant.EPOCH,
+            id,
+            TableDefinition.PAY_PER_REQUEST,
+            Throughput.NONE,
+            "STANDARD",
+            false,
+            List.of(index),
+            INDEX + 1,
+            null);
+    StoredTable stored =
+        far.storage()
+            .create(
+                new NewTable(
+                    table,
+                    definition.account(),
+                    definition.name(),
+                    definition.spaces(),
+                    TableDocument.encode(definition)),
+                TestEngine.deadline());
+    List<Entry> items = new ArrayList<>();
+    for (int i = 0; i < ITEMS; i++) {
+      StoredItem image = StoredItem.of(Map.of("id", AttributeValue.s("id-" + i)));
+      EntryKey key = ItemEntry.key(id, image.attributes());
+      items.add(new Entry(key, WriteId.fresh(), image.entryValue(key)));
+    }
+    far.storage().load(stored.at(), Spaces.ITEMS, items, TestEngine.deadline());
+    stop();
+    Files.copy(file(), folder.resolve("earlier"));
+    start();
+  }
+
+  @AfterEach
+  void close() {
+    stop();
+    backends.close();
+  }
+
+  private Path file() {
+    return folder.resolve("far.db");
+  }
+
+  private void start() {
+    far = TestBackend.inFile(file());
+    backends.services().addStorage(far.storage(), TestEngine.properties("far"));
+  }
+
+  private void stop() {
+    backends.services().removeStorage(far.storage());
+
+    far.close();
+  }
+
+  /** Restores the database to before the backfill. */
+  private void restoreBackup() throws IOException {
+    stop();
+    for (String suffix : List.of("-wal", "-shm")) {
+      Files.deleteIfExists(folder.resolve("far.db" + suffix));
+    }
+    Files.copy(folder.resolve("earlier"), file(), StandardCopyOption.REPLACE_EXISTING);
+    start();
+  }
+
+  private BackfillJobHandler resume(Bytes progress) {
+    BackfillJobHandler.Payload payload = new BackfillJobHandler.Payload("far", table, INDEX);
+    return new BackfillJobHandler(backends, tables, payload, progress);
+  }
+
+  private void finish(BackfillJobHandler handler) {
+    JobHandler.Step step = handler.step();
+    for (int i = 0; i < 100 && step instanceof JobHandler.Step.More; i++) {
+      step = handler.step();
+    }
+    assertEquals("filled", assertInstanceOf(JobHandler.Step.Done.class, step).result().utf8());
+    StoredTable stored = far.storage().describe(table, TestEngine.deadline()).orElseThrow();
+    assertEquals(
+        IndexStatus.ACTIVE,
+        TableDocument.decode(stored.document()).index("again").orElseThrow().status());
+    assertEquals(
+        ITEMS,
+        far.storage().measure(stored.at(), INDEX, TestEngine.deadline()).entries(),
+        "an ACTIVE index has every item");
+  }
+
+  @Test
+  void restartsAfterDatabaseRestore() throws IOException {
+    JobHandler.Step first = resume(Bytes.EMPTY).step();
+    Bytes progress = assertInstanceOf(JobHandler.Step.More.class, first).progress();
+    restoreBackup();
+    finish(resume(progress));
+  }
+
+  @Test
+  void doesNotActivateIndexAfterRestore() throws IOException {
+    BackfillJobHandler handler = resume(Bytes.EMPTY);
+    while (!handler.status("").state().equals("ACTIVATING")) {
+      assertInstanceOf(JobHandler.Step.More.class, handler.step());
+    }
+    restoreBackup();
+    finish(handler);
+  }
+
+  @Test
+  void resumesFromCheckpointAfterRestart() {
+    JobHandler.Step first = resume(Bytes.EMPTY).step();
+    stop();
+    start();
+    BackfillJobHandler next =
+        resume(assertInstanceOf(JobHandler.Step.More.class, first).progress());
+    finish(next);
+    assertEquals(ITEMS - 25, next.status("").items(), "the first page is not read again");
+  }
+}

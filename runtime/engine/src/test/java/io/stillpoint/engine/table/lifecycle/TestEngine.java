@@ -1,0 +1,240 @@
+package io.stillpoint.engine.table.lifecycle;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.backend.UpdateMode;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.settings.EngineSettings;
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.table.backfill.BackfillJobs;
+import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.Parsed;
+import io.stillpoint.protocol.model.CreateTable;
+import io.stillpoint.protocol.model.DeleteTable;
+import io.stillpoint.protocol.model.DescribeTable;
+import io.stillpoint.protocol.model.ListTables;
+import io.stillpoint.protocol.model.UpdateTable;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Runs the control plane and table operations without OSGi, on backends that the test owns. */
+public final class TestEngine implements AutoCloseable {
+  public static final String ACCOUNT = "000000000000";
+  public static final Duration TAKEOVER_DELAY = IntentTakeoverPolicy.DEFAULT_DELAY;
+
+  /** Tables whose name begins with Far are on the instance 'far'. */
+  private static final EngineSettings SETTINGS = EngineSettings.of(Map.of("place.Far*", "far"));
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  public final BackendDirectory backends = new BackendDirectory();
+  public final NameRegistry registry = NameRegistry.on(backends, () -> "local");
+  public final TableDirectory tables = new TableDirectory(backends, registry);
+  public final ControlPlane control;
+  public final TableOperations operations;
+
+  /** Whether instances are registered as shared with other servers. */
+  private final boolean shared;
+
+  public TestEngine(Consumer<TableLifecycle.Step> onStep) {
+    this(onStep, BackfillJobs.LEASE);
+  }
+
+  /** Creates an engine with the given job lease. */
+  public TestEngine(Consumer<TableLifecycle.Step> onStep, Duration lease) {
+    this(onStep, lease, IntentTakeoverPolicy.DEFAULT_DELAY, false);
+  }
+
+  private TestEngine(
+      Consumer<TableLifecycle.Step> onStep,
+      Duration lease,
+      Duration takeoverDelay,
+      boolean shared) {
+    this.shared = shared;
+    Clock clock = Clock.systemUTC();
+    control =
+        new ControlPlane(
+            backends,
+            registry,
+            tables,
+            clock,
+            new TableLifecycle(
+                backends, registry, tables, clock, StepListeners.of(onStep), takeoverDelay),
+            lease);
+    operations =
+        new TableOperations(backends, registry, tables, control, new SettingsSource(SETTINGS));
+  }
+
+  /** Starts an engine with the backend as its home instance, and waits for admission. */
+  public static TestEngine on(TestBackend backend) {
+    return on(backend, step -> {});
+  }
+
+  public static TestEngine on(TestBackend backend, Consumer<TableLifecycle.Step> onStep) {
+    return on(backend.storage(), backend.coordination(), onStep);
+  }
+
+  public static TestEngine on(
+      StorageEngine storage, CoordinationStore coordination, Consumer<TableLifecycle.Step> onStep) {
+    TestEngine engine = new TestEngine(onStep);
+    engine.serve(storage, coordination);
+    return engine;
+  }
+
+  /**
+   * Starts one of several engines that share a backend, as servers share a PostgreSQL database.
+   *
+   * @param takeoverDelay how long to wait before resuming another engine's intent
+   */
+  public static TestEngine sharing(
+      StorageEngine storage,
+      CoordinationStore coordination,
+      Consumer<TableLifecycle.Step> onStep,
+      Duration takeoverDelay) {
+    TestEngine engine = new TestEngine(onStep, BackfillJobs.LEASE, takeoverDelay, true);
+    engine.serve(storage, coordination);
+    return engine;
+  }
+
+  /** Adds the home instance and waits until it serves. */
+  public void serve(StorageEngine storage, CoordinationStore coordination) {
+    add("local", storage, coordination);
+    await(
+        "the home instance serves",
+        () -> backends.instances().stream().allMatch(state -> state.isServing()));
+  }
+
+  /** Adds another instance and waits until it serves. */
+  public void addAndAwait(String instance, TestBackend backend) {
+    add(instance, backend.storage(), backend.coordination());
+    await(
+        "'" + instance + "' serves",
+        () -> backends.instances().stream().allMatch(state -> state.isServing()));
+  }
+
+  public void add(String instance, StorageEngine storage, CoordinationStore coordination) {
+    Map<String, Object> properties = properties(instance);
+    if (shared) {
+      properties.put(BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING.name());
+    }
+    backends.services().addStorage(storage, properties);
+    backends.services().addCoordination(coordination, properties(instance));
+  }
+
+  public static Map<String, Object> properties(String instance) {
+    Map<String, Object> properties = new HashMap<>();
+    properties.put(BackendProperties.INSTANCE, instance);
+    properties.put(BackendProperties.BACKEND, "test");
+    properties.put(BackendProperties.CONTRACT, BackendProperties.CONTRACT_VERSION);
+    properties.put(BackendProperties.STATUS, "SERVING");
+    properties.put(BackendProperties.CONCURRENCY, 8);
+    properties.put(BackendProperties.SCAN_ORDER, "KEY");
+    properties.put(BackendProperties.DURABLE, true);
+    properties.put(BackendProperties.CONTROL_PLANE_DELAY, 20L);
+    return properties;
+  }
+
+  /** Sets the duration of future table status transitions. */
+  public void setTransitionDelay(StorageEngine backend, Duration delay) {
+    Map<String, Object> properties = properties("local");
+    properties.put(BackendProperties.CONTROL_PLANE_DELAY, delay.toMillis());
+    backends.services().updateStorage(backend, properties);
+  }
+
+  public Json.Obj create(String request) {
+    return parseResponse(
+        operations.createTable(ACCOUNT, CreateTable.from(parse(request)), deadline()));
+  }
+
+  public Json.Obj update(String request) {
+    return parseResponse(
+        operations.updateTable(ACCOUNT, UpdateTable.from(parse(request)), deadline()));
+  }
+
+  public Json.Obj describe(String table) {
+    return (Json.Obj)
+        parseResponse(
+                operations.describeTable(
+                    ACCOUNT,
+                    DescribeTable.from(parse("{\"TableName\":\"" + table + "\"}")),
+                    deadline()))
+            .get("Table");
+  }
+
+  /** Returns the handle that item operations would use. */
+  public TableHandle open(String table) {
+    return tables.open(ACCOUNT, table, deadline());
+  }
+
+  public Json.Obj delete(String table) {
+    return parseResponse(
+        operations.deleteTable(
+            ACCOUNT, DeleteTable.from(parse("{\"TableName\":\"" + table + "\"}")), deadline()));
+  }
+
+  public String list(String request) {
+    return operations
+        .listTables(new Caller(ACCOUNT, "localhost"), ListTables.from(parse(request)), deadline())
+        .utf8();
+  }
+
+  public void awaitStatus(String table, String status) {
+    await(table + " is " + status, () -> text(describe(table), "TableStatus").equals(status));
+  }
+
+  public static String text(Json.Obj object, String name) {
+    return object.get(name) instanceof Json.Str text ? text.value() : null;
+  }
+
+  public static void await(String what, BooleanSupplier condition) {
+    await(what, () -> condition.getAsBoolean() ? Boolean.TRUE : null);
+  }
+
+  public static <T> T await(String what, Supplier<T> found) {
+    Deadline deadline = Deadline.after(TIMEOUT);
+    while (true) {
+      T value = found.get();
+      if (value != null) {
+        return value;
+      }
+      if (deadline.hasPassed()) {
+        throw new AssertionError("waited " + TIMEOUT + " in vain until " + what);
+      }
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  public static Json.Obj parse(String json) {
+    return Parsed.json(Bytes.utf8(json));
+  }
+
+  private static Json.Obj parseResponse(Bytes json) {
+    return Parsed.json(json);
+  }
+
+  public static Deadline deadline() {
+    return Deadline.after(TIMEOUT);
+  }
+
+  /** Stops the engine without finishing its work. */
+  @Override
+  public void close() {
+    control.close();
+    backends.close();
+  }
+}

@@ -1,0 +1,229 @@
+package io.stillpoint.engine.table.swap;
+
+import static io.stillpoint.engine.table.swap.RestorableCluster.TABLE;
+import static io.stillpoint.engine.table.swap.SwapServer.ACCOUNT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.IndexStatus;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests particular restores around a swap, and the safeguards of {@code backend:recover}. */
+@Tag("RT-5")
+class RecoveryTest {
+  private RestorableCluster cluster;
+  private SwapServer server;
+
+  @BeforeEach
+  void start(@TempDir Path folder) {
+    cluster = new RestorableCluster(folder);
+    server = cluster.first;
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private void cutOver() {
+    server.swap(TABLE, "right");
+    server.awaitState(TABLE, "CUT_OVER");
+  }
+
+  private void back() {
+    server.swaps.back(ACCOUNT, List.of(TABLE));
+    server.awaitState(TABLE, "CUT_OVER");
+  }
+
+  private void runOnceAt(Map<SwapStep, Runnable> actions) {
+    Map<SwapStep, Runnable> remaining = new ConcurrentHashMap<>(actions);
+    cluster.onStep = step -> Optional.ofNullable(remaining.remove(step)).ifPresent(Runnable::run);
+  }
+
+  private void assertFailsClosed() {
+    assertEquals(
+        503,
+        server.client.send("Scan", "{'TableName':'Music','Limit':1}").status(),
+        "[RT-5/fails-closed]");
+    assertEquals("NEEDS_RECOVERY", server.tables.list().get(0).status());
+  }
+
+  private static void assertRejected(String text, Runnable command) {
+    String message =
+        assertThrows(AdminException.class, command::run, "[RT-5/last-copy]").getMessage();
+    assertTrue(message.contains(text), message);
+  }
+
+  @Test
+  void idleServerDoesNotUseSourceRestoredAfterFinish() {
+    server.setProperty("local", BackendProperties.UPDATE_MODE, "OVERLAPPING");
+    // Without background work, only the age of its route protects the second server.
+    cluster.second.control.close();
+    cluster.second.swaps.close();
+    cluster.backUp("left");
+    cutOver();
+    server.finish(TABLE);
+    server.put(TABLE, 0, "after");
+    cluster.restore("left");
+
+    assertTrue(cluster.second.get(TABLE, 0).contains("after"), "[RT-5/split-brain]");
+    cluster.second.put(TABLE, 1, "second");
+    assertTrue(server.get(TABLE, 1).contains("second"), "[RT-5/split-brain]");
+    assertTrue(server.recovery.disagreements().get(0).problem().contains("stale copy"));
+    assertEquals("left", server.tables.orphans().get(0).instance());
+  }
+
+  @Test
+  void fallsBackToOldCopyOnlyWithConsent() {
+    cutOver();
+    assertRejected(
+        "nothing is lost", () -> server.recovery.use(ACCOUNT, TABLE, "left", true, false));
+    server.put(TABLE, 0, "after");
+    server.loseTable("right", TABLE);
+    assertRejected("needs recovery", () -> server.swaps.back(ACCOUNT, List.of(TABLE)));
+    assertRejected("needs recovery", () -> server.swaps.finish(ACCOUNT, List.of(TABLE)));
+    assertRejected(
+        "a complete copy exists", () -> server.recovery.forget(ACCOUNT, TABLE, true, false));
+    assertRejected(
+        "--discard-writes", () -> server.recovery.use(ACCOUNT, TABLE, "left", false, false));
+    assertEquals(503, server.client.send("DeleteTable", "{'TableName':'Music'}").status());
+    assertEquals(List.of(), server.tables.orphans());
+    server.recovery.use(ACCOUNT, TABLE, "left", true, true);
+    assertFailsClosed();
+
+    server.recovery.use(ACCOUNT, TABLE, "left", true, false);
+    assertTrue(cluster.second.get(TABLE, 0).contains("before"));
+    back();
+    assertEquals("right", server.servedBy(TABLE));
+  }
+
+  @Test
+  void doesNotSuggestForgettingTableWhileOldCopyIsUnreachable() {
+    cutOver();
+    server.loseTable("right", TABLE);
+    server.disconnect("left");
+    assertEquals(List.of("backend:diag left"), server.recovery.disagreements().get(0).remedies());
+  }
+
+  @Test
+  void keepsOldCopyIfServingCopyIsLostDuringFinish() {
+    cutOver();
+    runOnceAt(Map.of(SwapStep.RELEASED, () -> server.loseTable("right", TABLE)));
+    server.swaps.finish(ACCOUNT, List.of(TABLE));
+    server.awaitProblem(TABLE, "backend:recover");
+    server.recovery.use(ACCOUNT, TABLE, "left", true, false);
+    server.awaitState(TABLE, "ENDED");
+    assertTrue(server.get(TABLE, 0).contains("before"));
+  }
+
+  @Test
+  void failsClosedOnCopyFromBeforeRoundTrip() {
+    cluster.backUp("left");
+    cutOver();
+    server.put(TABLE, 0, "after");
+    back();
+    cluster.restore("left");
+    assertFailsClosed();
+    server.recovery.use(ACCOUNT, TABLE, "right", true, false);
+    assertEquals("right", server.servedBy(TABLE));
+    assertTrue(server.get(TABLE, 0).contains("after"));
+  }
+
+  /** The source is often the home instance too, so both return to a consistent past. */
+  @Test
+  void failsClosedIfRegistryAndSourceAreBothRestored() {
+    cluster.backUp("left");
+    cluster.backUp("local");
+    cutOver();
+    server.put(TABLE, 0, "after");
+    cluster.restore("left");
+    cluster.restore("local");
+    SwapServer.await(
+        "the table needs recovery",
+        () -> server.tables.list().get(0).status().equals("NEEDS_RECOVERY"));
+    assertEquals(List.of(), server.tables.orphans());
+    server.recovery.use(ACCOUNT, TABLE, "right", true, false);
+    assertTrue(cluster.second.get(TABLE, 0).contains("after"));
+  }
+
+  @Test
+  void doesNotPromoteTargetRestoredAtCommitPoint() {
+    runOnceAt(
+        Map.of(
+            SwapStep.CREATED,
+            () -> cluster.backUp("right"),
+            SwapStep.MOVED,
+            () -> cluster.restore("right")));
+    server.swap(TABLE, "right");
+    SwapServer.await(
+        "the swap is idle",
+        () ->
+            server.status(TABLE).isSettled()
+                || server.status(TABLE).problem().contains("backend:recover"));
+    assertFailsClosed();
+  }
+
+  /** The restore changes no revision, so only the watermark reveals it. */
+  @Test
+  void startsAgainIfTargetFallsBehindCheckpoint() {
+    runOnceAt(
+        Map.of(
+            SwapStep.CREATED,
+            () -> cluster.backUp("right"),
+            SwapStep.VERIFIED,
+            () -> cluster.restore("right")));
+    cutOver();
+    server.assertCopiesEqual(TABLE, "right", "left");
+  }
+
+  @Test
+  void startsAgainIfSourceFallsBehindCheckpoint() {
+    AtomicReference<String> problem = new AtomicReference<>();
+    runOnceAt(
+        Map.of(
+            SwapStep.CREATED,
+            () -> {
+              cluster.backUp("left");
+              server.writeAll(TABLE, 10);
+            },
+            SwapStep.VERIFIED,
+            () -> cluster.restore("left"),
+            SwapStep.SERVING,
+            () -> problem.set(server.status(TABLE).problem())));
+    cutOver();
+    server.assertCopiesEqual(TABLE, "right", "left");
+    assertTrue(problem.get().contains("started again"), problem::get);
+  }
+
+  @Test
+  void rebuildsIndexesOfCopyFromInterruptedSwapBack() {
+    cutOver();
+    runOnceAt(Map.of(SwapStep.VERIFIED, () -> server.swaps.abort(ACCOUNT, List.of(TABLE))));
+    back();
+    TableData old = server.context.data(server.copyOn("left", TABLE));
+    old.deleteUnchanged(SwapServer.INDEX, old.page(SwapServer.INDEX, null, 5).entries());
+    server.loseTable("right", TABLE);
+    server.recovery.use(ACCOUNT, TABLE, "left", true, false);
+    server.control.transitions().watch("left", server.stored("left", TABLE));
+    SwapServer.await(
+        "the index is ACTIVE",
+        () ->
+            server.copyOn("left", TABLE).definition().indexes().get(0).status()
+                == IndexStatus.ACTIVE);
+    assertEquals(SwapServer.ITEMS, server.dump("left", TABLE, SwapServer.INDEX).size());
+  }
+}

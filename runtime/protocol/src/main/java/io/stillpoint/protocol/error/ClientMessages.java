@@ -1,0 +1,119 @@
+package io.stillpoint.protocol.error;
+
+import io.stillpoint.api.error.LimitExceededException;
+import io.stillpoint.api.error.SnapshotExpiredException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TableInUseException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.error.UnsupportedException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides what a client may read about a failure. Thread-safe.
+ *
+ * <p>The message of an exception is written for the operator. It often comes from a database driver
+ * or the file system, and names hosts, schemas and paths. No filter could recognize all of those,
+ * so clients get only text that was written for them, and otherwise just the instance's name.
+ */
+public final class ClientMessages {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientMessages.class);
+  private static final String SEE_LOG = " See the server log.";
+  private static final String CAUSE = " Cause: ";
+  private static final Pattern INSTANCE = Pattern.compile("[Ii]nstance '([A-Za-z0-9_-]{1,64})'");
+
+  /** An outage fails every request in the same way, so each cause is logged once per interval. */
+  private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final int MAX_LOGGED_PER_INTERVAL = 20;
+  private static final Set<String> LOGGED = new HashSet<>();
+  private static long intervalStart = System.nanoTime();
+
+  private ClientMessages() {}
+
+  /** Implemented by an exception that has a message for clients. */
+  public interface Source {
+    /** Returns a message without hosts, schemas or paths of the server. */
+    String clientMessage();
+  }
+
+  /** Creates a retryable failure whose message clients may read. */
+  public static TransientException retryable(String message) {
+    return new TransientException(
+        message, new ServiceException(ErrorType.SERVICE_UNAVAILABLE, message));
+  }
+
+  /** Returns the message for a client, and logs the full message if that differs. */
+  public static String of(Throwable failure) {
+    String message = choose(failure);
+    if (message.equals(failure.getMessage())) {
+      return message;
+    }
+    if (isNew(String.valueOf(failure.getMessage()))) {
+      LOG.warn("A client was told \"{}\"{}{}", message, CAUSE, failure.getMessage());
+    }
+    return message + SEE_LOG;
+  }
+
+  static String choose(Throwable failure) {
+    if (failure instanceof Source source) {
+      return source.clientMessage();
+    }
+    // The storage contract reserves these for messages about the request itself.
+    if (failure instanceof LimitExceededException
+        || failure instanceof UnsupportedException
+        || failure instanceof TableInUseException) {
+      return failure.getMessage();
+    }
+    if (failure.getCause() instanceof Source source) {
+      return source.clientMessage();
+    }
+    if (failure instanceof SnapshotExpiredException) {
+      return "The snapshot of the table was closed or has expired.";
+    }
+    if (!(failure instanceof StorageException)) {
+      return "Internal server error.";
+    }
+    return failure instanceof TransientException
+        ? unavailable(failure.getMessage())
+        : instanceIn(failure.getMessage()) + " failed.";
+  }
+
+  /** Reduces a backend's reason for a temporary failure to the instance that it names. */
+  public static String unavailable(String reason) {
+    return instanceIn(reason) + " is unavailable or busy.";
+  }
+
+  private static String instanceIn(String reason) {
+    Matcher named = INSTANCE.matcher(reason);
+    return named.find() ? "The backend instance '" + named.group(1) + "'" : "A backend instance";
+  }
+
+  private static synchronized boolean isNew(String cause) {
+    if (System.nanoTime() - intervalStart > LOG_INTERVAL_NANOS) {
+      intervalStart = System.nanoTime();
+      LOGGED.clear();
+    }
+    return LOGGED.size() < MAX_LOGGED_PER_INTERVAL && LOGGED.add(cause);
+  }
+
+  /**
+   * Joins the client's and the operator's message for a record that both read, such as a job's
+   * status. {@link #withoutCause} returns the client's part.
+   */
+  public static String withCause(Throwable failure, String operatorMessage) {
+    String message = choose(failure);
+    return message.equals(operatorMessage) ? message : message + CAUSE + operatorMessage;
+  }
+
+  /** Returns the part of a stored message that a client may read. */
+  public static String withoutCause(String stored) {
+    int cause = stored.indexOf(CAUSE);
+    return cause < 0 ? stored : stored.substring(0, cause) + SEE_LOG;
+  }
+}

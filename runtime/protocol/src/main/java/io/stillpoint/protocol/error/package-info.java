@@ -1,0 +1,2 @@
+/** The errors that the engine returns to DynamoDB clients. */
+package io.stillpoint.protocol.error;

@@ -1,0 +1,130 @@
+package io.stillpoint.protocol.expression;
+
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.NumberRangeException;
+import io.stillpoint.protocol.error.ServiceException;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** An operand of a condition or update, with its placeholders resolved. */
+sealed interface Operand {
+  /**
+   * Evaluates the operand against an item.
+   *
+   * @return the value, or null if the operand references a missing attribute
+   * @throws ServiceException if an update function receives the wrong type, or a sum is out of
+   *     range
+   */
+  AttributeValue evaluate(Map<String, AttributeValue> item);
+
+  /** Returns the operand's static type, or null if the type depends on the item. */
+  default AttributeValue.Type type() {
+    return null;
+  }
+
+  /** A document path. */
+  record Reference(DocumentPath path) implements Operand {
+    @Override
+    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+      return path.valueIn(item);
+    }
+  }
+
+  /** A value of ExpressionAttributeValues. */
+  record Constant(AttributeValue value) implements Operand {
+    @Override
+    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+      return value;
+    }
+
+    @Override
+    public AttributeValue.Type type() {
+      return value.type();
+    }
+  }
+
+  /** {@code size(argument)}. */
+  record Size(Operand argument) implements Operand {
+    @Override
+    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+      return Values.size(argument.evaluate(item));
+    }
+
+    @Override
+    public AttributeValue.Type type() {
+      return AttributeValue.Type.N;
+    }
+  }
+
+  /** {@code if_not_exists(path, otherwise)}. */
+  record IfNotExists(DocumentPath path, Operand otherwise) implements Operand {
+    @Override
+    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+      AttributeValue present = path.valueIn(item);
+      return present != null ? present : otherwise.evaluate(item);
+    }
+  }
+
+  /** {@code list_append(first, second)}. */
+  record ListAppend(Operand first, Operand second) implements Operand {
+    @Override
+    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+      AttributeValue.L head = require(AttributeValue.L.class, first.evaluate(item));
+      AttributeValue.L tail = require(AttributeValue.L.class, second.evaluate(item));
+      if (head == null || tail == null) {
+        return null;
+      }
+      List<AttributeValue> joined = new ArrayList<>(head.values());
+      joined.addAll(tail.values());
+      return new AttributeValue.L(joined);
+    }
+  }
+
+  /** {@code left + right} or {@code left - right}. */
+  record Arithmetic(boolean minus, Operand left, Operand right) implements Operand {
+    @Override
+    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+      AttributeValue.N a = require(AttributeValue.N.class, left.evaluate(item));
+      AttributeValue.N b = require(AttributeValue.N.class, right.evaluate(item));
+      if (a == null || b == null) {
+        return null;
+      }
+      return sum(a, minus ? b.value().negate() : b.value());
+    }
+  }
+
+  /**
+   * Adds two numbers.
+   *
+   * @throws ServiceException if the sum is out of range; DynamoDB also reports more than 38
+   *     significant digits as an overflow
+   */
+  static AttributeValue sum(AttributeValue.N a, BigDecimal b) {
+    try {
+      return new AttributeValue.N(a.value().add(b));
+    } catch (NumberRangeException e) {
+      throw ServiceException.validation(
+          e.reason() == NumberRangeException.Reason.UNDERFLOW
+              ? "Number underflow. Attempting to store a number with magnitude smaller than"
+                  + " supported range"
+              : "Number overflow. Attempting to store a number with magnitude larger than"
+                  + " supported range");
+    }
+  }
+
+  /** Casts a value to the required type, passing null through. */
+  private static <T extends AttributeValue> T require(Class<T> type, AttributeValue value) {
+    if (value != null && !type.isInstance(value)) {
+      throw incorrectType();
+    }
+    return type.cast(value);
+  }
+
+  /** Creates the error for an update that is applied to an attribute of the wrong type. */
+  static ServiceException incorrectType() {
+    return ServiceException.validation(
+        "An operand in the update expression has an incorrect data type");
+  }
+}

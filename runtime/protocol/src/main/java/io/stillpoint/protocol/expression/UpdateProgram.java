@@ -1,0 +1,143 @@
+package io.stillpoint.protocol.expression;
+
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.expression.UpdateAction.Effect;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Applies an UpdateExpression whose placeholders have been resolved. Immutable and thread-safe.
+ *
+ * <p>Every action sees the item as it was before the update, and list indexes refer to the original
+ * list. Elements set beyond the end of a list are appended in index order (Developer Guide, "Update
+ * expressions").
+ */
+public final class UpdateProgram {
+  private final List<DocumentPath> targets;
+  private final List<UpdateAction> actions;
+  private final PathTree tree;
+  private final ReferencedAttributes attributes;
+  private final long assignedBytes;
+
+  /** Creates a program from parallel lists of targets and actions, and the trie of the targets. */
+  UpdateProgram(
+      List<DocumentPath> targets,
+      List<UpdateAction> actions,
+      PathTree tree,
+      ReferencedAttributes attributes,
+      long assignedBytes) {
+    this.targets = List.copyOf(targets);
+    this.actions = List.copyOf(actions);
+    this.tree = tree;
+    this.attributes = attributes;
+    this.assignedBytes = assignedBytes;
+  }
+
+  /**
+   * Returns the top-level attributes that the update modifies. The caller must reject key
+   * attributes.
+   */
+  public Set<String> touchedTopLevel() {
+    return Collections.unmodifiableSet(tree.attributes().keySet());
+  }
+
+  /**
+   * Returns the size in bytes of the names and values in the SET clause, independent of any item.
+   */
+  public long assignedBytes() {
+    return assignedBytes;
+  }
+
+  /** Returns all attributes that the update reads or writes. */
+  public ReferencedAttributes attributes() {
+    return attributes;
+  }
+
+  /**
+   * Computes the updated item without modifying the arguments.
+   *
+   * @param key the item's key attributes
+   * @param old the current item, or null if it does not exist
+   * @throws ServiceException if a path or operand type is invalid for this item
+   */
+  public UpdateResult apply(Map<String, AttributeValue> key, Map<String, AttributeValue> old) {
+    Projection touched = new Projection(tree, attributes);
+    if (old == null && actions.stream().noneMatch(UpdateAction::createsItem)) {
+      // Observed in DynamoDB: an update with only REMOVE and DELETE actions does not create an
+      // item.
+      return new UpdateResult(null, Map.of(), Map.of());
+    }
+    Map<String, AttributeValue> before = old == null ? key : old;
+    List<Effect> effects = new ArrayList<>(actions.size());
+    for (int i = 0; i < actions.size(); i++) {
+      effects.add(actions.get(i).effect(before, targets.get(i).valueIn(before)));
+    }
+    Map<String, AttributeValue> item = attributes(before, tree, effects);
+    if (effects.stream().anyMatch(Effect.Missing.class::isInstance)) {
+      throw ServiceException.validation(
+          "The provided expression refers to an attribute that does not exist in the item");
+    }
+    return new UpdateResult(item, old == null ? Map.of() : touched.apply(old), touched.apply(item));
+  }
+
+  private static Map<String, AttributeValue> attributes(
+      Map<String, AttributeValue> before, PathTree tree, List<Effect> effects) {
+    Map<String, AttributeValue> after = new LinkedHashMap<>(before);
+    tree.attributes()
+        .forEach(
+            (name, subtree) -> {
+              AttributeValue value = updateValue(before.get(name), subtree, effects);
+              if (value == null) {
+                after.remove(name);
+              } else {
+                after.put(name, value);
+              }
+            });
+    return after;
+  }
+
+  private static List<AttributeValue> updateList(
+      List<AttributeValue> before, PathTree tree, List<Effect> effects) {
+    List<AttributeValue> after = new ArrayList<>();
+    for (int i = 0; i < before.size(); i++) {
+      PathTree subtree = tree.elements().get(i);
+      addIfPresent(
+          after, subtree == null ? before.get(i) : updateValue(before.get(i), subtree, effects));
+    }
+    for (PathTree appended : tree.elements().tailMap(before.size()).values()) {
+      addIfPresent(after, updateValue(null, appended, effects));
+    }
+    return after;
+  }
+
+  private static void addIfPresent(List<AttributeValue> list, AttributeValue value) {
+    if (value != null) {
+      list.add(value);
+    }
+  }
+
+  /** Returns the updated value, or null if the update leaves no value at this path. */
+  private static AttributeValue updateValue(
+      AttributeValue before, PathTree tree, List<Effect> effects) {
+    if (tree.isLeaf()) {
+      Effect effect = effects.get(tree.pathIndex());
+      if (effect instanceof Effect.Put put) {
+        return put.value();
+      }
+      return effect instanceof Effect.Remove ? null : before;
+    }
+    if (before instanceof AttributeValue.M map && !tree.attributes().isEmpty()) {
+      return new AttributeValue.M(attributes(map.values(), tree, effects));
+    }
+    if (before instanceof AttributeValue.L list && !tree.elements().isEmpty()) {
+      return new AttributeValue.L(updateList(list.values(), tree, effects));
+    }
+    throw ServiceException.validation(
+        "The document path provided in the update expression is invalid for update");
+  }
+}

@@ -1,0 +1,19 @@
+package io.stillpoint.protocol.expression;
+
+import io.stillpoint.format.item.AttributeValue;
+import java.util.Map;
+
+/**
+ * The result of applying an UpdateExpression to an item.
+ *
+ * @param item the updated item, or null if the item did not exist and the expression has only
+ *     REMOVE and DELETE actions
+ * @param updatedOld the old item projected onto the updated paths, for ReturnValues UPDATED_OLD; if
+ *     empty, the response omits Attributes
+ * @param updatedNew the new item projected onto the same paths, for UPDATED_NEW. As in DynamoDB, a
+ *     list index selects the element now at that position, even if the update shifted the list
+ */
+public record UpdateResult(
+    Map<String, AttributeValue> item,
+    Map<String, AttributeValue> updatedOld,
+    Map<String, AttributeValue> updatedNew) {}

@@ -1,0 +1,235 @@
+package io.stillpoint.protocol.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.format.item.Strings;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.memory.MemoryBudget;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Parses a request body into a {@link Json} tree, in linear time and with recursion bounded by
+ * {@link #MAX_DEPTH}.
+ *
+ * <p>As in DynamoDB, a body that is not a JSON object raises a SerializationException with no
+ * message. Malformed UTF-8, lone surrogates and duplicate member names raise the same error,
+ * because they make a request ambiguous.
+ */
+public final class JsonReader {
+  /**
+   * Maximum nesting of arrays and objects. A valid item has at most 32 levels of two JSON
+   * containers each, and a request wraps an item in at most eight more.
+   */
+  public static final int MAX_DEPTH = 96;
+
+  /** DynamoDB's message for a value nested deeper than 32 levels. */
+  public static final String TOO_DEEP =
+      "Nesting Levels have exceeded supported limits: Attributes in the item have nested levels"
+          + " beyond supported limit";
+
+  private static final JsonFactory FACTORY =
+      JsonFactory.builder()
+          // Clients choose the names, so interning them would grow the symbol table without bound.
+          .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(Integer.MAX_VALUE)
+                  .maxStringLength(Integer.MAX_VALUE)
+                  .maxNumberLength(Integer.MAX_VALUE)
+                  .maxNameLength(Integer.MAX_VALUE)
+                  .build())
+          .build();
+
+  private static final Json.Obj EMPTY = new Json.Obj(Map.of());
+
+  /**
+   * Bodies larger than this many bytes are decoded as a stream, which saves memory but is slower to
+   * set up.
+   */
+  private static final int STREAMING_THRESHOLD = 64 * 1024;
+
+  /** Granularity of reservations from the memory budget. A smaller request reserves nothing. */
+  private static final int RESERVATION_BYTES = 64 * 1024;
+
+  /**
+   * Heap overhead of one value, as a JSON node and as an attribute value, excluding its text. This
+   * constant and the next were measured with a million minimal values.
+   */
+  private static final int VALUE_BYTES = 100;
+
+  private static final int MEMBER_BYTES = 110;
+
+  /**
+   * Copies of a value's text on the heap: the parsed string, the canonical JSON and the stored
+   * entry.
+   */
+  private static final int COPIES = 3;
+
+  private final JsonParser parser;
+  private final MemoryBudget.Reservation memory;
+
+  /** Bytes counted but not yet reserved from the memory budget. */
+  private long unreservedBytes;
+
+  private JsonReader(JsonParser parser, MemoryBudget.Reservation memory) {
+    this.parser = parser;
+    this.memory = memory;
+  }
+
+  /**
+   * Parses a body that must consist of one JSON object.
+   *
+   * @param memory the reservation to which the request's estimated heap use is charged; the caller
+   *     releases it, even if parsing fails
+   * @throws ServiceException a SerializationException if the body is malformed, a
+   *     ValidationException if it nests deeper than {@link #MAX_DEPTH}, or the memory budget's
+   *     error if the budget is exhausted
+   */
+  public static Json.Obj parse(Bytes body, MemoryBudget.Reservation memory) {
+    try (JsonParser parser = open(body)) {
+      JsonReader reader = new JsonReader(parser, memory);
+      reader.charge((long) COPIES * body.length());
+      if (parser.nextToken() != JsonToken.START_OBJECT) {
+        throw malformed();
+      }
+      Json.Obj root = reader.object(1);
+      if (parser.nextToken() != null) {
+        throw malformed();
+      }
+      return root;
+    } catch (IOException e) {
+      throw malformed();
+    }
+  }
+
+  /**
+   * Opens a parser over strictly decoded UTF-8. Given raw bytes, Jackson would infer UTF-16 from
+   * zero bytes and accept overlong UTF-8 sequences.
+   */
+  private static JsonParser open(Bytes body) throws IOException {
+    if (body.length() > STREAMING_THRESHOLD) {
+      return openLarge(body);
+    }
+    boolean ascii = true;
+    for (byte b : body.array()) {
+      if (b == 0) {
+        throw malformed();
+      }
+      ascii &= b > 0;
+    }
+    if (ascii) {
+      // Fast path: ASCII needs no decoder.
+      return FACTORY.createParser(new String(body.array(), StandardCharsets.ISO_8859_1));
+    }
+    try {
+      return FACTORY.createParser(
+          StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body.array())).toString());
+    } catch (CharacterCodingException e) {
+      throw malformed();
+    }
+  }
+
+  private static JsonParser openLarge(Bytes body) throws IOException {
+    for (byte b : body.array()) {
+      if (b == 0) {
+        throw malformed();
+      }
+    }
+    return FACTORY.createParser(
+        new InputStreamReader(
+            new ByteArrayInputStream(body.array()), StandardCharsets.UTF_8.newDecoder()));
+  }
+
+  private void charge(long bytes) {
+    unreservedBytes += bytes;
+    if (unreservedBytes > RESERVATION_BYTES) {
+      memory.grow(unreservedBytes);
+      unreservedBytes = 0;
+    }
+  }
+
+  private static ServiceException malformed() {
+    return new ServiceException(ErrorType.SERIALIZATION, "");
+  }
+
+  private Json.Obj object(int depth) throws IOException {
+    if (parser.nextToken() == JsonToken.END_OBJECT) {
+      return EMPTY;
+    }
+    String name = member();
+    Json first = value(parser.nextToken(), depth);
+    if (parser.nextToken() == JsonToken.END_OBJECT) {
+      // Fast path: nearly every attribute value is an object with one member.
+      return new Json.Obj(Collections.singletonMap(name, first));
+    }
+    Map<String, Json> members = new LinkedHashMap<>();
+    members.put(name, first);
+    do {
+      if (members.put(member(), value(parser.nextToken(), depth)) != null) {
+        throw malformed();
+      }
+    } while (parser.nextToken() != JsonToken.END_OBJECT);
+    return new Json.Obj(Collections.unmodifiableMap(members));
+  }
+
+  private String member() throws IOException {
+    charge(MEMBER_BYTES);
+    return requireWellFormed(parser.currentName());
+  }
+
+  private Json.Arr array(int depth) throws IOException {
+    List<Json> elements = new ArrayList<>();
+    for (JsonToken token = parser.nextToken();
+        token != JsonToken.END_ARRAY;
+        token = parser.nextToken()) {
+      elements.add(value(token, depth));
+    }
+    return new Json.Arr(Collections.unmodifiableList(elements));
+  }
+
+  private Json value(JsonToken token, int depth) throws IOException {
+    charge(VALUE_BYTES);
+    return switch (token) {
+      case VALUE_STRING -> new Json.Str(requireWellFormed(parser.getText()));
+      case VALUE_NUMBER_INT -> new Json.Num(parser.getText(), true);
+      case VALUE_NUMBER_FLOAT -> new Json.Num(parser.getText(), false);
+      case VALUE_TRUE -> Json.Bool.TRUE;
+      case VALUE_FALSE -> Json.Bool.FALSE;
+      case VALUE_NULL -> Json.Null.INSTANCE;
+      case START_OBJECT -> object(nextDepth(depth));
+      case START_ARRAY -> array(nextDepth(depth));
+      default -> throw malformed();
+    };
+  }
+
+  private static int nextDepth(int depth) {
+    if (depth == MAX_DEPTH) {
+      throw ServiceException.validation(TOO_DEEP);
+    }
+    return depth + 1;
+  }
+
+  private static String requireWellFormed(String text) {
+    if (!Strings.wellFormed(text)) {
+      throw malformed();
+    }
+    return text;
+  }
+}

@@ -1,0 +1,308 @@
+package io.stillpoint.protocol.memory;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the heap that in-flight requests or responses use in total, so that heavy load cannot
+ * exhaust it (DDB-10). Thread-safe.
+ *
+ * <p>When memory is short, a page ends early, a batch returns unprocessed keys, or the request
+ * fails with 503. An empty reservation waits briefly for memory, in arrival order. A reservation
+ * that holds memory never waits, which rules out deadlock.
+ */
+public final class MemoryBudget {
+  /** Maximum item size (Developer Guide, "Quotas"). */
+  public static final long MAX_ITEM_BYTES = 400 * 1024;
+
+  /** Responses get a smaller share because each exists in several copies while it is built. */
+  private static final int RESPONSE_HEAP_DIVISOR = 8;
+
+  /** Requests are charged their estimated heap use after parsing. */
+  private static final int REQUEST_HEAP_DIVISOR = 4;
+
+  /** The smallest reservation with which a page starts. */
+  private static final long MIN_PAGE_BYTES = 64 * 1024;
+
+  /** A page starts with 1/64 of the free memory, so that many small pages fit at once. */
+  private static final int INITIAL_PAGE_DIVISOR = 64;
+
+  /** Short, because a waiting request holds a bulkhead permit that small requests could use. */
+  private static final Duration MAX_WAIT = Duration.ofMillis(500);
+
+  private final String label;
+  private final long capacity;
+  private final AtomicLong reserved = new AtomicLong();
+
+  /** Orders the waiters: the holder is the next to receive freed memory. */
+  private final Semaphore queueHead = new Semaphore(1, true);
+
+  private final Object freed = new Object();
+
+  private MemoryBudget(String label, long capacity) {
+    this.label = label;
+    this.capacity = capacity;
+  }
+
+  /**
+   * Creates a budget for responses, which count from the first read until the last byte is sent.
+   *
+   * @param capacity in bytes
+   */
+  public static MemoryBudget forResponses(long capacity) {
+    return new MemoryBudget("Responses", capacity);
+  }
+
+  /** Creates a response budget of one eighth of the maximum heap. */
+  public static MemoryBudget forResponses() {
+    return forResponses(Runtime.getRuntime().maxMemory() / RESPONSE_HEAP_DIVISOR);
+  }
+
+  /**
+   * Creates a budget for requests, which count from parsing until their response is ready.
+   *
+   * @param capacity in bytes
+   */
+  public static MemoryBudget forRequests(long capacity) {
+    return new MemoryBudget("Requests", capacity);
+  }
+
+  /** Creates a request budget of one quarter of the maximum heap. */
+  public static MemoryBudget forRequests() {
+    return forRequests(Runtime.getRuntime().maxMemory() / REQUEST_HEAP_DIVISOR);
+  }
+
+  /** Returns an empty reservation for one request or response. */
+  public Reservation newReservation() {
+    return new Reservation();
+  }
+
+  /** Returns the number of bytes currently reserved. */
+  public long reserved() {
+    return reserved.get();
+  }
+
+  private boolean tryAcquire(long bytes) {
+    // Never overshoot and roll back: a concurrent request could be rejected in between.
+    long current;
+    do {
+      current = reserved.get();
+      if (current + bytes > capacity) {
+        return false;
+      }
+    } while (!reserved.compareAndSet(current, current + bytes));
+    return true;
+  }
+
+  /**
+   * Acquires bytes after earlier waiters have been served. Returns false on timeout or interrupt.
+   */
+  private boolean acquire(long bytes, Deadline deadline) {
+    if (queueHead.availablePermits() > 0 && tryAcquire(bytes)) {
+      return true;
+    }
+    long end = System.nanoTime() + Math.min(MAX_WAIT.toNanos(), deadline.remainingNanos());
+    try {
+      if (queueHead.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        try {
+          return awaitFreed(bytes, end);
+        } finally {
+          queueHead.release();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return false;
+  }
+
+  private boolean awaitFreed(long bytes, long end) throws InterruptedException {
+    synchronized (freed) {
+      while (!tryAcquire(bytes)) {
+        long remaining = end - System.nanoTime();
+        if (remaining <= 0) {
+          return false;
+        }
+        TimeUnit.NANOSECONDS.timedWait(freed, remaining);
+      }
+      return true;
+    }
+  }
+
+  private ServiceException exhaustedError() {
+    return new ServiceException(
+        ErrorType.SERVICE_UNAVAILABLE,
+        label
+            + " in flight are using "
+            + (reserved.get() >> 10)
+            + " of the "
+            + (capacity >> 10)
+            + " KB of memory available to them. Send the request again, or give the server a "
+            + "larger heap.");
+  }
+
+  /**
+   * The part of the budget held by one request or response. One thread uses it at a time, and its
+   * last user closes it.
+   */
+  public final class Reservation implements AutoCloseable {
+    private long bytes;
+
+    private Reservation() {}
+
+    public long bytes() {
+      return bytes;
+    }
+
+    /**
+     * Replaces this reservation with a small share of the free memory, to start a page. May wait.
+     *
+     * @param max the most bytes that the page can need
+     * @throws ServiceException SERVICE_UNAVAILABLE if the budget is exhausted
+     */
+    public void reserveInitial(long max, Deadline deadline) {
+      // Try before queuing, so that a waiter that needs a lot does not delay a small page.
+      if (tryReserveInitial(max)) {
+        return;
+      }
+      long min = Math.min(max, MIN_PAGE_BYTES);
+      if (!acquire(min, deadline) && !tryAcquire(min)) {
+        throw exhaustedError();
+      }
+      startPage(min, max);
+    }
+
+    /** Like {@link #reserveInitial}, but returns false instead of waiting. */
+    public boolean tryReserveInitial(long max) {
+      close();
+      long min = Math.min(max, MIN_PAGE_BYTES);
+      if (!tryAcquire(min)) {
+        return false;
+      }
+      startPage(min, max);
+      return true;
+    }
+
+    private void startPage(long min, long max) {
+      bytes = min;
+      growUpTo(Math.min(max - min, (capacity - reserved.get()) / INITIAL_PAGE_DIVISOR));
+    }
+
+    /** Adds as many free bytes as possible, up to {@code max}, without waiting. */
+    public void growUpTo(long max) {
+      long current;
+      long granted;
+      do {
+        current = reserved.get();
+        granted = Math.min(max, capacity - current);
+        if (granted <= 0) {
+          return;
+        }
+      } while (!reserved.compareAndSet(current, current + granted));
+      bytes += granted;
+    }
+
+    /**
+     * Replaces this reservation with {@code wanted} bytes, or the whole budget if that is smaller.
+     * May wait.
+     *
+     * @throws ServiceException SERVICE_UNAVAILABLE if the memory does not become free in time
+     */
+    public Reservation reserve(long wanted, Deadline deadline) {
+      close();
+      long amount = Math.min(wanted, capacity);
+      if (!acquire(amount, deadline)) {
+        throw exhaustedError();
+      }
+      bytes = amount;
+      return this;
+    }
+
+    /**
+     * Replaces this reservation with a worst-case amount, provided that half of the budget stays
+     * free.
+     *
+     * @return whether the bytes were reserved; if not, the reservation is empty
+     */
+    public boolean tryReserveWorstCase(long wanted) {
+      close();
+      if (reserved.get() + wanted > capacity / 2 || !tryAcquire(wanted)) {
+        return false;
+      }
+      bytes = wanted;
+      return true;
+    }
+
+    /**
+     * Adds bytes without waiting.
+     *
+     * @throws ServiceException SERVICE_UNAVAILABLE if they are not free; VALIDATION if the total
+     *     exceeds the whole budget, so that the client does not retry
+     */
+    public void grow(long more) {
+      if (bytes + more > capacity) {
+        throw ServiceException.validation(
+            "Parsing the request needs more than the "
+                + (capacity >> 10)
+                + " KB of memory available to requests. Send fewer values at once, or give the "
+                + "server a larger heap.");
+      }
+      if (!tryAcquire(more)) {
+        throw exhaustedError();
+      }
+      bytes += more;
+    }
+
+    /**
+     * Adds room for up to {@code max} items of the maximum size. Waits only if this reservation is
+     * empty and no item fits.
+     *
+     * @return the number of items reserved, possibly 0
+     */
+    public int growForItems(int max, Deadline deadline) {
+      int items = tryGrowForItems(max);
+      if (bytes == 0 && acquire(MAX_ITEM_BYTES, deadline)) {
+        bytes = MAX_ITEM_BYTES;
+        return 1;
+      }
+      return items;
+    }
+
+    /** Like {@link #growForItems}, but never waits. */
+    public int tryGrowForItems(int max) {
+      int items = max;
+      while (items > 0 && !tryAcquire(items * MAX_ITEM_BYTES)) {
+        items--;
+      }
+      bytes += items * MAX_ITEM_BYTES;
+      return items;
+    }
+
+    /** Sets this reservation to the bytes actually in use, even if that exceeds the budget. */
+    public void resize(long needed) {
+      if (needed != bytes) {
+        reserved.addAndGet(needed - bytes);
+        bytes = needed;
+        synchronized (freed) {
+          freed.notifyAll();
+        }
+      }
+    }
+
+    /** Returns the 503 error that reports an exhausted budget. */
+    public ServiceException exhaustedError() {
+      return MemoryBudget.this.exhaustedError();
+    }
+
+    /** Releases all bytes. The reservation can be reused. */
+    @Override
+    public void close() {
+      resize(0);
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** Heap budgets for in-flight requests and responses. */
+package io.stillpoint.protocol.memory;

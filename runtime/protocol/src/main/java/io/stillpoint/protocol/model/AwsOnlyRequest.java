@@ -1,0 +1,45 @@
+package io.stillpoint.protocol.model;
+
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Constraint;
+import io.stillpoint.protocol.validation.Shape;
+
+/**
+ * The members that Stillpoint reads from a request for a feature that exists only in AWS.
+ *
+ * @param indexName null if absent
+ * @param action the ContributorInsightsAction, or null
+ * @param expectedRevision the ExpectedRevisionId of a resource policy, or null
+ */
+public record AwsOnlyRequest(
+    TableRef table, String indexName, String action, String expectedRevision) {
+  /**
+   * Decodes a request body, or throws a {@code ServiceException} if it is invalid.
+   *
+   * @param tableMember the required member that holds the table's name or ARN
+   */
+  public static AwsOnlyRequest from(Json.Obj request, String tableMember) {
+    Shape.Member table =
+        Shape.member(
+            tableMember,
+            Shape.Scalar.STRING,
+            Shapes.TABLE_NAME.constraints().toArray(Constraint[]::new));
+    Input input =
+        Input.validate(
+            request,
+            Shape.struct(
+                "Input",
+                table,
+                Shapes.INDEX_NAME,
+                Shape.member(
+                    "ContributorInsightsAction",
+                    Shape.Scalar.STRING,
+                    Constraint.oneOf("ENABLE", "DISABLE")),
+                Shapes.text("ExpectedRevisionId")));
+    return new AwsOnlyRequest(
+        input.table(tableMember),
+        input.text("IndexName"),
+        input.text("ContributorInsightsAction"),
+        input.text("ExpectedRevisionId"));
+  }
+}

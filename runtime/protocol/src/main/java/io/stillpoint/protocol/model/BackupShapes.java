@@ -1,0 +1,54 @@
+package io.stillpoint.protocol.model;
+
+import static io.stillpoint.protocol.validation.Constraint.matching;
+import static io.stillpoint.protocol.validation.Constraint.maxLength;
+import static io.stillpoint.protocol.validation.Constraint.minLength;
+import static io.stillpoint.protocol.validation.Constraint.present;
+import static io.stillpoint.protocol.validation.Shape.member;
+
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Constraint;
+import io.stillpoint.protocol.validation.Shape;
+import java.time.Instant;
+
+/** Declares and decodes the request members that backup, import and export operations share. */
+final class BackupShapes {
+  static final Shape.Member BUCKET =
+      member("S3Bucket", Shape.Scalar.STRING, present(), maxLength(255));
+  static final Shape.Member TOKEN =
+      member("ClientToken", Shape.Scalar.STRING, minLength(1), maxLength(1024));
+
+  private BackupShapes() {}
+
+  static Shape.Member name(String name) {
+    return member(
+        name,
+        Shape.Scalar.STRING,
+        present(),
+        matching(Constraint.NAME_PATTERN),
+        minLength(3),
+        maxLength(255));
+  }
+
+  static Shape.Member arn(String name) {
+    return member(name, Shape.Scalar.STRING, present(), minLength(37), maxLength(1024));
+  }
+
+  static Shape.Member text(String name) {
+    return member(name, Shape.Scalar.STRING, maxLength(1024));
+  }
+
+  /** Decodes epoch seconds, or returns null if the member is absent. */
+  static Instant time(Input input, String name) {
+    if (!input.has(name)) {
+      return null;
+    }
+    if (input.object().get(name) instanceof Json.Num seconds) {
+      return Instant.ofEpochMilli(Math.round(Double.parseDouble(seconds.text()) * 1000));
+    }
+    throw new ServiceException(
+        ErrorType.SERIALIZATION, name + " must be a number of seconds since the epoch");
+  }
+}

@@ -1,0 +1,119 @@
+package io.stillpoint.protocol.model;
+
+import static io.stillpoint.protocol.validation.Constraint.maxLength;
+import static io.stillpoint.protocol.validation.Constraint.minLength;
+import static io.stillpoint.protocol.validation.Constraint.present;
+import static io.stillpoint.protocol.validation.Shape.member;
+
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.protocol.expression.Expression;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Shape;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A validated BatchGetItem request with at most 100 keys.
+ *
+ * @param tables the keys of each distinct table, in request order
+ */
+public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsumedCapacity) {
+  private static final int MAX_KEYS = 100;
+
+  /**
+   * The keys to read from one table.
+   *
+   * @param keys distinct keys, not yet checked against the key schema
+   * @param projectionExpression null if absent
+   * @param attributesToGet the legacy form in which the projection was sent, or null
+   * @param attributes the name placeholders of the projection
+   */
+  public record Keys(
+      TableRef table,
+      List<Map<String, AttributeValue>> keys,
+      boolean consistentRead,
+      Expression projectionExpression,
+      List<String> attributesToGet,
+      ExpressionAttributes attributes) {
+    public Keys {
+      keys = List.copyOf(keys);
+    }
+  }
+
+  public BatchGetItem {
+    tables = List.copyOf(tables);
+  }
+
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "BatchGetItemInput",
+          member(
+                  "RequestItems",
+                  Shape.map(
+                      Shape.element(
+                          "KeysAndAttributes",
+                          member(
+                                  "Keys",
+                                  Shape.list(Shape.innerAttributes()),
+                                  present(),
+                                  minLength(1),
+                                  maxLength(MAX_KEYS))
+                              .withoutValue(),
+                          Shapes.ATTRIBUTES_TO_GET,
+                          Shapes.CONSISTENT_READ,
+                          Shapes.PROJECTION,
+                          Shapes.NAMES),
+                      Shape.PACKAGE + "KeysAndAttributes"),
+                  Shapes.TABLE_NAMES)
+              .withoutValue(),
+          Shapes.CONSUMED_CAPACITY);
+
+  /**
+   * Validates and decodes a request body.
+   *
+   * @throws io.stillpoint.protocol.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
+   */
+  public static BatchGetItem from(Json.Obj request) {
+    Input input = Parameters.validateBatch(request, SHAPE, "BatchGetItem");
+    List<Keys> tables = new ArrayList<>();
+    int[] count = {0};
+    input
+        .structMap("RequestItems")
+        .forEach((name, table) -> tables.add(keys(TableRef.of(name), table, count)));
+    if (tables.stream().anyMatch(table -> table.attributesToGet() != null)
+        && tables.stream()
+            .anyMatch(table -> table.projectionExpression() instanceof Expression.Text)) {
+      throw Parameters.mixedStyles(List.of("AttributesToGet"), List.of("ProjectionExpression"));
+    }
+    Parameters.checkDistinct(tables.stream().map(Keys::table).toList());
+    return new BatchGetItem(tables, Parameters.consumedCapacity(input));
+  }
+
+  private static Keys keys(TableRef table, Input input, int[] count) {
+    Parameters.checkExpressions(input, List.of("ProjectionExpression"), List.of("AttributesToGet"));
+    ExpressionAttributes attributes = ExpressionAttributes.from(input);
+    List<Map<String, AttributeValue>> keys = new ArrayList<>();
+    Set<Map<String, AttributeValue>> seen = new HashSet<>();
+    for (Input each : input.structList("Keys")) {
+      Map<String, AttributeValue> key = AttributeValues.decodeAll(each.object());
+      if (!seen.add(key)) {
+        throw Input.invalid("Provided list of item keys contains duplicates");
+      }
+      if (++count[0] > MAX_KEYS) {
+        throw Input.invalid("Too many items requested for the BatchGetItem call");
+      }
+      keys.add(key);
+    }
+    return new Keys(
+        table,
+        keys,
+        input.bool("ConsistentRead", false),
+        Parameters.projection(input),
+        input.textList("AttributesToGet"),
+        attributes);
+  }
+}

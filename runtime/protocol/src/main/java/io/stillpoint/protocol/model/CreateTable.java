@@ -1,0 +1,224 @@
+package io.stillpoint.protocol.model;
+
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.Throughput;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Shape;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A validated CreateTable request.
+ *
+ * @param throughput the requested capacity settings; an on-demand maximum of -1 means no limit
+ * @param encryption null if absent
+ * @param tags by key; not yet checked against the limits per table
+ * @param indexes the local indexes followed by the global indexes, each in request order
+ * @param stream null if the request has no StreamSpecification
+ */
+public record CreateTable(
+    TableRef table,
+    KeySchema key,
+    BillingMode billingMode,
+    Throughput throughput,
+    TableClass tableClass,
+    SseSpecification encryption,
+    Map<String, String> tags,
+    boolean deletionProtection,
+    List<NewIndex> indexes,
+    StreamSpecification stream) {
+  private static final int MAX_LOCAL_INDEXES = 5;
+  private static final int MAX_GLOBAL_INDEXES = 20;
+
+  public CreateTable {
+    indexes = List.copyOf(indexes);
+  }
+
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "CreateTableInput",
+          TableShapes.ATTRIBUTE_DEFINITIONS,
+          TableShapes.TABLE_NAME,
+          TableShapes.BILLING_MODE,
+          TableShapes.THROUGHPUT,
+          TableShapes.KEY_SCHEMA,
+          TableShapes.GLOBAL_INDEXES,
+          TableShapes.LOCAL_INDEXES,
+          TableShapes.STREAM,
+          TableShapes.ENCRYPTION,
+          TableShapes.TABLE_CLASS,
+          TableShapes.DELETION_PROTECTION,
+          TableShapes.ON_DEMAND,
+          TableShapes.WARM,
+          Shape.member("Tags", TagChange.TAGS));
+
+  /**
+   * Validates and decodes a request body.
+   *
+   * @throws io.stillpoint.protocol.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
+   */
+  public static CreateTable from(Json.Obj request) {
+    rejectUnsupported(new Input(request));
+    Input input = TableParameters.validate(request, SHAPE);
+    BillingMode billing =
+        input.enumValue("BillingMode", BillingMode.class, BillingMode.PROVISIONED);
+    Throughput throughput = throughput(input, billing);
+    Map<String, AttributeValue.Type> definitions = IndexParameters.definitions(input);
+    KeySchema key = key(input, definitions);
+    Set<String> names = new HashSet<>();
+    List<NewIndex> indexes = new ArrayList<>();
+    if (input.has("LocalSecondaryIndexes")) {
+      indexes.addAll(localIndexes(input, key, definitions, names));
+    }
+    if (input.has("GlobalSecondaryIndexes")) {
+      indexes.addAll(globalIndexes(input, billing, definitions, names));
+    }
+    IndexParameters.checkAllUsed(
+        definitions, Stream.concat(Stream.of(key), indexes.stream().map(NewIndex::key)).toList());
+    IndexParameters.checkProjected(indexes);
+    return new CreateTable(
+        input.table("TableName"),
+        key,
+        billing,
+        throughput,
+        input.enumValue("TableClass", TableClass.class, TableClass.STANDARD),
+        SseSpecification.from(input.struct("SSESpecification")),
+        TagChange.tags(input),
+        input.bool("DeletionProtectionEnabled", false),
+        indexes,
+        StreamSpecification.from(input));
+  }
+
+  private static void rejectUnsupported(Input input) {
+
+    Parameters.rejectIfPresent(
+        input,
+        "VectorIndexes",
+        "ResourcePolicy",
+        "GlobalTableSourceArn",
+        "GlobalTableSettingsReplicationMode");
+  }
+
+  private static Throughput throughput(Input input, BillingMode billing) {
+    Throughput throughput = TableParameters.throughput(input);
+    if (billing == BillingMode.PAY_PER_REQUEST) {
+      if (throughput.provisioned().isSet()) {
+        throw ServiceException.invalidParameter(
+            "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when"
+                + " BillingMode is PAY_PER_REQUEST");
+      }
+      return throughput;
+    }
+    if (!throughput.provisioned().isSet()) {
+      throw ServiceException.invalidParameter(
+          "ReadCapacityUnits and WriteCapacityUnits must both be specified when BillingMode"
+              + " is PROVISIONED");
+    }
+    return throughput;
+  }
+
+  private static KeySchema key(Input input, Map<String, AttributeValue.Type> definitions) {
+    List<String> names = IndexParameters.keyNames(input);
+    if (names.size() > definitions.size()) {
+      throw Input.invalid("Invalid KeySchema: Some index key attribute have no definition");
+    }
+    IndexParameters.checkDefined(names, definitions);
+    KeySchema key = IndexParameters.keySchema(input, definitions);
+    if (!input.has("LocalSecondaryIndexes")
+        && !input.has("GlobalSecondaryIndexes")
+        && names.size() != definitions.size()) {
+      throw ServiceException.invalidParameter(
+          "Number of attributes in KeySchema does not exactly match number of attributes"
+              + " defined in AttributeDefinitions");
+    }
+    return key;
+  }
+
+  private static List<NewIndex> localIndexes(
+      Input input, KeySchema key, Map<String, AttributeValue.Type> definitions, Set<String> names) {
+    List<Input> inputs = input.structList("LocalSecondaryIndexes");
+    if (inputs.isEmpty()) {
+      throw ServiceException.invalidParameter("List of LocalSecondaryIndexes is empty");
+    }
+    if (!key.hasRange()) {
+      throw ServiceException.invalidParameter(
+          "Table KeySchema does not have a range key, which is required when specifying a"
+              + " LocalSecondaryIndex");
+    }
+    List<NewIndex> indexes = new ArrayList<>();
+    for (Input index : inputs) {
+      IndexParameters.checkDefined(IndexParameters.keyNames(index), definitions);
+      KeySchema indexKey = IndexParameters.keySchema(index, definitions);
+      if (!indexKey.hasRange()) {
+        throw ServiceException.invalidParameter(
+            "Index KeySchema does not have a range key for index: " + index.text("IndexName"));
+      }
+      if (!indexKey.hash().name().equals(key.hash().name())) {
+        throw ServiceException.invalidParameter(
+            "Index KeySchema does not have the same leading hash key as table KeySchema for"
+                + " index: "
+                + index.text("IndexName")
+                + ". index hash key: "
+                + indexKey.hash().name()
+                + ", table hash key: "
+                + key.hash().name());
+      }
+      indexes.add(IndexParameters.index(index, IndexDefinition.Kind.LOCAL, indexKey));
+      requireUniqueName(index, names);
+    }
+    if (indexes.size() > MAX_LOCAL_INDEXES) {
+      throw ServiceException.invalidParameter(
+          "Number of LocalSecondaryIndexes exceeds per-table limit of " + MAX_LOCAL_INDEXES);
+    }
+    return indexes;
+  }
+
+  private static List<NewIndex> globalIndexes(
+      Input input,
+      BillingMode billing,
+      Map<String, AttributeValue.Type> definitions,
+      Set<String> names) {
+    List<Input> inputs = input.structList("GlobalSecondaryIndexes");
+    if (inputs.isEmpty()) {
+      throw ServiceException.invalidParameter("List of GlobalSecondaryIndexes is empty");
+    }
+    List<NewIndex> indexes = new ArrayList<>();
+    for (Input index : inputs) {
+      IndexParameters.checkDefined(IndexParameters.keyNames(index), definitions);
+      KeySchema indexKey = IndexParameters.globalKeySchema(index, definitions);
+      indexes.add(IndexParameters.index(index, IndexDefinition.Kind.GLOBAL, indexKey));
+      if (billing == BillingMode.PAY_PER_REQUEST && index.has("ProvisionedThroughput")) {
+        throw ServiceException.invalidParameter(
+            "ProvisionedThroughput should not be specified for index: "
+                + index.text("IndexName")
+                + " when BillingMode is PAY_PER_REQUEST");
+      }
+      if (billing == BillingMode.PROVISIONED && !index.has("ProvisionedThroughput")) {
+        throw ServiceException.invalidParameter(
+            "ProvisionedThroughput must be specified for index: "
+                + index.text("IndexName")
+                + " when BillingMode is PROVISIONED");
+      }
+      requireUniqueName(index, names);
+    }
+    if (indexes.size() > MAX_GLOBAL_INDEXES) {
+      throw ServiceException.invalidParameter(
+          "GlobalSecondaryIndex count exceeds the per-table limit of " + MAX_GLOBAL_INDEXES);
+    }
+    return indexes;
+  }
+
+  private static void requireUniqueName(Input index, Set<String> names) {
+    if (!names.add(index.text("IndexName"))) {
+      throw ServiceException.invalidParameter("Duplicate index name: " + index.text("IndexName"));
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.stillpoint.protocol.model;
+
+import static io.stillpoint.protocol.validation.Constraint.atLeast;
+import static io.stillpoint.protocol.validation.Constraint.atMost;
+import static io.stillpoint.protocol.validation.Constraint.maxLength;
+import static io.stillpoint.protocol.validation.Constraint.minLength;
+import static io.stillpoint.protocol.validation.Constraint.oneOf;
+import static io.stillpoint.protocol.validation.Shape.member;
+
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Shape;
+import java.util.Objects;
+
+/**
+ * A validated DescribeStream request.
+ *
+ * @param exclusiveStartShardId empty for the first page
+ * @param childrenOnly whether a ShardFilter asks for the children of a shard
+ */
+public record DescribeStream(
+    StreamRef stream, String exclusiveStartShardId, int limit, boolean childrenOnly) {
+  private static final int MAX_LIMIT = 100;
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "DescribeStreamInput",
+          StreamRef.MEMBER,
+          member("Limit", Shape.Scalar.INTEGER, atLeast(1), atMost(MAX_LIMIT)),
+          member("ExclusiveStartShardId", Shape.Scalar.STRING, minLength(28), maxLength(65)),
+          member(
+              "ShardFilter",
+              Shape.struct(
+                  "ShardFilter",
+                  member("Type", Shape.Scalar.STRING, oneOf("CHILD_SHARDS")),
+                  member("ShardId", Shape.Scalar.STRING, minLength(28), maxLength(65)))));
+
+  /**
+   * Validates and decodes a request body.
+   *
+   * @throws io.stillpoint.protocol.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
+   */
+  public static DescribeStream from(Json.Obj request) {
+    Input input = Input.validate(request, SHAPE);
+    return new DescribeStream(
+        StreamRef.of(input.text("StreamArn")),
+        Objects.requireNonNullElse(input.text("ExclusiveStartShardId"), ""),
+        input.clampedInt("Limit", MAX_LIMIT),
+        input.has("ShardFilter"));
+  }
+}

@@ -1,0 +1,54 @@
+package io.stillpoint.protocol.model;
+
+import static io.stillpoint.protocol.validation.Constraint.oneOf;
+import static io.stillpoint.protocol.validation.Shape.member;
+
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Constraint;
+import io.stillpoint.protocol.validation.Shape;
+import java.time.Instant;
+import java.util.Map;
+
+/** A validated ExportTableToPointInTime request. The prefix, time and token are null if absent. */
+public record ExportTable(
+    TableRef table, String bucket, String prefix, Instant time, String token) {
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "ExportTableToPointInTimeInput",
+          member(
+              "TableArn",
+              Shape.Scalar.STRING,
+              Shapes.TABLE_NAME.constraints().toArray(Constraint[]::new)),
+          BackupShapes.BUCKET,
+          BackupShapes.text("S3BucketOwner"),
+          BackupShapes.text("S3Prefix"),
+          BackupShapes.TOKEN,
+          member("ExportFormat", Shape.Scalar.STRING, oneOf("DYNAMODB_JSON", "ION")),
+          member("ExportType", Shape.Scalar.STRING, oneOf("FULL_EXPORT", "INCREMENTAL_EXPORT")),
+          member("S3SseAlgorithm", Shape.Scalar.STRING, oneOf("AES256", "KMS")));
+
+  /** Validates and decodes a request body, or throws DynamoDB's error. */
+  public static ExportTable from(Json.Obj request) {
+    Parameters.rejectIfPresent(
+        new Input(request),
+        "IncrementalExportSpecification",
+        "FilterSpecification",
+        "S3SseKmsKeyId");
+    Instant time = BackupShapes.time(new Input(request), "ExportTime");
+    Input input = Input.validate(request, SHAPE);
+    Map.of("ExportFormat", "ION", "ExportType", "INCREMENTAL_EXPORT", "S3SseAlgorithm", "KMS")
+        .forEach(
+            (name, value) -> {
+              if (value.equals(input.text(name))) {
+                throw Parameters.unsupported(name + " " + value);
+              }
+            });
+
+    return new ExportTable(
+        input.table("TableArn"),
+        input.text("S3Bucket"),
+        input.text("S3Prefix"),
+        time,
+        input.text("ClientToken"));
+  }
+}

@@ -1,0 +1,74 @@
+package io.stillpoint.protocol.model;
+
+import static io.stillpoint.protocol.validation.Constraint.maxLength;
+import static io.stillpoint.protocol.validation.Constraint.minLength;
+import static io.stillpoint.protocol.validation.Constraint.oneOf;
+import static io.stillpoint.protocol.validation.Constraint.present;
+import static io.stillpoint.protocol.validation.Shape.member;
+
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Shape;
+import java.time.Instant;
+
+/**
+ * A validated GetShardIterator request.
+ *
+ * @param sequenceNumber null unless the type refers to one
+ * @param timestamp null unless the type is AT_TIMESTAMP
+ */
+public record GetShardIterator(
+    StreamRef stream, String shardId, Type type, String sequenceNumber, Instant timestamp) {
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "GetShardIteratorInput",
+          StreamRef.MEMBER,
+          member("ShardId", Shape.Scalar.STRING, present(), minLength(28), maxLength(65)),
+          member(
+              "ShardIteratorType",
+              Shape.Scalar.STRING,
+              present(),
+              oneOf(
+                  "AFTER_SEQUENCE_NUMBER",
+                  "LATEST",
+                  "AT_TIMESTAMP",
+                  "AT_SEQUENCE_NUMBER",
+                  "TRIM_HORIZON")),
+          member("SequenceNumber", Shape.Scalar.STRING, minLength(21), maxLength(40)));
+
+  /** The values of ShardIteratorType. */
+  public enum Type {
+    TRIM_HORIZON,
+    LATEST,
+    AT_TIMESTAMP,
+    AT_SEQUENCE_NUMBER,
+    AFTER_SEQUENCE_NUMBER
+  }
+
+  /**
+   * Validates and decodes a request body.
+   *
+   * @throws io.stillpoint.protocol.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
+   */
+  public static GetShardIterator from(Json.Obj request) {
+    Instant timestamp = BackupShapes.time(new Input(request), "Timestamp");
+    Input input = Input.validate(request, SHAPE);
+    Type type = input.enumValue("ShardIteratorType", Type.class, null);
+    if ((timestamp != null) != (type == Type.AT_TIMESTAMP)) {
+      throw ServiceException.validation(
+          "Timestamp must be specified for AT_TIMESTAMP, and for no other ShardIteratorType");
+    }
+    if (input.has("SequenceNumber")
+        != (type == Type.AT_SEQUENCE_NUMBER || type == Type.AFTER_SEQUENCE_NUMBER)) {
+      throw ServiceException.validation(
+          "Must either specify (1) AT_SEQUENCE_NUMBER or AFTER_SEQUENCE_NUMBER and a SequenceNumber or (2) TRIM_HORIZON or LATEST and no SequenceNumber");
+    }
+    return new GetShardIterator(
+        StreamRef.of(input.text("StreamArn")),
+        input.text("ShardId"),
+        type,
+        input.text("SequenceNumber"),
+        timestamp);
+  }
+}

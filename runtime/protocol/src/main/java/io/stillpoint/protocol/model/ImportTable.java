@@ -1,0 +1,53 @@
+package io.stillpoint.protocol.model;
+
+import static io.stillpoint.protocol.validation.Constraint.present;
+import static io.stillpoint.protocol.validation.Shape.member;
+
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Shape;
+import io.stillpoint.protocol.validation.TypeCheck;
+import java.util.Map;
+
+/** A validated ImportTable request. The prefix and token are null if absent. */
+public record ImportTable(
+    CreateTable table, String bucket, String prefix, ImportFormat format, String token) {
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "ImportTableInput",
+          BackupShapes.TOKEN,
+          member(
+              "S3BucketSource",
+              Shape.struct(
+                  "S3BucketSource",
+                  BackupShapes.BUCKET,
+                  BackupShapes.text("S3BucketOwner"),
+                  BackupShapes.text("S3KeyPrefix")),
+              present()),
+          member("TableCreationParameters", Shape.struct("TableCreationParameters"), present()));
+  private static final Shape.Struct LINE = Shape.struct("ImportedItem", Shapes.ITEM);
+
+  /** Validates and decodes a request body, or throws DynamoDB's error. */
+  public static ImportTable from(Json.Obj request) {
+    TypeCheck.check(request, ImportFormat.SHAPE);
+    CreateTable table =
+        request.get("TableCreationParameters") instanceof Json.Obj parameters
+            ? CreateTable.from(parameters)
+            : null;
+    Input input = Input.validate(request, SHAPE);
+    Input source = input.struct("S3BucketSource");
+    return new ImportTable(
+        table,
+        source.text("S3Bucket"),
+        source.text("S3KeyPrefix"),
+        ImportFormat.from(request),
+        input.text("ClientToken"));
+  }
+
+  /** Decodes one {@code {"Item":...}} object of an imported file, or throws PutItem's error. */
+  public static Map<String, AttributeValue> item(Json.Obj line) {
+    Map<String, AttributeValue> item = Input.validate(line, LINE).attributes("Item");
+    Parameters.checkSize(item);
+    return item;
+  }
+}

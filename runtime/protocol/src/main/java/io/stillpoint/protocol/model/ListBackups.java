@@ -1,0 +1,35 @@
+package io.stillpoint.protocol.model;
+
+import static io.stillpoint.protocol.validation.Constraint.oneOf;
+import static io.stillpoint.protocol.validation.Shape.member;
+
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Shape;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * A validated ListBackups request.
+ *
+ * @param earliest inclusive
+ * @param latest exclusive
+ * @param userBackups whether the requested BackupType includes USER, the only type that exists here
+ */
+public record ListBackups(
+    ResourceQuery query, Instant earliest, Instant latest, boolean userBackups) {
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "ListBackupsInput",
+          member("BackupType", Shape.Scalar.STRING, oneOf("USER", "SYSTEM", "AWS_BACKUP", "ALL")));
+
+  /** Validates and decodes a request body, or throws DynamoDB's error. */
+  public static ListBackups from(Json.Obj request) {
+    Input input = Input.validate(request, SHAPE);
+    return new ListBackups(
+        ResourceQuery.from(request, "TableName", "Limit", 100, "ExclusiveStartBackupArn"),
+        Objects.requireNonNullElse(BackupShapes.time(input, "TimeRangeLowerBound"), Instant.MIN),
+        Objects.requireNonNullElse(BackupShapes.time(input, "TimeRangeUpperBound"), Instant.MAX),
+        !input.has("BackupType") || Set.of("USER", "ALL").contains(input.text("BackupType")));
+  }
+}

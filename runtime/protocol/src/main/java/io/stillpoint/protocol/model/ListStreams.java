@@ -1,0 +1,47 @@
+package io.stillpoint.protocol.model;
+
+import static io.stillpoint.protocol.validation.Constraint.atLeast;
+import static io.stillpoint.protocol.validation.Constraint.atMost;
+import static io.stillpoint.protocol.validation.Constraint.maxLength;
+import static io.stillpoint.protocol.validation.Constraint.minLength;
+import static io.stillpoint.protocol.validation.Shape.member;
+
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Constraint;
+import io.stillpoint.protocol.validation.Shape;
+
+/**
+ * A validated ListStreams request.
+ *
+ * @param table null for all tables
+ * @param exclusiveStart null for the first page
+ */
+public record ListStreams(TableRef table, StreamRef exclusiveStart, int limit) {
+  private static final int MAX_LIMIT = 100;
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "ListStreamsInput",
+          member(
+              "TableName",
+              Shape.Scalar.STRING,
+              Constraint.matching(Constraint.NAME_PATTERN),
+              minLength(3),
+              maxLength(255)),
+          member("Limit", Shape.Scalar.INTEGER, atLeast(1), atMost(MAX_LIMIT)),
+          member("ExclusiveStartStreamArn", Shape.Scalar.STRING, minLength(37), maxLength(1024)));
+
+  /**
+   * Validates and decodes a request body.
+   *
+   * @throws io.stillpoint.protocol.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
+   */
+  public static ListStreams from(Json.Obj request) {
+    Input input = Input.validate(request, SHAPE);
+    String start = input.text("ExclusiveStartStreamArn");
+    return new ListStreams(
+        input.has("TableName") ? input.table("TableName") : null,
+        start == null ? null : StreamRef.of(start),
+        input.clampedInt("Limit", MAX_LIMIT));
+  }
+}

@@ -1,0 +1,27 @@
+package io.stillpoint.protocol.model;
+
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Shape;
+
+/** A validated ListTagsOfResource request. */
+public record ListTagsOfResource(TableRef table) {
+  private static final Shape.Struct SHAPE =
+      Shape.struct("ListTagsOfResourceInput", Shapes.text("ResourceArn"), Shapes.text("NextToken"));
+
+  /**
+   * Validates and decodes a request body.
+   *
+   * @throws io.stillpoint.protocol.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
+   */
+  public static ListTagsOfResource from(Json.Obj request) {
+    Input input = Input.validate(request, SHAPE);
+    TableRef table = TableParameters.resource(input);
+    // All tags fit on one page, so no token is ever issued.
+    if (input.has("NextToken") && !input.text("NextToken").isEmpty()) {
+      throw ServiceException.invalidParameter("Invalid NextToken");
+    }
+    return new ListTagsOfResource(table);
+  }
+}

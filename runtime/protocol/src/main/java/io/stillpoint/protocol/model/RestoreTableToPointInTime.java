@@ -1,0 +1,50 @@
+package io.stillpoint.protocol.model;
+
+import static io.stillpoint.protocol.validation.Shape.member;
+
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Constraint;
+import io.stillpoint.protocol.validation.Shape;
+import io.stillpoint.protocol.validation.TableNames;
+import java.time.Instant;
+
+/**
+ * A validated RestoreTableToPointInTime request.
+ *
+ * @param time null for the latest restorable time
+ */
+public record RestoreTableToPointInTime(TableRef source, Instant time, RestoreTarget target) {
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "RestoreTableToPointInTimeInput",
+          BackupShapes.text("SourceTableArn"),
+          member(
+              "SourceTableName",
+              Shape.Scalar.STRING,
+              Constraint.matching(Constraint.NAME_PATTERN),
+              Constraint.minLength(3),
+              Constraint.maxLength(255)),
+          member("UseLatestRestorableTime", Shape.Scalar.BOOLEAN));
+
+  /** Validates and decodes a request body, or throws DynamoDB's error. */
+  public static RestoreTableToPointInTime from(Json.Obj request) {
+    Input input = Input.validate(request, SHAPE);
+    Instant time = BackupShapes.time(input, "RestoreDateTime");
+    RestoreTarget target = RestoreTarget.from(request);
+    boolean byArn = input.has("SourceTableArn");
+    if (byArn == input.has("SourceTableName")) {
+      throw ServiceException.validation(
+          "Specify exactly one of SourceTableArn and SourceTableName");
+    }
+    if (byArn && !TableNames.isArn(input.text("SourceTableArn"))) {
+      throw ServiceException.validation("Invalid SourceTableArn");
+    }
+    if (input.bool("UseLatestRestorableTime", false) == (time != null)) {
+      throw ServiceException.validation(
+          "Specify exactly one of RestoreDateTime and UseLatestRestorableTime");
+    }
+    return new RestoreTableToPointInTime(
+        input.table(byArn ? "SourceTableArn" : "SourceTableName"), time, target);
+  }
+}

@@ -1,0 +1,102 @@
+package io.stillpoint.protocol.model;
+
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Constraint;
+import io.stillpoint.protocol.validation.Shape;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The TargetTableName and the overrides of either restore operation.
+ *
+ * @param overrides by the name of the corresponding CreateTable member
+ */
+public record RestoreTarget(TableRef table, Map<String, Json> overrides) {
+  private static final Map<String, Shape.Member> OVERRIDES =
+      new TreeMap<>(
+          Map.of(
+              "BillingModeOverride",
+              TableShapes.BILLING_MODE,
+              "GlobalSecondaryIndexOverride",
+              TableShapes.GLOBAL_INDEXES,
+              "LocalSecondaryIndexOverride",
+              TableShapes.LOCAL_INDEXES,
+              "ProvisionedThroughputOverride",
+              TableShapes.THROUGHPUT,
+              "OnDemandThroughputOverride",
+              TableShapes.ON_DEMAND,
+              "SSESpecificationOverride",
+              TableShapes.ENCRYPTION));
+
+  /** Validates and decodes these members of a request body, and ignores the others. */
+  public static RestoreTarget from(Json.Obj request) {
+    Parameters.rejectIfPresent(new Input(request), "VectorIndexOverride");
+    List<Shape.Member> members =
+        new ArrayList<>(List.of(Shapes.text("BackupArn"), BackupShapes.name("TargetTableName")));
+    Map<String, Json> overrides = new HashMap<>();
+    OVERRIDES.forEach(
+        (name, member) -> {
+          members.add(
+              Shape.member(name, member.shape(), member.constraints().toArray(Constraint[]::new)));
+          if (request.get(name) != null) {
+            overrides.put(member.name(), request.get(name));
+          }
+        });
+    return new RestoreTarget(
+        Input.validate(request, new Shape.Struct("RestoreTableInput", false, members))
+            .table("TargetTableName"),
+        overrides);
+  }
+
+  /**
+   * Returns the request that creates the restored table.
+   *
+   * @param source the CreateTable members that would create the source table
+   */
+  public CreateTable toCreateTable(Json.Obj source) {
+    Map<String, Json> members = new HashMap<>(source.members());
+    members.put("TableName", new Json.Str(table.name()));
+    boolean onDemand =
+        overrides
+            .getOrDefault("BillingMode", source.get("BillingMode"))
+            .equals(new Json.Str(TableDefinition.PAY_PER_REQUEST));
+    String obsolete = onDemand ? "ProvisionedThroughput" : "OnDemandThroughput";
+    members.remove(obsolete);
+    members.put(
+        "GlobalSecondaryIndexes",
+        new Json.Arr(
+            new Input(source)
+                .structList("GlobalSecondaryIndexes").stream()
+                    .map(index -> without(index.object(), obsolete))
+                    .toList()));
+    members.putAll(overrides);
+    members.values().removeIf(value -> value instanceof Json.Arr list && list.elements().isEmpty());
+
+    Input merged = new Input(new Json.Obj(Map.copyOf(members)));
+    Set<String> keys = new HashSet<>(IndexParameters.keyNames(merged));
+    Stream.of("GlobalSecondaryIndexes", "LocalSecondaryIndexes")
+        .flatMap(kind -> merged.structList(kind).stream())
+        .forEach(index -> keys.addAll(IndexParameters.keyNames(index)));
+    members.put(
+        "AttributeDefinitions",
+        new Json.Arr(
+            merged.structList("AttributeDefinitions").stream()
+                .filter(attribute -> keys.contains(attribute.text("AttributeName")))
+                .<Json>map(Input::object)
+                .toList()));
+    return CreateTable.from(new Json.Obj(members));
+  }
+
+  private static Json without(Json.Obj object, String name) {
+    Map<String, Json> members = new HashMap<>(object.members());
+    members.remove(name);
+    return new Json.Obj(members);
+  }
+}

@@ -1,0 +1,44 @@
+package io.stillpoint.protocol.model;
+
+import static io.stillpoint.protocol.validation.Shape.member;
+
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.validation.Constraint;
+import io.stillpoint.protocol.validation.Shape;
+import java.util.List;
+
+/**
+ * A validated SSESpecification.
+ *
+ * @param keyId a KMS key's ID, alias or ARN; null for the default key
+ */
+public record SseSpecification(boolean enabled, String keyId) {
+  static final Shape SHAPE =
+      Shape.struct(
+          "SSESpecification",
+          member("Enabled", Shape.Scalar.BOOLEAN),
+          member("SSEType", Shape.Scalar.STRING, Constraint.oneOf("AES256", "KMS")),
+          member("KMSMasterKeyId", Shape.Scalar.STRING, Constraint.maxLength(2048)));
+
+  /** Decodes the structure, or returns null for null. */
+  static SseSpecification from(Input input) {
+    if (input == null) {
+      return null;
+    }
+    boolean enabled = input.bool("Enabled", input.has("SSEType"));
+    for (String member : List.of("SSEType", "KMSMasterKeyId")) {
+      if (!enabled && input.has(member)) {
+        throw ServiceException.invalidParameter(
+            member + " can not be specified if Enabled is false");
+      }
+    }
+    if ("AES256".equals(input.text("SSEType"))) {
+      throw ServiceException.invalidParameter("SSEType AES256 is not supported");
+    }
+    if (input.has("KMSMasterKeyId") && !input.has("SSEType")) {
+      throw ServiceException.invalidParameter(
+          "SSEType KMS is required if KMSMasterKeyId is specified");
+    }
+    return new SseSpecification(enabled, input.text("KMSMasterKeyId"));
+  }
+}

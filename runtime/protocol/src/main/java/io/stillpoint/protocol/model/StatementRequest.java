@@ -1,0 +1,53 @@
+package io.stillpoint.protocol.model;
+
+import static io.stillpoint.protocol.validation.Constraint.maxLength;
+import static io.stillpoint.protocol.validation.Constraint.minLength;
+import static io.stillpoint.protocol.validation.Constraint.present;
+import static io.stillpoint.protocol.validation.Shape.member;
+
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Shape;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * One unparsed PartiQL statement of a request, with its options.
+ *
+ * @param parameters the type-checked value of each {@code ?}, in DynamoDB JSON
+ * @param returnsItemOnFailure whether the error for a failed condition includes the stored item
+ */
+public record StatementRequest(
+    String text, List<Json.Obj> parameters, boolean consistentRead, boolean returnsItemOnFailure) {
+  static final Shape.Member STATEMENT =
+      member("Statement", Shape.Scalar.STRING, present(), minLength(1), maxLength(8192));
+  static final Shape.Member PARAMETERS =
+      member("Parameters", Shape.list(Shape.Attribute.VALUE), minLength(1));
+
+  /** The approximate heap use of one term of a parsed statement. */
+  private static final int BYTES_PER_TERM = 160;
+
+  /** Estimates the heap in bytes for parsing the list of statements in an unvalidated request. */
+  public static long estimateMemory(Json.Obj request, String member) {
+    return BYTES_PER_TERM
+        * new Input(request)
+            .structList(member).stream()
+                .map(each -> each.text("Statement"))
+                .filter(Objects::nonNull)
+                .flatMapToInt(String::chars)
+                .filter(c -> ",.:[(<=>".indexOf(c) >= 0)
+                .count();
+  }
+
+  static StatementRequest from(Input input, boolean consistentRead) {
+    if (!input.has("Statement")) {
+      // The constraints do not cover a list element that is JSON null.
+      throw ServiceException.invalidParameter("A statement may not be null");
+    }
+    return new StatementRequest(
+        input.text("Statement"),
+        input.structList("Parameters").stream().map(Input::object).toList(),
+        consistentRead,
+        Parameters.onConditionCheckFailure(input) == ReturnValuesOnConditionCheckFailure.ALL_OLD);
+  }
+}

@@ -1,0 +1,97 @@
+package io.stillpoint.protocol.model;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.item.ItemSize;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * An item that converts lazily between attributes, canonical JSON and its stored form, so that most
+ * reads never parse it. Not thread-safe.
+ */
+public final class StoredItem {
+  private final long size;
+  private Map<String, AttributeValue> attributes;
+  private Bytes json;
+  private Bytes entryValue;
+
+  private StoredItem(long size) {
+    this.size = size;
+  }
+
+  /** Wraps attributes, which the caller must not modify afterward. */
+  public static StoredItem of(Map<String, AttributeValue> attributes) {
+    StoredItem item = new StoredItem(ItemSize.of(attributes));
+    item.attributes = attributes;
+    return item;
+  }
+
+  /** Wraps attributes together with their canonical JSON. */
+  public static StoredItem of(Map<String, AttributeValue> attributes, Bytes json) {
+    StoredItem item = of(attributes);
+    item.json = json;
+    return item;
+  }
+
+  /** Wraps an entry of the items space without parsing it. Returns null for a null entry. */
+  public static StoredItem of(Entry entry) {
+    if (entry == null) {
+      return null;
+    }
+    StoredItem item = new StoredItem(EntryHeader.read(entry.value()).size());
+    item.entryValue = entry.value();
+    return item;
+  }
+
+  /** Wraps canonical JSON whose DynamoDB size in bytes is already known. */
+  public static StoredItem of(long size, Bytes json) {
+    StoredItem item = new StoredItem(size);
+    item.json = json;
+    return item;
+  }
+
+  /** Returns the DynamoDB size in bytes. */
+  public long size() {
+    return size;
+  }
+
+  public Map<String, AttributeValue> attributes() {
+    if (attributes == null) {
+      attributes = CanonicalJson.decodeItem(json());
+    }
+    return attributes;
+  }
+
+  /** Returns at least the named top-level attributes that exist, without parsing the others. */
+  public Map<String, AttributeValue> attributes(Set<String> names) {
+    return attributes == null ? CanonicalJson.attributes(json(), names) : attributes;
+  }
+
+  /** Returns one top-level attribute, or null if it is absent, without parsing the others. */
+  public AttributeValue attribute(String name) {
+    return attributes == null ? CanonicalJson.attribute(json(), name) : attributes.get(name);
+  }
+
+  /** Returns the item as canonical JSON. */
+  public Bytes json() {
+    if (json == null) {
+      json =
+          entryValue != null ? ItemEntry.jsonBytes(entryValue) : CanonicalJson.encode(attributes);
+    }
+    return json;
+  }
+
+  /** Returns the value to store in the items space under the item's key. */
+  public Bytes entryValue(EntryKey key) {
+    if (entryValue == null) {
+      entryValue = ItemEntry.value(key, Math.toIntExact(size), json());
+    }
+    return entryValue;
+  }
+}

@@ -1,0 +1,33 @@
+package io.stillpoint.protocol.model;
+
+import static io.stillpoint.protocol.validation.Constraint.maxLength;
+import static io.stillpoint.protocol.validation.Constraint.minLength;
+import static io.stillpoint.protocol.validation.Constraint.present;
+import static io.stillpoint.protocol.validation.Shape.member;
+
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.validation.Shape;
+
+/** A request's reference to a stream, which may not exist. */
+public record StreamRef(TableRef table, String label) {
+  static final Shape.Member MEMBER =
+      member("StreamArn", Shape.Scalar.STRING, present(), minLength(37), maxLength(1024));
+  private static final String SEPARATOR = "/stream/";
+
+  /**
+   * Parses a stream ARN.
+   *
+   * @throws ServiceException VALIDATION if the text has another form
+   */
+  static StreamRef of(String arn) {
+    TableRef table = TableRef.owning(arn);
+    if (table == null || !arn.startsWith(SEPARATOR, table.requested().length())) {
+      throw ServiceException.validation("Invalid StreamArn");
+    }
+    return new StreamRef(table, arn.substring(table.requested().length() + SEPARATOR.length()));
+  }
+
+  public String arn() {
+    return table.requested() + SEPARATOR + label;
+  }
+}

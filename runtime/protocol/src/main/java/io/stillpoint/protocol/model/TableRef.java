@@ -1,0 +1,45 @@
+package io.stillpoint.protocol.model;
+
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.validation.TableNames;
+import java.util.Objects;
+import java.util.regex.Matcher;
+
+/**
+ * A request's reference to a table, by name or by ARN.
+ *
+ * @param requested the name or ARN as sent; responses that are keyed by table echo it
+ * @param name the table name
+ * @param region the ARN's region, or null if a name was sent
+ * @param account the ARN's account, or null if a name was sent; a table in another account is
+ *     reported as not found
+ */
+public record TableRef(String requested, String name, String region, String account) {
+  public TableRef {
+    Objects.requireNonNull(requested, "requested");
+    Objects.requireNonNull(name, "name");
+  }
+
+  /** Parses a validated table name or ARN. */
+  public static TableRef of(String requested) {
+    Matcher arn = TableNames.arn(requested);
+    return arn == null
+        ? new TableRef(requested, requested, null, null)
+        : new TableRef(requested, arn.group(3), arn.group(1), arn.group(2));
+  }
+
+  /**
+   * Returns the table in the ARN of a stream, backup, import or export, which has the form {@code
+   * TABLE_ARN/KIND/ID}. Returns null if the text has another form.
+   */
+  public static TableRef owning(String arn) {
+    int end = arn.indexOf('/', arn.indexOf('/') + 1);
+    return end > 0 && TableNames.isArn(arn.substring(0, end)) ? of(arn.substring(0, end)) : null;
+  }
+
+  /** Returns the reference to a table by its ARN in a region. */
+  public static TableRef of(String region, TableDefinition table) {
+    String arn = "arn:aws:dynamodb:" + region + ":" + table.account() + ":table/" + table.name();
+    return new TableRef(arn, table.name(), region, table.account());
+  }
+}

@@ -1,0 +1,69 @@
+package io.stillpoint.protocol.model;
+
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.protocol.expression.Expression;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Shape;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A validated UpdateItem request.
+ *
+ * @param key not yet checked against the key schema
+ * @param updateExpression null if absent, in which case the request only creates a missing item
+ * @param conditionExpression null if absent
+ */
+public record UpdateItem(
+    TableRef table,
+    Map<String, AttributeValue> key,
+    Expression updateExpression,
+    Expression conditionExpression,
+    ExpressionAttributes attributes,
+    ReturnValues returnValues,
+    ReturnConsumedCapacity returnConsumedCapacity,
+    ReturnItemCollectionMetrics returnItemCollectionMetrics,
+    ReturnValuesOnConditionCheckFailure onConditionCheckFailure) {
+
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "UpdateItemInput",
+          Shapes.CONSUMED_CAPACITY,
+          Shapes.TABLE_NAME,
+          Shapes.COLLECTION_METRICS,
+          Shapes.RETURN_VALUES,
+          Shapes.KEY,
+          Shapes.CONDITIONAL_OPERATOR,
+          LegacyConditions.EXPECTED,
+          LegacyUpdates.ATTRIBUTE_UPDATES,
+          Shapes.CONDITION,
+          Shapes.text("UpdateExpression"),
+          Shapes.VALUES,
+          Shapes.NAMES,
+          Shapes.ON_CONDITION_FAILURE);
+
+  /**
+   * Validates and decodes a request body.
+   *
+   * @throws io.stillpoint.protocol.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
+   */
+  public static UpdateItem from(Json.Obj request) {
+    Input input = Input.validate(request, SHAPE);
+    Parameters.checkExpressions(
+        input,
+        List.of("UpdateExpression", "ConditionExpression"),
+        List.of("AttributeUpdates", "Expected", "ConditionalOperator"));
+    Map<String, AttributeValue> key = input.attributes("Key");
+    return new UpdateItem(
+        input.table("TableName"),
+        key,
+        LegacyUpdates.update(input),
+        LegacyConditions.condition(input),
+        ExpressionAttributes.from(input),
+        input.enumValue("ReturnValues", ReturnValues.class, ReturnValues.NONE),
+        Parameters.consumedCapacity(input),
+        Parameters.collectionMetrics(input),
+        Parameters.onConditionCheckFailure(input));
+  }
+}

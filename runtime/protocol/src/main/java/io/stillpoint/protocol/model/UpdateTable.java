@@ -1,0 +1,187 @@
+package io.stillpoint.protocol.model;
+
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.Throughput;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Shape;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A validated UpdateTable request. A null or unset component leaves that setting unchanged.
+ *
+ * @param definitions the AttributeDefinitions in request order; they cover the key of any new index
+ *     but are not yet checked against the table
+ */
+public record UpdateTable(
+    TableRef table,
+    Map<String, AttributeValue.Type> definitions,
+    BillingMode billingMode,
+    Throughput throughput,
+    TableClass tableClass,
+    SseSpecification encryption,
+    Boolean deletionProtection,
+    List<IndexUpdate> indexUpdates,
+    StreamSpecification stream,
+    Json.Obj body)
+    implements TableChange {
+
+  /** An action on one global index. */
+  public sealed interface IndexUpdate {
+    String indexName();
+  }
+
+  /** Creates an index. A request can create or delete at most one index. */
+  public record Create(NewIndex index) implements IndexUpdate {
+    @Override
+    public String indexName() {
+      return index.name();
+    }
+  }
+
+  /** Changes an index's capacity settings. Unset values stay unchanged. */
+  public record Change(String indexName, Throughput throughput) implements IndexUpdate {}
+
+  /** Deletes an index. */
+  public record Delete(String indexName) implements IndexUpdate {}
+
+  public UpdateTable {
+    indexUpdates = List.copyOf(indexUpdates);
+  }
+
+  private static final Shape.Struct SHAPE =
+      Shape.struct(
+          "UpdateTableInput",
+          TableShapes.TABLE_NAME,
+          TableShapes.THROUGHPUT,
+          TableShapes.BILLING_MODE,
+          TableShapes.INDEX_UPDATES,
+          TableShapes.NEW_ATTRIBUTE_DEFINITIONS,
+          TableShapes.STREAM,
+          TableShapes.ENCRYPTION,
+          TableShapes.TABLE_CLASS,
+          TableShapes.DELETION_PROTECTION,
+          TableShapes.ON_DEMAND,
+          TableShapes.WARM);
+
+  /**
+   * Validates and decodes a request body.
+   *
+   * @throws io.stillpoint.protocol.error.ServiceException with DynamoDB's error if the body is
+   *     invalid
+   */
+  public static UpdateTable from(Json.Obj request) {
+    Parameters.rejectIfPresent(
+        new Input(request),
+        "ReplicaUpdates",
+        "MultiRegionConsistency",
+        "GlobalTableWitnessUpdates",
+        "GlobalTableSettingsReplicationMode",
+        "DisassociationProtectionEnabled",
+        "VectorIndexUpdates");
+    Input input = TableParameters.validate(request, SHAPE);
+    List<Input> updates = input.structList("GlobalSecondaryIndexUpdates");
+
+    requireAnyChange(input, updates);
+    BillingMode billing = input.enumValue("BillingMode", BillingMode.class, null);
+    Throughput throughput = TableParameters.throughput(input);
+    if (billing == BillingMode.PROVISIONED && !throughput.provisioned().isSet()) {
+      throw ServiceException.invalidParameter(
+          "ProvisionedThroughput must be specified when BillingMode is PROVISIONED");
+    }
+    if (billing == BillingMode.PAY_PER_REQUEST && throughput.provisioned().isSet()) {
+      throw ServiceException.invalidParameter(
+          "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when BillingMode"
+              + " is PAY_PER_REQUEST");
+    }
+    Map<String, AttributeValue.Type> definitions = IndexParameters.definitions(input);
+    return new UpdateTable(
+        input.table("TableName"),
+        definitions,
+        billing,
+        throughput,
+        input.enumValue("TableClass", TableClass.class, null),
+        SseSpecification.from(input.struct("SSESpecification")),
+        input.has("DeletionProtectionEnabled")
+            ? input.bool("DeletionProtectionEnabled", false)
+            : null,
+        indexUpdates(updates, definitions),
+        StreamSpecification.from(input),
+        request);
+  }
+
+  @Override
+  public String operation() {
+    return "UpdateTable";
+  }
+
+  private static void requireAnyChange(Input input, List<Input> indexUpdates) {
+    boolean changesTable =
+        Stream.of(
+                "ProvisionedThroughput",
+                "BillingMode",
+                "StreamSpecification",
+                "SSESpecification",
+                "TableClass",
+                "DeletionProtectionEnabled",
+                "OnDemandThroughput",
+                "WarmThroughput")
+            .anyMatch(input::has);
+    if (!changesTable && indexUpdates.isEmpty()) {
+      throw Input.invalid(
+          "At least one of ProvisionedThroughput, BillingMode, UpdateStreamEnabled,"
+              + " GlobalSecondaryIndexUpdates or SSESpecification or ReplicaUpdates is required");
+    }
+  }
+
+  private static List<IndexUpdate> indexUpdates(
+      List<Input> updates, Map<String, AttributeValue.Type> definitions) {
+    Set<String> names = new HashSet<>();
+    List<IndexUpdate> all = new ArrayList<>();
+    int createsAndDeletes = 0;
+    for (Input update : updates) {
+      List<String> given = Stream.of("Update", "Create", "Delete").filter(update::has).toList();
+      if (given.size() != 1) {
+        throw ServiceException.invalidParameter(
+            "One of GlobalSecondaryIndexUpdate.Update, GlobalSecondaryIndexUpdate.Create,"
+                + " GlobalSecondaryIndexUpdate.Delete must not be null");
+      }
+      Input action = update.struct(given.get(0));
+      String name = action.text("IndexName");
+      if (!names.add(name)) {
+        throw ServiceException.invalidParameter(
+            "Only one global secondary index update per index is allowed simultaneously."
+                + " Index: "
+                + name);
+      }
+      switch (given.get(0)) {
+        case "Update" -> all.add(new Change(name, TableParameters.throughput(action)));
+        case "Create" -> {
+          createsAndDeletes++;
+          IndexParameters.checkDefined(IndexParameters.keyNames(action), definitions);
+          KeySchema key = IndexParameters.globalKeySchema(action, definitions);
+          all.add(new Create(IndexParameters.index(action, IndexDefinition.Kind.GLOBAL, key)));
+        }
+        default -> {
+          createsAndDeletes++;
+          all.add(new Delete(name));
+        }
+      }
+    }
+    if (createsAndDeletes > 1) {
+      throw new ServiceException(
+          ErrorType.LIMIT_EXCEEDED,
+          "Subscriber limit exceeded: Only 1 online index can be created or deleted simultaneously"
+              + " per table");
+    }
+    return all;
+  }
+}

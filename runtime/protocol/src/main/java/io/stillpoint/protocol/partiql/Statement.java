@@ -1,0 +1,47 @@
+package io.stillpoint.protocol.partiql;
+
+import io.stillpoint.protocol.expression.Syntax;
+import io.stillpoint.protocol.model.ReturnValues;
+import io.stillpoint.protocol.model.TableRef;
+import java.util.List;
+
+/** The immutable syntax tree of a statement, with a placeholder for each literal and parameter. */
+public sealed interface Statement {
+  TableRef table();
+
+  /** Returns the WHERE clause, or null if there is none. */
+  default Syntax where() {
+    return null;
+  }
+
+  /** Returns what the RETURNING clause asks for. */
+  default ReturnValues returning() {
+    return ReturnValues.NONE;
+  }
+
+  /**
+   * A SELECT statement.
+   *
+   * @param index null to read the table itself
+   * @param columns empty for {@code *}
+   */
+  record Select(
+      TableRef table, String index, List<Syntax.Path> columns, Syntax where, List<Order> orderBy)
+      implements Statement {}
+
+  /** One term of an ORDER BY clause. */
+  record Order(String attribute, boolean descending) {}
+
+  /** An INSERT statement. */
+  record Insert(TableRef table, Syntax.ValuePlaceholder item) implements Statement {}
+
+  /** An UPDATE statement. */
+  record Update(TableRef table, Syntax.Update actions, Syntax where, ReturnValues returning)
+      implements Statement {}
+
+  /** A DELETE statement. */
+  record Delete(TableRef table, Syntax where, ReturnValues returning) implements Statement {}
+
+  /** {@code EXISTS(SELECT ...)}, the condition check of a transaction. */
+  record Exists(TableRef table, Syntax where) implements Statement {}
+}

@@ -1,0 +1,89 @@
+package io.stillpoint.protocol.validation;
+
+import io.stillpoint.protocol.json.Json;
+import java.util.function.Consumer;
+
+/**
+ * Formats a request value for a validation error as DynamoDB does: strings verbatim, lists in
+ * brackets, and structures as {@code KeySchemaElement(attributeName=pk, keyType=HASH)}. Long values
+ * are truncated to bound the size of the response.
+ */
+final class ErrorValueFormatter {
+  private static final int MAX_LENGTH = 4096;
+
+  private final StringBuilder text = new StringBuilder();
+
+  private ErrorValueFormatter() {}
+
+  static String format(Json value, Shape shape) {
+    ErrorValueFormatter formatter = new ErrorValueFormatter();
+    formatter.append(value, shape);
+    return formatter.text.toString();
+  }
+
+  private void append(Json value, Shape shape) {
+    if (value instanceof Json.Str string) {
+      appendText(string.value());
+    } else if (value instanceof Json.Num number) {
+      Long whole = WholeNumber.of(number);
+      appendText(whole == null ? number.text() : whole.toString());
+    } else if (value instanceof Json.Arr array) {
+      Shape element = shape instanceof Shape.ListOf list ? list.element() : Shape.Any.ANY;
+      appendAll("[", array.elements(), each -> append(each, element), "]");
+    } else if (value instanceof Json.Obj object) {
+      appendObject(object, shape);
+    } else {
+      text.append(value == Json.Null.INSTANCE ? "null" : value == Json.Bool.TRUE);
+    }
+  }
+
+  private void appendObject(Json.Obj object, Shape shape) {
+    if (shape instanceof Shape.Struct struct) {
+      appendAll(
+          struct.name() + "(",
+          struct.members().stream().filter(member -> object.get(member.name()) != null).toList(),
+          member -> appendMember(member.path(), object.get(member.name()), member.shape()),
+          ")");
+    } else {
+      Shape value = shape instanceof Shape.MapOf map ? map.value() : Shape.Any.ANY;
+      appendAll(
+          "{",
+          object.members().entrySet(),
+          entry -> appendMember(entry.getKey(), entry.getValue(), value),
+          "}");
+    }
+  }
+
+  private void appendMember(String name, Json value, Shape shape) {
+    appendText(name);
+    text.append('=');
+    append(value, shape);
+  }
+
+  /** Appends as many elements as fit, and always the closing bracket. */
+  private <T> void appendAll(
+      String open, Iterable<T> elements, Consumer<T> appender, String close) {
+    text.append(open);
+    String separator = "";
+    for (T element : elements) {
+      text.append(separator);
+      if (text.length() >= MAX_LENGTH) {
+        text.append('…');
+        break;
+      }
+      appender.accept(element);
+      separator = ", ";
+    }
+    text.append(close);
+  }
+
+  private void appendText(String value) {
+    int room = Math.max(1, MAX_LENGTH - text.length());
+    if (value.length() <= room) {
+      text.append(value);
+    } else {
+      int end = Character.isLowSurrogate(value.charAt(room)) ? room - 1 : room;
+      text.append(value, 0, end).append('…');
+    }
+  }
+}
