@@ -198,6 +198,7 @@ class ConfigurationIT {
     files.append(OTHER, "concurrency=33\nhost=127.0.0.1");
     files.append(FILE, "concurrency=33");
     files.append(MEMORY, "concurrency=33");
+    files.rename(HOME, "io.stillpoint.postgres-relabeled.cfg");
 
     for (String instance : List.of("pg", "other", "file")) {
       files.awaitConcurrency(instance, 33);

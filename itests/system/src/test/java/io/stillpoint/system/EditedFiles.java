@@ -29,6 +29,11 @@ final class EditedFiles {
     Files.delete(remember(name));
   }
 
+  void rename(String name, String newName) throws IOException {
+    originals.put(etc.resolve(newName), null);
+    Files.move(remember(name), etc.resolve(newName));
+  }
+
   private Path remember(String name) throws IOException {
     Path file = etc.resolve(name);
     originals.putIfAbsent(file, Files.readString(file));
@@ -38,7 +43,11 @@ final class EditedFiles {
   /** Restores the files, and waits until the server reports no problem. */
   void undo() throws IOException {
     for (Map.Entry<Path, String> original : originals.entrySet()) {
-      Files.writeString(original.getKey(), original.getValue());
+      if (original.getValue() == null) {
+        Files.delete(original.getKey());
+      } else {
+        Files.writeString(original.getKey(), original.getValue());
+      }
     }
     originals.clear();
     Waits.until("the problems are gone", () -> problems().isEmpty());
