@@ -69,6 +69,21 @@ class WrongDatabaseIT {
 
   @Test
   @Tag("slow")
+  void protectsMetadataStoreThatHasOnlyKeys() throws Exception {
+    StillpointProcess server = stillpoint.serve("--data", "keys", "--port", "0");
+    assertEquals(0, stillpoint.start("key:create shop --role admin", "--data", "keys").awaitExit());
+    server.kill();
+    server.awaitExit();
+    Files.writeString(folder.resolve("keys/etc").resolve(LOCAL), "instance=local\nmemory=true");
+
+    server = stillpoint.start("--data", "keys", "--port", "0");
+
+    assertEquals(6, server.awaitExit(), server::transcript);
+    server.awaitError("local.identity");
+  }
+
+  @Test
+  @Tag("slow")
   void refusesInvalidServerSettings() throws Exception {
     write("stillpoint.cfg", "region=Europe");
 
