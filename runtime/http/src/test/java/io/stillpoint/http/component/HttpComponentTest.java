@@ -146,9 +146,11 @@ class HttpComponentTest {
     component = new HttpComponent(context, Map.of("port", 0));
     URI before = address();
     component.modified(Map.of());
+    assertNull(property("stillpoint.http.configuration.refused"));
     component.modified(Map.of("prot", 8001));
     assertEquals(before, address());
-    assertNull(property("stillpoint.http.configuration.refused"));
+    String refusal = (String) property("stillpoint.http.configuration.refused");
+    assertEquals("prot is not known", refusal.substring(0, refusal.indexOf('.')));
     connect(before);
   }
 
