@@ -35,6 +35,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
   private static final Duration LONG_RUN = RUN.multipliedBy(4);
   private static final long POLL_MILLIS = 50;
   private static final int STEADY_RATE = Integer.getInteger("stillpoint.bench.rate", 100);
+  private static final int STEADY_CONNECTIONS = 8;
   private static final int PERIODS = 10;
   private static final Duration PERIOD =
       Duration.ofSeconds(Integer.getInteger("stillpoint.bench.periodSeconds", 60));
@@ -121,10 +122,11 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
       List<Long> pollNanos = new ArrayList<>();
       long slowestPut = 0;
       for (int part = 0; part < PAUSES_PER_PERIOD; part++) {
+        List<String> iterators = latestIterators();
         try (PacedPuts puts =
             new PacedPuts(
-                client.endpoint(), CONNECTIONS, STEADY_RATE, ChangeLogBenchmark::timedPut)) {
-          lagNanos.addAll(readLatencies(PERIOD.dividedBy(PAUSES_PER_PERIOD)));
+                client.endpoint(), STEADY_CONNECTIONS, STEADY_RATE, ChangeLogBenchmark::timedPut)) {
+          lagNanos.addAll(readLatencies(iterators, PERIOD.dividedBy(PAUSES_PER_PERIOD)));
           slowestPut = Math.max(slowestPut, puts.takeMaxLatencyMillis());
           puts.throwIfFailed();
         }
@@ -185,7 +187,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
   }
 
   private double readLatencyMillis(Duration time) throws Exception {
-    return percentileMillis(readLatencies(time), 99);
+    return percentileMillis(readLatencies(latestIterators(), time), 99);
   }
 
   private static double percentileMillis(List<Long> nanos, int percent) {
@@ -194,9 +196,9 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
   }
 
   /** Polls each shard on its own thread, as the Kinesis Client Library does. */
-  private List<Long> readLatencies(Duration time) throws Exception {
+  private List<Long> readLatencies(List<String> iterators, Duration time) throws Exception {
     List<Callable<List<Long>>> consumers = new ArrayList<>();
-    for (String iterator : latestIterators()) {
+    for (String iterator : iterators) {
       consumers.add(() -> pollShard(iterator, time));
     }
     List<Long> nanos = new ArrayList<>();
