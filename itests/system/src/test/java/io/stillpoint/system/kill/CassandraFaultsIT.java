@@ -228,7 +228,7 @@ class CassandraFaultsIT {
       throws Exception {
     Map<String, List<String>> config = new HashMap<>(PostgresServers.homeConfig(home));
     List<String> ring = new ArrayList<>(cluster.config("ring", keyspace));
-    // On a busy machine, several schema changes do not fit into one CreateTable request.
+    // One CQL table, so that a single read repairs all entries.
     ring.add("cqlTables=1");
     config.put(CassandraServers.FILE, ring);
     config.put("stillpoint.cfg", List.of("home=pg", "default=ring"));
@@ -282,7 +282,7 @@ class CassandraFaultsIT {
 
       victim.kill();
       awaitProgress("server killed", onSurvivor);
-      restart(() -> startAgain(victim), onSurvivor, onVictim);
+      restart(victim::start, onSurvivor, onVictim);
       awaitProgress("server restarted", onSurvivor, onVictim);
 
       // The frozen server's writes in flight do not maintain the new index.
@@ -378,16 +378,6 @@ class CassandraFaultsIT {
     for (Clients clients : all) {
       clients.transfers.throttle(false);
       clients.load.resume();
-    }
-  }
-
-  /** Allows a second attempt, because a starved server can exceed its startup timeout. */
-  private void startAgain(ServerProcess server) throws Exception {
-    try {
-      server.start();
-    } catch (AssertionError e) {
-      steps.log("starting the server once more: " + e.getMessage());
-      server.start();
     }
   }
 

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeoutException;
  */
 public final class ServerProcess implements AutoCloseable {
   /** A server that is still starting says why in its output, which the failure includes. */
-  private static final long START_SECONDS = 60;
+  private static final long START_SECONDS = 180;
 
   private static final long STOP_SECONDS = 20;
   private static final long DUMP_SECONDS = 5;
