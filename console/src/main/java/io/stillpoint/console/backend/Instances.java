@@ -91,7 +91,9 @@ public final class Instances {
 
   static String missingBackendMessage(ConfiguredInstance configured) {
     String source = configured.file().isEmpty() ? configured.pid() : configured.file();
-    return "No installed backend reads " + source + "; install one with backend:install.";
+    return "No installed backend reads "
+        + source
+        + "; correct the file's name, or run backend:install.";
   }
 
   private static String absenceReason(BackendBundle backend, ConfiguredInstance configured) {

@@ -35,6 +35,9 @@ public final class HealthMonitor {
   /** The tag of checks whose failure means that clients should use another server. */
   public static final String READY = "ready";
 
+  /** The tag of cheap checks whose findings {@link HealthLog} writes to the log. */
+  public static final String LOGGED = "logged";
+
   /** How long periodic callers share results, because some checks read every table's definition. */
   private static final Duration MAX_AGE = Duration.ofSeconds(10);
 

@@ -69,13 +69,13 @@ public final class ServerChecks {
     register("tables", this::checkTables);
     register("name registry", this::checkRegistry);
     register("background work", this::checkBackgroundWork);
-    register("secret files", this::checkSecretFiles);
+    register("secret files", this::checkSecretFiles, HealthMonitor.LOGGED);
 
     DiskChecks disks = new DiskChecks(shell);
     ListenerChecks listeners = new ListenerChecks(shell);
-    register("disk space", disks::check);
-    register("connections", listeners::checkConnections);
-    register("certificates", listeners::checkCertificates);
+    register("disk space", disks::check, HealthMonitor.LOGGED);
+    register("connections", listeners::checkConnections, HealthMonitor.LOGGED);
+    register("certificates", listeners::checkCertificates, HealthMonitor.LOGGED);
     for (MetricSource source : List.of(disks, listeners)) {
       registrations.add(shell.context().registerService(MetricSource.class, source, null));
     }

@@ -107,6 +107,17 @@ class ConfigurationIT {
   }
 
   @Test
+  void logsRefusedChangeButNoFailureOfTheRunningInstance() throws Exception {
+    try (CapturedLog log = new CapturedLog()) {
+      files.append(HOME, "database=typo");
+      files.awaitProblem(HOME, "'typo'");
+
+      assertEquals(1, log.count("etc/" + HOME), log::toString);
+      assertEquals(0, log.count("Instance pg is FAILED"), log::toString);
+    }
+  }
+
+  @Test
   void refusesEmptyDatabasesAndCreatesNothing() throws Exception {
     files.append(HOME, "schema=stilpoint");
     files.append(OTHER, "schema=othr");

@@ -5,10 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import io.stillpoint.system.faulty.FaultyJar;
 import io.stillpoint.tck.history.load.SdkClient;
 import java.io.IOException;
@@ -23,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -33,7 +28,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.BundleContext;
-import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.ExportDescription;
@@ -188,10 +182,15 @@ class HealthIT {
   void warnsOfSecretFileThatTheNextStartNeeds() throws Exception {
     Path token = Files.writeString(outside.resolve("token"), "secret");
     configure("io.stillpoint.admin", "port=0", "metricsToken=file:" + token);
-    try {
+    try (CapturedLog log = new CapturedLog()) {
       awaitCheck(server, "secret files", "OK", "1 file");
       Files.delete(token);
       awaitCheck(server, "secret files", "WARNING", "metricsToken.*" + token);
+      for (int i = 0; i < 2; i++) {
+        ServiceHandle.of(server.context(), "io.stillpoint.console.health.HealthLog")
+            .call("logChanges");
+      }
+      assertEquals(1, log.count("'secret files' reports WARNING"), log::toString);
     } finally {
       Files.writeString(token, "secret");
     }
@@ -217,6 +216,8 @@ class HealthIT {
       var probe = new AdminClient(restarted).get("/health/ready");
       assertEquals(503, probe.statusCode());
       assertFalse(probe.body().contains(own.toString()), probe::body);
+      new AdminClient(restarted).shell("key:revoke", "app");
+      awaitCheck(restarted, "access keys", "WARNING", "no active access key");
     }
   }
 
@@ -232,20 +233,8 @@ class HealthIT {
                 context
                     .getAllServiceReferences(Consumer.class.getName(), "(stillpoint.instance=*)")[
                     0]);
-    List<String> log = new CopyOnWriteArrayList<>();
-    AppenderBase<ILoggingEvent> appender =
-        new AppenderBase<>() {
-          @Override
-          protected void append(ILoggingEvent event) {
-            log.add(event.getFormattedMessage());
-          }
-        };
-    appender.start();
-    Logger logger = (Logger) LoggerFactory.getLogger("io.stillpoint.engine");
-    logger.setLevel(Level.WARN);
-    logger.addAppender(appender);
     faults.accept("reject writes");
-    try {
+    try (CapturedLog log = new CapturedLog()) {
       for (int i = 0; i < 3; i++) {
         assertUnavailable("flaky", "db7", () -> table.put(TestTable.key("a")));
       }
@@ -259,10 +248,8 @@ class HealthIT {
       assertTrue(statement.contains("'flaky'") && !statement.contains("db7"), statement);
       awaitCheck(server, "writes", "WARNING", "flaky: .*db7.internal:5432");
       awaitMetric(server, "backend_write_failures_total", "flaky", "[4-9]");
-      assertTrue(log.stream().anyMatch(line -> line.contains("db7.internal")), log::toString);
+      assertTrue(log.count("db7.internal") > 0, log::toString);
     } finally {
-      logger.detachAppender(appender);
-      logger.setLevel(null);
       faults.accept("");
     }
     table.put(TestTable.key("a"));

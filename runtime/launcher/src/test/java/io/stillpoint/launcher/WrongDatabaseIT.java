@@ -69,6 +69,14 @@ class WrongDatabaseIT {
 
   @Test
   @Tag("slow")
+  void namesTheRightHomeAfterTypo() throws Exception {
+    write("stillpoint.cfg", "home=locl");
+
+    assertRefused("set home=local");
+  }
+
+  @Test
+  @Tag("slow")
   void protectsMetadataStoreThatHasOnlyKeys() throws Exception {
     StillpointProcess server = stillpoint.serve("--data", "keys", "--port", "0");
     assertEquals(0, stillpoint.start("key:create shop --role admin", "--data", "keys").awaitExit());

@@ -28,11 +28,14 @@ public final class ConfigurationStatus implements AutoCloseable {
    */
   public static final String VALIDATE_ONLY = ".validateOnly";
 
+  /** Part of the PID of every trial. */
+  public static final String TRIAL_MARK = "~.trial.";
+
   /**
    * Selects the services of a trial: a temporary instance that tests a changed configuration next
    * to the running one. The engine ignores them.
    */
-  public static final String TRIAL_FILTER = "(service.pid=*~.trial.*)";
+  public static final String TRIAL_FILTER = "(service.pid=*" + TRIAL_MARK + "*)";
 
   private final @Nullable BundleContext context;
   private final String pid;

@@ -50,6 +50,7 @@ public final class InstanceRegistration implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(InstanceRegistration.class);
 
   private final ConfigurationStatus configurationStatus;
+  private final boolean trial;
   private final BackendInstance instance;
 
   // Both maps are guarded by this.
@@ -77,8 +78,9 @@ public final class InstanceRegistration implements AutoCloseable {
     properties.put(BackendProperties.CHANGE_COUNT, 0L);
     // Distinguishes two configurations that claim the same instance name.
     properties.put(Constants.SERVICE_PID, configuration.get(Constants.SERVICE_PID));
-    configurationStatus =
-        new ConfigurationStatus(context, String.valueOf(configuration.get(Constants.SERVICE_PID)));
+    String pid = String.valueOf(configuration.get(Constants.SERVICE_PID));
+    configurationStatus = new ConfigurationStatus(context, pid);
+    trial = pid.contains(ConfigurationStatus.TRIAL_MARK);
     String folder = context.getProperty("stillpoint.data");
     Path dataFolder = folder == null ? null : Path.of(folder);
     boolean mayOpen = !configuration.containsKey(ConfigurationStatus.VALIDATE_ONLY);
@@ -102,12 +104,16 @@ public final class InstanceRegistration implements AutoCloseable {
     String name = values.instance();
     try {
       BackendInstance started = factory.start(values, dataFolder, listener);
-      values.unknownKeys().ifPresent(warning -> LOG.warn("Instance '{}': {}", name, warning));
+      if (!trial) {
+        values.unknownKeys().ifPresent(warning -> LOG.warn("Instance '{}': {}", name, warning));
+      }
       configurationStatus.accepted(values.unknownKeys());
       return started;
     } catch (IllegalArgumentException e) {
       String reason = "Invalid configuration: " + e.getMessage() + ".";
-      LOG.error("Instance '{}': {}", name, reason);
+      if (!trial) {
+        LOG.error("Instance '{}': {}", name, reason);
+      }
       configurationStatus.rejected(e.getMessage() + ".");
       listener.changed(InstanceStatus.FAILED, reason);
       return new MisconfiguredInstance("Instance '" + name + "': " + reason);
@@ -152,6 +158,11 @@ public final class InstanceRegistration implements AutoCloseable {
     }
 
     @Override
+    public boolean isTrial() {
+      return trial;
+    }
+
+    @Override
     public boolean mayOpen() {
       return mayOpen;
     }
@@ -164,10 +175,7 @@ public final class InstanceRegistration implements AutoCloseable {
       try {
         return IdentityFile.read(dataFolder, name)
             .filter(known -> known.bindsStore() || known.isMovedTo(location))
-            .map(
-                known ->
-                    known.refusal(
-                        dataFolder, location + " is missing or empty, and was left that way"));
+            .map(known -> known.refusal(dataFolder, location + " is missing or empty"));
       } catch (IOException e) {
         return Optional.of(String.valueOf(e.getMessage()));
       }

@@ -158,13 +158,15 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
    * @param reason a sentence for the operator; null if the instance is fully operational
    */
   protected void report(InstanceStatus status, @Nullable String reason) {
-    if (reason == null) {
-      LOG.info("Instance {} is serving from {}", settings.instance(), settings.location());
-    } else {
+    if (reason != null) {
       unavailableReason = reason;
-      if (!reason.equals(lastLoggedReason)) {
-        LOG.warn("Instance {} is {}: {}", settings.instance(), status, reason);
-      }
+    }
+    if (listener.isTrial()) {
+      LOG.debug("The trial of {} is {}: {}", settings.instance(), status, reason);
+    } else if (reason == null) {
+      LOG.info("Instance {} is serving from {}", settings.instance(), settings.location());
+    } else if (!reason.equals(lastLoggedReason)) {
+      LOG.warn("Instance {} is {}: {}", settings.instance(), status, reason);
     }
     lastLoggedReason = reason;
     listener.changed(status, reason);

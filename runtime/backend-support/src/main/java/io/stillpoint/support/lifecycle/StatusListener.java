@@ -16,6 +16,14 @@ public interface StatusListener {
   /** Reports that another server changed the coordination store, so the engine should poll it. */
   default void coordinationChanged() {}
 
+  /**
+   * Returns whether the instance only tests new settings next to the running one. The server logs
+   * the outcome, so a trial does not log its status.
+   */
+  default boolean isTrial() {
+    return false;
+  }
+
   /** Returns false if the server only wants the configuration validated. */
   default boolean mayOpen() {
     return true;

@@ -5,6 +5,7 @@ import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.plugins.jar.DeployFolder;
 import io.stillpoint.support.config.ConfigurationStatus;
+import io.stillpoint.support.config.IdentityFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -232,12 +233,32 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
         "It is named by home= in etc/stillpoint.cfg and configured by a file in etc/, such as"
             + " io.stillpoint.sqlite-"
             + home
-            + ".cfg";
+            + ".cfg"
+            + previousHome();
     return removalMarkers.isEmpty()
         ? configured
         : configured
             + ". If its bundle was uninstalled, delete the removal marker: "
             + removalMarkers.stream().map(Path::toString).collect(Collectors.joining(", "));
+  }
+
+  /** Names the instance that holds the metadata store, if it is not the configured one. */
+  private String previousHome() {
+    String data = context.getProperty("stillpoint.data");
+    try {
+      return (data == null ? List.<IdentityFile>of() : IdentityFile.readAll(Path.of(data)))
+          .stream()
+              .filter(known -> known.bindsStore() && !known.instance().equals(home))
+              .map(
+                  known ->
+                      ". This server's metadata store is on another instance: set home="
+                          + known.instance())
+              .findAny()
+              .orElse("");
+    } catch (IOException e) {
+      // The engine reports a damaged file once the home instance is defined.
+      return "";
+    }
   }
 
   private static List<Path> removalMarkers(DeployFolder deploy) {

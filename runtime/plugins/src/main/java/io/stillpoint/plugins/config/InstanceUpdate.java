@@ -18,6 +18,8 @@ import java.util.Optional;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.cm.Configuration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves one instance to the settings in a changed file. Not thread safe.
@@ -28,6 +30,7 @@ import org.osgi.service.cm.Configuration;
  * to the old settings if it does not serve.
  */
 final class InstanceUpdate implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(InstanceUpdate.class);
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
   /** Requests resume sooner. This only limits the wait before a rollback. */
@@ -78,7 +81,7 @@ final class InstanceUpdate implements AutoCloseable {
     ServiceReference<StorageEngine> current = currentService().orElse(null);
     if (current == null || isUnusable(running)) {
       // There is nothing to keep. The engine still verifies the database before it admits it.
-      configurations.replace(running, file);
+      load(running);
       return Optional.empty();
     }
     boolean serving = isServing(current);
@@ -101,7 +104,7 @@ final class InstanceUpdate implements AutoCloseable {
     }
     close();
     if (!serving) {
-      configurations.replace(running, file);
+      load(running);
     } else if (!durable && guard.holdsData(name)) {
       fail("The change needs a restart of the instance, which would lose its data in memory.");
     } else {
@@ -156,6 +159,7 @@ final class InstanceUpdate implements AutoCloseable {
       // The bundle is being updated. The next call tries again.
       return;
     }
+    String from = text(current, IdentityFile.LOCATION);
     try (suspension) {
       suspension.drain(Deadline.after(DRAIN_TIMEOUT));
       Running changed = configurations.replace(running, file);
@@ -166,8 +170,23 @@ final class InstanceUpdate implements AutoCloseable {
         configurations.replace(changed, running.file());
         // The health check of the instances reports it if the old settings fail too.
         awaitRestart(failed);
+      } else {
+        LOG.info("Loaded {}", file);
+        String to = currentService().map(next -> text(next, IdentityFile.LOCATION)).orElse(from);
+        if (!to.equals(from) && guard.holdsData(name)) {
+          LOG.warn(
+              "Instance {} has moved from {} to {}. If that is a copy, it lacks the writes since it was made.",
+              name,
+              from,
+              to);
+        }
       }
     }
+  }
+
+  private void load(Running running) throws IOException {
+    configurations.replace(running, file);
+    LOG.info("Loaded {}", file);
   }
 
   /** Waits until a service's successor serves, or returns why it does not. */

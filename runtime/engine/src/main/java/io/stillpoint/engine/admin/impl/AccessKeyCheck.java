@@ -46,6 +46,11 @@ public final class AccessKeyCheck implements HealthCheck, MetricSource {
       return new Result(
           ring.lacksMasterKey() ? Result.Status.CRITICAL : Result.Status.WARN, problems.get(0));
     }
+    if (ring.lacksKeys()) {
+      return new Result(
+          Result.Status.WARN,
+          "Every request is rejected, because there is no active access key. Run key:create.");
+    }
     if (!ring.isLoaded()) {
       return new Result(Result.Status.OK, "Not read yet");
     }

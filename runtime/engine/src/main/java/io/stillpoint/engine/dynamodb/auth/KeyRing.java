@@ -95,6 +95,15 @@ public final class KeyRing {
     return isLoaded() ? state.problems() : List.of();
   }
 
+  /** Returns whether signatures are required but there is no active key. Does not block. */
+  public boolean lacksKeys() {
+    State current = state;
+    return current != null
+        && current.signaturesRequired()
+        && current.usable().isEmpty()
+        && current.undecryptable().isEmpty();
+  }
+
   /** Returns whether there are active keys but none could be decrypted. Does not block. */
   public boolean lacksMasterKey() {
     State current = state;
