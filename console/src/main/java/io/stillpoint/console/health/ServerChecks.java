@@ -22,6 +22,8 @@ import io.stillpoint.plugins.RejectedFile;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Dictionary;
@@ -52,6 +54,8 @@ public final class ServerChecks {
 
   /** The launcher publishes this service property until the server is ready. */
   private static final String WAITING_FOR = "stillpoint.startup.waitingFor";
+
+  private static final Duration MAX_DROP_DELAY = Duration.ofMinutes(1);
 
   private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
   private final Shell shell;
@@ -202,7 +206,10 @@ public final class ServerChecks {
   }
 
   private Result checkBackgroundWork() {
-    PollerStatus status = shell.service(Poller.class).status();
+    return checkBackgroundWork(shell.service(Poller.class).status(), Instant.now());
+  }
+
+  static Result checkBackgroundWork(PollerStatus status, Instant now) {
     if (!status.problem().isEmpty()) {
       return new Result(CRITICAL, status.problem());
     }
@@ -216,6 +223,34 @@ public final class ServerChecks {
                     operation.table(),
                     operation.instance(),
                     operation.problem()));
+      }
+    }
+    // A backend that cannot drop a table yet reports no error, so only the time shows a stall.
+    Instant overdue = now.minus(MAX_DROP_DELAY);
+    for (PollerStatus.Drop drop : status.drops()) {
+      if (drop.since().isBefore(overdue)) {
+        return new Result(
+            WARN,
+            "Instance '%s' has been unable to drop data of '%s' since %s. %s"
+                .formatted(
+                    drop.instance(),
+                    drop.table(),
+                    Formats.time(drop.since()),
+                    drop.session().isEmpty()
+                        ? "See the server log."
+                        : "It waits for " + drop.session() + "; see poller:status."));
+      }
+    }
+    for (PollerStatus.Operation operation : status.operations()) {
+      if (operation.due().filter(overdue::isAfter).isPresent()) {
+        return new Result(
+            WARN,
+            "%s for '%s' on instance '%s' was due at %s and has not finished."
+                .formatted(
+                    operation.name(),
+                    operation.table(),
+                    operation.instance(),
+                    Formats.time(operation.due().orElseThrow())));
       }
     }
     for (PollerStatus.Backfill backfill : status.backfills()) {

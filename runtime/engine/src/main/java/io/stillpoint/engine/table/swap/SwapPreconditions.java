@@ -41,7 +41,7 @@ public final class SwapPreconditions {
     String subject = "Table '" + table.name() + "' ";
     if (!source.isLive()
         || new TableIntents(context.registry()).isActive(table.id(), defaultDeadline())) {
-      return List.of(subject + "is being created or deleted.");
+      return List.of(subject + "is being created, updated or deleted.");
     } else if (table.status() != TableStatus.ACTIVE || table.dueAt() != null) {
       return List.of(subject + "is being changed; wait until DescribeTable reports ACTIVE.");
     } else if (table.indexes().stream().anyMatch(index -> index.status() != IndexStatus.ACTIVE)) {

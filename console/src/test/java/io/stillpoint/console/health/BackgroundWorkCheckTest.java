@@ -1,0 +1,54 @@
+package io.stillpoint.console.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.engine.admin.PollerStatus;
+import io.stillpoint.engine.admin.PollerStatus.Drop;
+import io.stillpoint.engine.admin.PollerStatus.Operation;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.felix.hc.api.Result;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the warnings about deletions that stall without an error. */
+@Tag("OPS-7")
+class BackgroundWorkCheckTest {
+  private static final Instant DUE = Instant.parse("2026-01-01T00:00:00Z");
+
+  private static void assertWarnsAfterMinute(
+      List<Operation> operations, List<Drop> drops, String text) {
+    PollerStatus status =
+        new PollerStatus(
+            "WORKING",
+            1,
+            Optional.empty(),
+            Duration.ZERO,
+            Optional.empty(),
+            Map.of(),
+            operations,
+            List.of(),
+            drops,
+            "");
+    assertTrue(ServerChecks.checkBackgroundWork(status, DUE.plusSeconds(59)).isOk());
+    Result result = ServerChecks.checkBackgroundWork(status, DUE.plusSeconds(61));
+    assertEquals(Result.Status.WARN, result.getStatus());
+    assertTrue(result.toString().contains(text), result.toString());
+  }
+
+  @Test
+  void namesSessionThatBlocksDrop() {
+    Drop drop = new Drop("pg", "Music", DUE, "pid 7", "t_1", "AccessShareLock", Optional.empty());
+    assertWarnsAfterMinute(List.of(), List.of(drop), "waits for pid 7");
+  }
+
+  @Test
+  void reportsOverdueDeletion() {
+    Operation deletion = new Operation("DeleteTable", "1", "Music", "pg", Optional.of(DUE), "");
+    assertWarnsAfterMinute(List.of(deletion), List.of(), "DeleteTable for 'Music'");
+  }
+}
