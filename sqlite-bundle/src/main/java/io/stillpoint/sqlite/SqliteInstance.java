@@ -144,7 +144,12 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
     failure = null;
     Optional<String> refusal = creationRefusal();
     if (refusal.isPresent() && (file == null || file.isNew())) {
-      throw new DatabaseException(refusal.get(), false, null);
+      String rescue =
+          Optional.ofNullable(file)
+              .flatMap(DatabaseFile::rescued)
+              .map(saved -> "The database was lost, but a server saved its data in " + saved + ". ")
+              .orElse("");
+      throw new DatabaseException(rescue + refusal.get(), false, null);
     }
     Database database =
         Database.open(

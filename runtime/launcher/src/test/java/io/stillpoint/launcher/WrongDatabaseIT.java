@@ -77,6 +77,16 @@ class WrongDatabaseIT {
 
   @Test
   @Tag("slow")
+  void pointsToRescuedData() throws Exception {
+    Path data = folder.toRealPath().resolve("d/data");
+    Files.move(data.resolve("local.db"), data.resolve("local.db-saved"));
+    Files.delete(data.resolve("local.db-epoch"));
+
+    assertRefused("saved its data in " + data.resolve("local.db-saved"));
+  }
+
+  @Test
+  @Tag("slow")
   void protectsMetadataStoreThatHasOnlyKeys() throws Exception {
     StillpointProcess server = stillpoint.serve("--data", "keys", "--port", "0");
     assertEquals(0, stillpoint.start("key:create shop --role admin", "--data", "keys").awaitExit());

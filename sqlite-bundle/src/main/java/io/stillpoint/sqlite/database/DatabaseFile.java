@@ -3,6 +3,7 @@ package io.stillpoint.sqlite.database;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,11 @@ public final class DatabaseFile implements AutoCloseable {
   /** Returns whether opening would create a database: there is neither data nor an epoch mark. */
   public boolean isNew() {
     return configured.toFile().length() == 0 && Files.notExists(Path.of(configured + "-epoch"));
+  }
+
+  /** Returns the file in which a server rescued the data of a lost database, if there is one. */
+  public Optional<Path> rescued() {
+    return Optional.of(FileMonitor.rescuePath(configured)).filter(Files::exists);
   }
 
   private Path resolve() throws DatabaseException {

@@ -118,13 +118,13 @@ public record IdentityFile(
    * @param finding a clause about the refused database
    */
   public String refusal(Path dataFolder, String finding) {
-    return "%s on the instance '%s'%s, but %s. Correct the files in etc/, or restore the database. To continue without the %s, stop the server and delete %s."
+    return "%s on the instance '%s'%s, but %s. Correct the files in etc/, or restore the database. To abandon %s, stop the server and delete %s."
         .formatted(
             store.isEmpty() ? "There are tables" : "This server's metadata store is",
             instance,
             location.isEmpty() ? "" : " in " + location,
             finding,
-            store.isEmpty() ? "tables" : "metadata store's table names and access keys",
+            store.isEmpty() ? "the tables" : "the metadata store and its access keys",
             path(dataFolder, instance));
   }
 }
